@@ -38,7 +38,7 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
         return TellResult.Full;
     }
 
-    /// <summary>Frees the mailbox capacity used by an input that has been dequeued.</summary>
+    /// <summary>Frees the mailbox capacity of an input that has been dequeued.</summary>
     internal void Leave() => Interlocked.Decrement(ref _waiting);
 
     /// <summary>

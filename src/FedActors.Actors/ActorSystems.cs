@@ -3,11 +3,11 @@ using Akka.Configuration;
 
 namespace FedActors.Actors;
 
-/// <summary>The local actor system of a process that is not a cluster member.</summary>
+/// <summary>Provides the local actor system of a process that is not a cluster member.</summary>
 public static class ActorSystems
 {
-    // Akka's logging and shutdown hooks are disabled. The host programs provide their own, and each actor reports its own
-    // failures.
+    // Akka's logging and shutdown hooks are disabled. Host programs provide their own logging and shutdown handling, and each
+    // actor reports its own failures.
     private static readonly Config Settings = ConfigurationFactory.ParseString("""
         akka {
           loggers = []

@@ -26,8 +26,8 @@ internal sealed class ActorTree
 
     /// <summary>Starts the aggregator of a run, which resumes from the journal.</summary>
     /// <param name="run">
-    /// The run's name. The auxiliary steps that agree on columns or compute scores pass the same name, but only the events of
-    /// the training rounds are published.
+    /// The run's name. The auxiliary steps that agree on columns or compute scores use the same name, but only events from
+    /// training rounds are published.
     /// </param>
     public RunMailbox<RunInput> StartAggregator(
         string run, RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits limits)

@@ -11,7 +11,7 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
 {
     private readonly RoundExecutor _executor;
 
-    /// <summary>Creates a stand-alone aggregator with its own executor.</summary>
+    /// <summary>Creates a stand-alone aggregator and its executor.</summary>
     public AggregatorActor(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat)
         : base(seat) => _executor = new RoundExecutor(machine, ports, TrainingAggregation.For(options, ports));
 

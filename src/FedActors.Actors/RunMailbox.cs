@@ -5,9 +5,9 @@ using Akka.Event;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The inputs, timers and pending work of one executor. They are kept here instead of in Akka's mailbox, so that they outlive
-/// the actor system. The actor receives only <see cref="Turn"/> notifications, which other cluster members cannot send. While
-/// the actor system is starting or restarting, inputs are processed on the thread pool. Thread-safe.
+/// Holds the inputs, timers and pending work of one executor. They are kept here instead of in Akka's mailbox, so that they
+/// outlive the actor system. The actor receives only <see cref="Turn"/> notifications, which other cluster members cannot send.
+/// While the actor system is starting or restarting, inputs are processed on the thread pool. Thread-safe.
 /// </summary>
 internal sealed class RunMailbox<TInput>(ActorLimits limits)
     : IInbox<TInput>, IExecutorHost<TInput>, IRunMailbox, IThreadPoolWorkItem
@@ -78,7 +78,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     }
 
     /// <summary>
-    /// Moves the actor to the path of the given run. Used by a client that receives its run's name from the seed node.
+    /// Moves the actor to the actor path of the given run. Used when a client receives its run's name from the seed node.
     /// </summary>
     public void Rename(string run) => Registry?.Rename(this, run);
 
@@ -123,7 +123,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         }
     }
 
-    /// <summary>Resumes processing after the supervisor has restarted the actor. All timers are cancelled.</summary>
+    /// <summary>Resumes processing after the supervisor has restarted the actor, and cancels all timers.</summary>
     public void Recover()
     {
         lock (_turn)

@@ -4,7 +4,7 @@ using Akka.Event;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The set of runs for which one supervisor should have child actors. The set outlives the actor system. Thread-safe.
+/// The set of runs for which a supervisor must maintain child actors. The set outlives the actor system. Thread-safe.
 /// </summary>
 internal sealed class SupervisedRuns(SupervisorStrategy strategy)
 {

@@ -7,15 +7,18 @@ internal sealed record HostArguments
     /// <summary>Overrides for the configuration file, as <c>path=value</c>.</summary>
     public IReadOnlyList<string> Settings { get; private init; } = [];
 
-    /// <summary>Whether the process exits when its standard input closes, which happens when its parent process exits.</summary>
+    /// <summary>
+    /// Whether the process exits when its parent process does. The parent's exit is detected when standard input closes.
+    /// </summary>
     public bool EndsWithParent { get; private init; }
 
     public bool WantsHelp { get; private init; }
 
     /// <param name="shorthands">
-    /// Maps shorthand options to settings. Their values need no HOCON quoting, and repeated seed node addresses form a list.
+    /// Maps shorthand options to settings. Shorthand values need no HOCON quoting, and repeated seed node addresses form a
+    /// list.
     /// </param>
-    /// <exception cref="ArgumentException">An argument is unknown or lacks its value.</exception>
+    /// <exception cref="ArgumentException">An argument is unknown or is missing its value.</exception>
     public static HostArguments Parse(IReadOnlyList<string> arguments, string fileInKit, IReadOnlyDictionary<string, string>? shorthands = null)
     {
         var parsed = new HostArguments();

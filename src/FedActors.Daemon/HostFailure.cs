@@ -47,7 +47,7 @@ internal enum HostExit
     Usage = 2,
 
     /// <summary>
-    /// The kit, the data or the store is missing, damaged or unusable, or the peer has refused this process permanently.
+    /// The kit, the data or the store is missing, damaged or unusable, or a peer has permanently refused this process.
     /// </summary>
     Refused = 3,
 }

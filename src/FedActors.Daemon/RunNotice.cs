@@ -26,8 +26,8 @@ internal abstract record RunNotice
     public abstract string Next { get; }
 
     /// <summary>
-    /// The cause in a form that all sites may see, without other sites' names, counts or messages. Null if there is nothing to
-    /// report.
+    /// The cause in a form that can be shown to all sites, without other sites' names, counts or messages. Null if there is
+    /// nothing to report.
     /// </summary>
     public string? CauseForSites => this switch
     {
@@ -93,7 +93,7 @@ internal abstract record RunNotice
             + "that run now";
     }
 
-    /// <summary>Too few nodes can take part, and some connected nodes are configured for another model.</summary>
+    /// <summary>Too few nodes can take part, and some connected nodes are configured for a different model.</summary>
     /// <param name="Missing">The clause that states how many nodes are missing.</param>
     /// <param name="Site">
     /// One of the <paramref name="Count"/> sites that refuse the model; <paramref name="Reason"/> is that site's reason.
@@ -140,7 +140,7 @@ internal abstract record RunNotice
             + $"{Here}` starts the run without them";
     }
 
-    /// <summary>A run of analyses is missing sites that it requires by name.</summary>
+    /// <summary>A run of analyses is waiting for specific sites that it requires.</summary>
     /// <param name="All">The total number of sites in the run.</param>
     /// <param name="IsFixed">
     /// Whether the run's set of sites is already fixed, in which case the sites that are present may have answered queries.
@@ -158,7 +158,7 @@ internal abstract record RunNotice
                 + $"with the others{(IsFixed ? $"; {DifferencingRule}" : "")}");
     }
 
-    /// <summary>A run of analyses has fewer sites than its required number.</summary>
+    /// <summary>A run of analyses has fewer sites than it requires.</summary>
     public sealed record TooFewSites(IReadOnlyList<string> Here, int Needed) : RunNotice
     {
         public override string Cause => $"waiting for {Needed} sites; {Ready(Here)}";
@@ -286,7 +286,7 @@ internal abstract record RunNotice
                 + "`fedactors start FILE.conf` begins the next run"
             : $"`fedactors model export` fetches its model; `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 
-        /// <summary>Returns a sentence on how to continue an ended run, or null if it cannot be continued.</summary>
+        /// <summary>Returns a sentence that explains how to resume an ended run, or null if the run cannot be resumed.</summary>
         public static string? GoOn(RunEnd end, bool isStarted) => end.Reason switch
         {
             RunEndReason.Failed => $"Fix the cause and restart the leader: the run resumes with round {end.CommittedRounds + 1}.",

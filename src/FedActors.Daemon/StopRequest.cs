@@ -1,8 +1,8 @@
 namespace FedActors.Daemon;
 
 /// <summary>
-/// A request to stop the process, caused by Ctrl-C, SIGTERM, its parent's exit or the process itself. The first signal starts a
-/// graceful stop. A second signal or a timeout ends the process immediately.
+/// A request to stop the process, triggered by Ctrl-C, SIGTERM, the exit of the parent process, or the process itself. The
+/// first signal starts a graceful stop. A second signal or a timeout ends the process immediately.
 /// </summary>
 internal sealed class StopRequest : IDisposable
 {
@@ -29,7 +29,7 @@ internal sealed class StopRequest : IDisposable
         (_patience, _forced) = (patience, forced);
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGINT, context => OnSignal(context, "Ctrl-C")));
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => OnSignal(context, "SIGTERM")));
-        // Stop when the terminal closes. Under nohup the signal is ignored, and the runtime respects that.
+        // Stop when the terminal closes. Under nohup, SIGHUP is ignored and the .NET runtime does not call this handler.
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => OnSignal(context, "SIGHUP")));
     }
 

@@ -3,13 +3,13 @@ using FedActors.Analyses.Primitive;
 namespace FedActors.Export;
 
 /// <summary>
-/// Exports run metrics to external tools. Events are converted to metrics once, and each receiver consumes them at its own
-/// pace. Thread-safe.
+/// Exports run metrics to external tools. Events are converted to metrics once, and each receiver consumes the metrics
+/// independently. Thread-safe.
 /// </summary>
 internal sealed class RunExports : IDisposable
 {
-    // The maximum number of sites that get their own series. Each site needs a folder or a metric name, and more series would
-    // be unreadable.
+    // The maximum number of sites for which per-site series are exported. Each site needs a folder or a metric name, and charts
+    // with more series would be unreadable.
     private const int SitesMax = 200;
 
     // The maximum number of queued run events. Events are queued as they occur, and converted to metrics in batches shortly
@@ -33,10 +33,10 @@ internal sealed class RunExports : IDisposable
     /// <summary>One message for each failing receiver.</summary>
     public IEnumerable<string> Alarms => _receivers.Select(receiver => receiver.Alarm).OfType<string>();
 
-    /// <summary>Returns an instance that exports nothing, not even to the process's meters and traces.</summary>
+    /// <summary>Returns an instance that exports nothing and records no metrics or traces.</summary>
     public static RunExports Muted() => new([], _ => { }) { _isMuted = true };
 
-    /// <summary>Creates the exports that the settings and the environment specify; there may be none.</summary>
+    /// <summary>Creates the exporters, if any, that are configured in the settings and environment variables.</summary>
     /// <param name="environment">Looks up an environment variable.</param>
     /// <param name="say">Receives one warning when a receiver starts to fail.</param>
     public static RunExports Of(ExportOptions options, Func<string, string?> environment, Action<string> say)
@@ -134,9 +134,11 @@ internal sealed class RunExports : IDisposable
         }
     }
 
-    /// <summary>Exports the scripts' test metrics of the final model. Called again when more sites report.</summary>
+    /// <summary>
+    /// Exports the test metrics that the sites' scripts reported for the final model. Called again when more sites report.
+    /// </summary>
     /// <param name="endsCurves">
-    /// Whether to also append these values to their per-round series, because no round's record contains them.
+    /// Whether to also append these values to their per-round series. They are not in any round's record.
     /// </param>
     public void JudgeNamed(int round, IReadOnlyDictionary<string, double>? metrics, bool endsCurves = true)
     {
@@ -169,7 +171,7 @@ internal sealed class RunExports : IDisposable
     }
 
     /// <summary>Reports the end of the run.</summary>
-    /// <param name="trees">The final model if the run has trained trees; otherwise null.</param>
+    /// <param name="trees">A summary of the final model if the run trained boosted trees; otherwise null.</param>
     public void End(RunEnd end, TreeSummary? trees)
     {
         if (trees?.Metrics is { } metrics)
@@ -187,7 +189,7 @@ internal sealed class RunExports : IDisposable
 
     /// <summary>Reports the end of the run.</summary>
     /// <param name="model">
-    /// The digest of the last model. If the run keeps its best model, receivers get that digest instead.
+    /// The digest of the last model. If the run tracks its best model, receivers get the best model's digest instead.
     /// </param>
     public void End(RunOutcome outcome, string model)
     {

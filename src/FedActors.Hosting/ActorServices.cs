@@ -6,12 +6,12 @@ using Microsoft.Extensions.DependencyInjection;
 namespace FedActors.Hosting;
 
 /// <summary>
-/// The services that <c>services.AddAkka</c> would register for one actor system. All other services come from the host
-/// program, so that its actors can use them.
+/// The services that <c>services.AddAkka</c> would register for one actor system. All other services are resolved from the host
+/// program, so that the program's actors can use them.
 /// </summary>
 internal sealed class ActorServices : IServiceProvider
 {
-    /// <summary>The internal method that <see cref="StartAsync"/> calls.</summary>
+    /// <summary>The internal Akka.Hosting method that <see cref="StartAsync"/> calls.</summary>
     public static readonly AkkaBinding StartMethod = new("Akka.Hosting.AkkaConfigurationBuilder, Akka.Hosting", "StartAsync", typeof(ActorSystem));
 
     private readonly Dictionary<Type, Func<IServiceProvider, object>> _factories;
@@ -47,7 +47,7 @@ internal sealed class ActorServices : IServiceProvider
     }
 
     /// <summary>
-    /// Starts the actors in the same way as Akka.Hosting. Its hosted service is not used, because that service would terminate
+    /// Starts the actors in the same way as Akka.Hosting. Akka.Hosting's hosted service is not used, because it would terminate
     /// the host with exit code -1 whenever the member leaves the cluster.
     /// </summary>
     public Task StartAsync() => Start(this.GetRequiredService<AkkaConfigurationBuilder>(), System);

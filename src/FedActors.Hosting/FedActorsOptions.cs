@@ -14,9 +14,9 @@ public sealed class FedActorsOptions
     public string? Kit { get; set; }
 
     /// <summary>
-    /// Overrides for the configuration file, each <c>path=value</c> as with <c>--set</c>; the last value for a setting wins.
-    /// They take precedence over the <c>FedActors</c> section of the program's configuration, in which
-    /// <c>FedActors:Node:ExitWhenRunEnds</c> means <c>node.exit-when-run-ends</c>.
+    /// Overrides for the configuration file, each in the form <c>path=value</c>, as for <c>--set</c>; the last value for a
+    /// setting wins. They take precedence over the <c>FedActors</c> section of the program's configuration, in which, for
+    /// example, <c>FedActors:Node:ExitWhenRunEnds</c> corresponds to <c>node.exit-when-run-ends</c>.
     /// </summary>
     public IList<string> Settings { get; } = [];
 
@@ -25,8 +25,8 @@ public sealed class FedActorsOptions
     internal List<IAnalysisMethod> Methods { get; } = [];
 
     /// <summary>
-    /// Installs an analysis method, which runs select by its kind. Every seed node and every participating node must install
-    /// it.
+    /// Installs an analysis method. Runs refer to the method by its kind. It must be installed on every seed node and every
+    /// participating node.
     /// </summary>
     public FedActorsOptions AddAnalysis(IAnalysisMethod method)
     {
@@ -37,7 +37,7 @@ public sealed class FedActorsOptions
 
     /// <summary>
     /// Adds your actors to the member's actor system, as <c>services.AddAkka</c> does. The actors start before the member joins
-    /// the cluster. They start again whenever the member is evicted, for example after a long disconnection.
+    /// the cluster. They are restarted whenever the member is evicted from the cluster, for example after a long disconnection.
     /// </summary>
     /// <param name="configure">Called each time the actor system starts.</param>
     public FedActorsOptions AddAkka(Action<AkkaConfigurationBuilder> configure) => AddAkka((akka, _) => configure(akka));

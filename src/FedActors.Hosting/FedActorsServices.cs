@@ -35,8 +35,8 @@ public static class FedActorsServices
         });
 
     /// <summary>
-    /// Runs a seed node in this host. Actors added here can reach the actors at all sites. The health check <c>fedactors</c>
-    /// reports the seed node's state.
+    /// Runs a seed node in this host. Actors added to the seed node can reach the actors at all sites. The health check
+    /// <c>fedactors</c> reports the seed node's state.
     /// </summary>
     /// <inheritdoc cref="AddFedActorsNode"/>
     public static IServiceCollection AddFedActorsSeed(this IServiceCollection services, Action<FedActorsOptions>? configure = null) =>

@@ -62,7 +62,7 @@ internal sealed class HostedMember(
         // Use the exit code that a standalone process would have.
         Environment.ExitCode = exit == HostExit.Done ? Environment.ExitCode : (int)exit;
 
-        // Wait until the host has started, because stopping a web server during its startup throws an exception that aborts the
+        // Wait until the host has started, because stopping a web server during startup throws an exception that aborts the
         // program.
         WaitHandle.WaitAny(_startedOrStopping);
     }

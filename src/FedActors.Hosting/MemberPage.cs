@@ -40,11 +40,12 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
 
     public Task TellAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageData}{context.Request.QueryString}");
 
-    /// <summary>Serves the report. The seed node refuses this request for a node's certificate.</summary>
+    /// <summary>Serves the study report. The seed node refuses this request if it is made with a node's certificate.</summary>
     public Task ReportAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageReport}{context.Request.QueryString}");
 
     /// <summary>
-    /// Serves the site's page, its CSV export or its version token. These exist only on a node, not on a seed node.
+    /// Serves the site's page, the CSV export of the site's log, or the page's version token. These are available only on a
+    /// node, not on a seed node.
     /// </summary>
     public async Task ShowSiteAsync(HttpContext context, string path)
     {

@@ -9,7 +9,7 @@ internal sealed class MemberStanding : IHealthCheck
     private volatile Work _work = new("this member has not taken part in a round yet");
     private volatile string? _seedTrouble = "this seed node is neither leader nor standby yet", _end;
 
-    /// <summary>The seed node's address. Null for a node, and before the seed node is serving.</summary>
+    /// <summary>The seed node's address. Null if the member is a node, or if the seed node has not started serving yet.</summary>
     public string? Address { get; private set; }
 
     /// <summary>A node's connection state. Null for a seed node, whose state is derived from its log events.</summary>

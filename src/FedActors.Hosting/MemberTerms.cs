@@ -14,7 +14,7 @@ namespace FedActors.Hosting;
 /// <param name="Contact">The node's connection state, or null for a seed node.</param>
 internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, HostExit> Run, SeedContact? Contact = null)
 {
-    /// <summary>The requests and the log of a node's site, or null for a seed node.</summary>
+    /// <summary>The site's approval requests and log, or null for a seed node.</summary>
     public SiteRecords? Site { get; init; }
 }
 

@@ -12,7 +12,8 @@ namespace FedActors.Hosting;
 
 /// <summary>
 /// The actors that a program adds through Akka.Hosting, and their registry. Akka.Hosting assumes one actor system for a host's
-/// lifetime. Here each restart of the member gets new services, and the registry refers to the current actor system.
+/// lifetime, so this class creates new services each time the member restarts. The registry always refers to the current actor
+/// system.
 /// </summary>
 internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvider>? configure, IServiceProvider program) : IOwnActors, IReadOnlyActorRegistry
 {
@@ -20,7 +21,7 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
 
     private volatile ActorServices? _services;
 
-    /// <summary>Sends the actors' log to the program's log, and turns off Akka's own verbose messages at INFO level.</summary>
+    /// <summary>Forwards the actors' log messages to the program's log, and turns off Akka's verbose INFO messages.</summary>
     public string Settings => """
         akka {
           loggers = ["Akka.Hosting.Logging.LoggerFactoryLogger, Akka.Hosting"]

@@ -4,8 +4,8 @@ using Akka.Hosting;
 namespace FedActors.Hosting;
 
 /// <summary>
-/// Resolves an actor by its registry key on every use. Akka.Hosting's implementation caches the first reference, which is dead
-/// after the actor system restarts.
+/// Resolves an actor by its registry key on every use. Akka.Hosting's implementation caches the first reference, which becomes
+/// invalid when the actor system restarts.
 /// </summary>
 internal sealed class PresentActor<TActor>(IReadOnlyActorRegistry registry) : IRequiredActor<TActor>
 {

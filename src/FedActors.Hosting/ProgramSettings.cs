@@ -44,7 +44,7 @@ internal static partial class ProgramSettings
     /// </summary>
     private static string Name(string key) => char.IsUpper(key[0]) ? Humps().Replace(key, "$1-$2").ToLowerInvariant() : key;
 
-    // Converts a configuration value to HOCON. All values are strings, and .NET capitalises booleans.
+    // Converts a configuration value to HOCON. .NET configuration values are always strings, and Booleans may be capitalised.
     private static string Text(string? value) => value is "True" or "False" or "TRUE" or "FALSE" ? value.ToLowerInvariant() : $"\"{JsonEncodedText.Encode(value ?? "")}\"";
 
     [GeneratedRegex("([a-z0-9])([A-Z])")]

@@ -1,8 +1,8 @@
 namespace FedActors.Daemon.Logging;
 
 /// <summary>
-/// Logs a kit's warnings at startup and then daily, because a long-running process may start before a certificate is close to
-/// expiry.
+/// Logs certificate warnings for a kit at startup and then daily, because a certificate may approach its expiry date while the
+/// process is running.
 /// </summary>
 internal sealed class DailyCheck : IDisposable
 {

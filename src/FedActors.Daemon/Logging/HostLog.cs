@@ -6,8 +6,8 @@ namespace FedActors.Daemon.Logging;
 
 /// <summary>
 /// The <see cref="ILogger"/> of a seed node or node process. Writes one line for each entry, as text or JSON. A dedicated
-/// thread does the writing, so that a slow reader or a full disk never blocks an actor. Lines that overflow its queue are
-/// counted and reported later.
+/// thread does the writing, so that a slow reader or a full disk never blocks an actor. If the queue overflows, lines are
+/// dropped and their number is reported later.
 /// </summary>
 internal sealed class HostLog : ILogger, IDisposable
 {

@@ -1,13 +1,15 @@
 namespace FedActors.Daemon.Logging;
 
-/// <summary>Logging helpers for seed nodes and nodes. Each entry has a stable event name, a text and fields.</summary>
+/// <summary>
+/// Logging helpers for seed nodes and nodes. Each entry has a stable event name, a message and structured fields.
+/// </summary>
 internal static class LogEvents
 {
     private const int TextMax = 2000;
 
     /// <param name="name">A stable kebab-case event name that programs can match.</param>
     /// <param name="text">The human-readable text. It is never interpreted as a message template.</param>
-    /// <param name="fields">The same information for programs, as strings, numbers or booleans.</param>
+    /// <param name="fields">Machine-readable fields for the entry, with string, numeric or Boolean values.</param>
     public static void Event(this ILogger log, LogLevel level, string name, string text, params ReadOnlySpan<(string Name, object? Value)> fields)
     {
         if (!log.IsEnabled(level))
@@ -39,7 +41,8 @@ internal static class LogEvents
         log.IsEnabled);
 
     /// <summary>
-    /// Reduces text to one line without control characters, because names and reasons come from other processes.
+    /// Reduces text to one line without control characters, because log text can include names and messages from other
+    /// processes.
     /// </summary>
     public static string OneLine(string text) => ShownText.OneLine(text, TextMax, ' ');
 }

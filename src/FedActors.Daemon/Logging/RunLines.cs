@@ -6,7 +6,7 @@ namespace FedActors.Daemon.Logging;
 /// </summary>
 internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int roundsMax)
 {
-    // Limits the rate of round lines, because a run without training can commit hundreds of rounds a second.
+    // Limits how often rounds are logged, because a run without training can commit hundreds of rounds a second.
     private static readonly TimeSpan RoundLineEvery = TimeSpan.FromMilliseconds(100);
 
     // The backoff for repeated warnings. A failed commit is retried every second, and a site can decline every round, so a
@@ -114,7 +114,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
 
     private void OnTrouble(Instant now, RunEvent.JournalTrouble trouble)
     {
-        // The reason usually already ends with the recommended action, so the warning appends no advice.
+        // The failure reason usually ends with a recommended action, so no advice is appended to the warning.
         _storeTrouble = trouble.Reason;
         if (News(now, trouble.Reason) is not null)
         {

@@ -99,8 +99,8 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
     private void Log(string what, IEnumerable<JsonObject> entries) => Change("runs/log-batch", new JsonObject { [what] = new JsonArray([.. entries]) });
 
     /// <summary>
-    /// Sends a change to the MLflow run. If a user has deleted that run, further changes are dropped so that they do not block
-    /// the export of later runs.
+    /// Sends an update for the MLflow run. If a user has deleted that run, further updates are dropped so that they do not
+    /// block the export of later runs.
     /// </summary>
     private void Change(string path, JsonObject body)
     {

@@ -29,8 +29,8 @@ internal sealed class MlflowServer(MlflowSettings settings) : IDisposable
     public JsonNode Post(string path, JsonObject body) => Ask(path, body)!;
 
     /// <summary>
-    /// Returns the ID of the configured experiment. An experiment that is configured by name only is created if it does not
-    /// exist.
+    /// Returns the ID of the configured experiment. If the experiment is specified by name instead of ID, it is created if
+    /// necessary.
     /// </summary>
     public string Experiment()
     {

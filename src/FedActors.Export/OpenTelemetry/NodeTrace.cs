@@ -10,7 +10,7 @@ internal sealed class NodeTrace
 {
     private volatile ClientMessage.TrainTask? _task;
 
-    /// <summary>Sets the training task that the next spans belong to.</summary>
+    /// <summary>Sets the training task that subsequent spans belong to.</summary>
     public void Ask(ClientMessage.TrainTask? task) => _task = task;
 
     /// <summary>Starts a span for a round, or returns null if there is no listener.</summary>

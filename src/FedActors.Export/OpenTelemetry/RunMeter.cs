@@ -8,7 +8,7 @@ internal static class RunMeter
 {
     private static readonly Meter s_meter = new(Telemetry.Name);
 
-    // The gauge that every round has. Other gauges are created on first use.
+    // The gauge that is set for every round. Other gauges are created on first use.
     private static readonly Gauge<double> s_first = s_meter.CreateGauge<double>("fedactors.run.seconds", "s");
     private static readonly Dictionary<string, Gauge<double>> s_gauges = new() { ["seconds"] = s_first };
 

@@ -13,7 +13,7 @@ internal static class Telemetry
     /// <summary>Starts the export.</summary>
     /// <param name="service">The service name, such as <c>fedactors-seed</c>.</param>
     /// <param name="environment">Looks up an environment variable.</param>
-    /// <param name="log">A log to export as well, or null.</param>
+    /// <param name="log">A log whose entries are also exported, or null.</param>
     /// <returns>
     /// An object that flushes and stops the export when disposed. Null if no collector is configured; OpenTelemetry is then not
     /// loaded.

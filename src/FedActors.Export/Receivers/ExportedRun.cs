@@ -5,7 +5,7 @@ internal sealed class ExportedRun
 {
     public required FederationOptions Options { get; init; }
 
-    /// <summary>Returns a site's name.</summary>
+    /// <summary>Returns the name of the site with the given client ID.</summary>
     public Func<ClientId, string> NameOf { get; init; } = client => $"{client}";
 
     /// <summary>
@@ -15,8 +15,8 @@ internal sealed class ExportedRun
     public Func<int, int, IReadOnlyList<RoundRecord>> Read { get; set; } = (_, _) => [];
 
     /// <summary>
-    /// Whether <see cref="Read"/> also returns the rounds that this process commits. If not, those rounds stay in memory until
-    /// a slow receiver accepts them.
+    /// Whether <see cref="Read"/> also returns the rounds that this process commits. If not, those rounds are kept in memory
+    /// until the receivers have accepted them.
     /// </summary>
     public bool ReadsEveryRound { get; init; }
 
@@ -31,7 +31,7 @@ internal sealed class ExportedRun
     /// <summary>The time at which this process started or resumed the run.</summary>
     internal DateTimeOffset StartedAt { get; } = TimeProvider.System.GetUtcNow();
 
-    /// <summary>The digest of the best model, if the run keeps one and this process has committed a round.</summary>
+    /// <summary>The digest of the best model, if the run tracks its best model and this process has committed a round.</summary>
     internal Sha256Digest? Best { get; set; }
 
     /// <summary>
@@ -47,7 +47,8 @@ internal sealed class ExportedRun
     } = true;
 
     /// <summary>
-    /// The hash of the first record, which identifies the run regardless of its name. Null before the first commit.
+    /// The hash of the run's first journal record, which identifies the run regardless of its name. Null before the first
+    /// commit.
     /// </summary>
     internal Sha256Digest? Identity
     {

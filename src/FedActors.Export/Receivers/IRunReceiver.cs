@@ -9,14 +9,15 @@ internal interface IRunReceiver : IDisposable
     string Name { get; }
 
     /// <summary>
-    /// The number of responses received; one delivery may need several requests. This property is read from another thread.
+    /// The number of responses received from the external system; one delivery may need several requests. This property is read
+    /// from another thread.
     /// </summary>
     long Answers => 0;
 
     /// <summary>How long shutdown waits for the next response or delivery.</summary>
     TimeSpan SilenceMax => TimeSpan.FromSeconds(4);
 
-    /// <summary>Prepares for a run, part of which an earlier process may already have exported.</summary>
+    /// <summary>Prepares to export a run. An earlier process may already have exported part of the run.</summary>
     /// <returns>The last round for which the receiver has all metrics, or 0.</returns>
     int Begin(ExportedRun run);
 

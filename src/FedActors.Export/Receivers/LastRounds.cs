@@ -7,7 +7,9 @@ internal sealed class LastRounds
 {
     private readonly Dictionary<string, int> _last = [];
 
-    /// <summary>The last round that is known to be complete, or 0. The next round may lack some metrics.</summary>
+    /// <summary>
+    /// The last round whose metrics are known to be fully stored, or 0. The following round may be missing some metrics.
+    /// </summary>
     /// <remarks>
     /// The value is derived from the update count, which every round's record has. Per-site and final-model metrics are
     /// unsuitable, because they may be written before earlier rounds have been read from the journal.

@@ -10,8 +10,8 @@ internal sealed class ReceiverQueue : IDisposable
     private const int FiguresMax = 1000, ReadMax = 125;
     private const string Missing = "The run's last metrics were not exported";
 
-    // The batching delays. A large batch costs a receiver little more than a single item. The first batch is sent sooner,
-    // because the user is waiting to see it.
+    // The batching delays. Delivering a large batch costs little more than delivering a single item. The first batch is sent
+    // sooner, so that the user sees results quickly.
     private static readonly TimeSpan FirstTogether = TimeSpan.FromSeconds(1), Together = TimeSpan.FromSeconds(5), RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FiguresEndMax = TimeSpan.FromMinutes(5);
 
@@ -130,7 +130,7 @@ internal sealed class ReceiverQueue : IDisposable
         }
     }
 
-    /// <summary>Marks the run as ended at the receiver even though some metrics could not be delivered.</summary>
+    /// <summary>Marks the run as ended in the receiver, even though some metrics could not be delivered.</summary>
     private void EndWithoutFigures(News[] left)
     {
         try

@@ -3,11 +3,13 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Export.SitePages;
 
 /// <summary>
-/// A site's own web page, which shows the site's requests and log from the node's files. The page is served alongside the
-/// dashboard, which comes from a seed node. The caller handles access control. Thread-safe.
+/// The web page on which a site's staff see its approval requests and log, read from the node's files. The page is served
+/// alongside the dashboard, which comes from a seed node. The caller handles access control. Thread-safe.
 /// </summary>
 /// <param name="name">The site's name in its certificate.</param>
-/// <param name="mayDecide">Whether the page has buttons for deciding on requests. If false, the page is read-only.</param>
+/// <param name="mayDecide">
+/// Whether the page has buttons for approving or rejecting requests. If false, the page is read-only.
+/// </param>
 internal sealed class SitePage(SiteRecords site, string name, string federation, bool mayDecide)
 {
     public const string Path = "/site", CsvPath = "/site-log.csv", VersionPath = "/site-version";
@@ -29,8 +31,8 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         + (policy is null ? "" : $", {policy}");
 
     /// <summary>
-    /// Inserts a link to the site's page into the dashboard, or into the notice that no seed node responds. The node inserts
-    /// the link because seed nodes have no information about site pages.
+    /// Inserts a link to the site's page into the dashboard, or into the error page shown if no seed node responds. The node
+    /// inserts the link because seed nodes have no information about site pages.
     /// </summary>
     public static byte[] WithLink(byte[] runPage)
     {
@@ -82,8 +84,8 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
     });
 
     /// <summary>
-    /// Whether a request comes from a script instead of a navigation. Browsers set the Sec-Fetch headers, and scripts cannot
-    /// forge them.
+    /// Whether a request was made by a script instead of by browser navigation. Browsers set the Sec-Fetch headers, and scripts
+    /// cannot forge them.
     /// </summary>
     private static bool IsFromScript(HttpRequest request) =>
         request.Headers.ContainsKey("Sec-Fetch-Site") && request.Headers["Sec-Fetch-Mode"] != "navigate";

@@ -74,7 +74,9 @@ internal static class SitePageAssets
         }
         """ + SharedStyle.Css;
 
-    /// <summary>Shows a notice when the requests have changed. The page also works without scripts.</summary>
+    /// <summary>
+    /// A script that shows a notice when the approval requests have changed. The page also works without JavaScript.
+    /// </summary>
     public const string Script = """
         'use strict';
         setInterval(async () => {

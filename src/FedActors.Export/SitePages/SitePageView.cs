@@ -10,7 +10,7 @@ internal sealed record SitePageView(
     string Name, string Federation, IReadOnlyList<RequestStatus> Requests, SiteLogQuery Query,
     IReadOnlyList<SiteLogEntry> Entries)
 {
-    /// <summary>Why the last decision was not recorded.</summary>
+    /// <summary>The reason why the last approval decision could not be recorded.</summary>
     public string? Problem { get; init; }
 
     public IReadOnlyList<string> Notes { get; init; } = [];

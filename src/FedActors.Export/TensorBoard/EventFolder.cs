@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace FedActors.Export.TensorBoard;
 
 /// <summary>
-/// A folder that TensorBoard shows as one series in each chart. This process writes its own file there and leaves the files of
-/// earlier processes unchanged.
+/// A folder that TensorBoard shows as one series in each chart. This process writes a new event file in the folder and leaves
+/// the files of earlier processes unchanged.
 /// </summary>
 internal sealed class EventFolder
 {
@@ -37,7 +37,7 @@ internal sealed class EventFolder
         Directory.Exists(path) ? Directory.EnumerateFiles(path, "*tfevents*").Order(StringComparer.Ordinal) : [];
 
     /// <summary>
-    /// Appends the metrics that the folder does not have yet. If the disk is full, none of the metrics is recorded as written.
+    /// Appends the metrics that are not yet in the folder. If the disk is full, none of the metrics is marked as written.
     /// </summary>
     public void Write(IEnumerable<News.Measured> news)
     {

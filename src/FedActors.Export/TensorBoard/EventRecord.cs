@@ -12,10 +12,10 @@ internal static class EventRecord
     private const string FileVersion = "brain.Event:2";
     private const int HeadBytes = 12, TailBytes = 4;
 
-    // An upper bound for a scalar record. A larger length indicates corruption.
+    // The maximum length of a scalar record. A larger length indicates corruption.
     private const int LengthMax = 1 << 20;
 
-    // An upper bound for the size of a message in bytes, excluding its text.
+    // An upper bound on the size of a message in bytes, excluding its string field.
     private const int FieldsBytesMax = 64;
 
     public static byte[] Version(double wallTime) => Frame(FileVersion, output =>

@@ -55,7 +55,7 @@ internal sealed class TensorBoardFiles(string directory) : IRunReceiver
         return _folders.TryGetValue(path, out EventFolder? known) ? known : _folders[path] = new EventFolder(path, _run);
     }
 
-    /// <summary>Makes a name safe as a folder name. Names are untrusted and must not escape the directory.</summary>
+    /// <summary>Converts a name to a safe folder name. Names are untrusted and must not allow path traversal.</summary>
     private static string NameOf(string name) =>
         name.Length <= FileNames.LengthMax / 2 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.') && !name.StartsWith('.') && !FileNames.IsReservedByWindows(name)
             ? name : FileNames.Distinct(name);

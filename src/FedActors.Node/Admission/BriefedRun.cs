@@ -1,12 +1,14 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Determines the run that a seed node's step announcement (<c>RunBrief</c>) belongs to. This is necessary because the steps
-/// that sum column statistics and test scores have their own run names.
+/// Determines the run that a seed node's step announcement (<c>RunBrief</c>) belongs to. The steps that sum column statistics
+/// and test scores are announced under sub-run names instead of the run's name.
 /// </summary>
 internal static class BriefedRun
 {
-    /// <summary>Returns the description that the site must accept, or null if the seed nodes send none for this step.</summary>
+    /// <summary>
+    /// Returns the run description that the site must accept, or null if the seed nodes send no description for this step.
+    /// </summary>
     public static RunDescription? DescriptionOf(RunBrief brief) =>
         brief.Description is { } said && (brief.Stage is RunStage.Sum or RunStage.AddScores || said.Run == brief.Run
             || (brief.Stage is RunStage.TrainFold or RunStage.ScoreFolds && said.Covers(brief.Run)))

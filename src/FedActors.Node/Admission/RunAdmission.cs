@@ -1,8 +1,8 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Holds the site's decision on the current run of one lane (the run queue or a concurrent run). Reviews the run again when
-/// necessary, and logs each change of the decision. Not thread-safe.
+/// Holds the site's decision on a concurrent run, or on the current run of the run queue. Reviews the run again when necessary,
+/// and logs each change of the decision. Not thread-safe.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, TimeProvider time) : IDisposable
@@ -14,9 +14,7 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
     private (string Run, Sha256Digest? Digest)? _requested;
     private (SiteDecision Decision, string? Why)? _decided;
 
-    /// <summary>
-    /// Returns the site's decision on a run. This method reads the site's data if the run is new, so it can be slow.
-    /// </summary>
+    /// <summary>Returns the site's decision on a run. For a new run, this method reads the site's data and can be slow.</summary>
     public SiteRun Consider(string run, RunDescription? description)
     {
         if (_present is not null && _present.Run != run)

@@ -5,16 +5,16 @@ internal sealed class RunData : IDisposable
 {
     private SiteRows? _opened;
 
-    /// <summary>The selected rows; null if the data are not the site's own table.</summary>
+    /// <summary>The selected rows; null if the data do not come from a table at the site.</summary>
     public SiteRows? Rows { get; private set; }
 
-    /// <summary>The rows of a run of analyses; null for a training run.</summary>
+    /// <summary>The rows that a run of analyses uses; null for a training run.</summary>
     public SiteStudy? Study { get; set; }
 
     /// <summary>Whether the node reads the data itself and can therefore describe them.</summary>
     public bool IsDescribed => this is not { Rows: null, Pictures: null, Study: null };
 
-    /// <summary>The schema that the site infers from its own images; null if it has no images.</summary>
+    /// <summary>The schema inferred from the site's images; null if the site has no images.</summary>
     public Schema? Pictures { get; private init; }
 
     /// <summary>See <see cref="LabelledImages.CountByClass"/>.</summary>
@@ -28,7 +28,8 @@ internal sealed class RunData : IDisposable
         && (data.IsTable || data.Source == DataSource.Pictures);
 
     /// <summary>
-    /// Whether each run selects the node's data or determines how they are read. If so, the data cannot be prepared in advance.
+    /// Whether the selection of the node's data, or the way they are read, depends on the run. If so, the data cannot be
+    /// prepared in advance.
     /// </summary>
     public static bool DependsOnRun(NodeOptions node, bool hasTrainer) =>
         node.DataSets.Count > 0 || (!hasTrainer && FollowsSchema(node));
@@ -70,7 +71,8 @@ internal sealed class RunData : IDisposable
     public void Dispose() => _opened?.Dispose();
 
     /// <summary>
-    /// Opens the table with the label column named in the run's schema. If the site has no such column, its own label is used.
+    /// Opens the table with the label column named in the run's schema. If the table has no such column, the site's configured
+    /// label column is used.
     /// </summary>
     private static SiteRows OpenTable(DataOptions data, DataRequest request, SchemaLabel? label)
     {
@@ -95,7 +97,7 @@ internal sealed class RunData : IDisposable
     }
 
     /// <summary>
-    /// Rejects a request that selects rows or columns, because selection works only on a site's own table. The request is
+    /// Rejects a request that selects rows or columns, because selection is supported only for a site's table. The request is
     /// accepted if the node's configuration already makes the same selection.
     /// </summary>
     private static void RequireNoChoice(DataOptions data, DataRequest request)

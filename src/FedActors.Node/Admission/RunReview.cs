@@ -84,8 +84,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     }
 
     /// <param name="ofRows">
-    /// The reason why the row filter was rejected, or null. The reason reveals information about the rows, so a site with
-    /// manual approval discloses it only after approval.
+    /// The reason why the row filter was rejected, or null. The reason reveals information about the rows, so a site that
+    /// requires manual approval discloses it only after the run is approved.
     /// </param>
     private RunData Read(NodeOptions options, RunDescription? description, out RunRefusal? ofRows)
     {

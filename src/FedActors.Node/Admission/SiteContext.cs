@@ -8,7 +8,9 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public RunLimit Limit { get; } = new(Options.RunsMax);
 
-    /// <summary>Stores and logs a result that stays at the site. A failure to store the result does not affect the run.</summary>
+    /// <summary>
+    /// Stores and logs a result that must not leave the site. A failure to store the result does not affect the run.
+    /// </summary>
     public void Keep(string run, AnalysisResult result, ILogger log)
     {
         try

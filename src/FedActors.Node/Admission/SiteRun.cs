@@ -16,7 +16,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     public string DataSet => description?.Data.Set ?? SiteRequest.DefaultDataSet;
 
     /// <summary>
-    /// The node's options, adjusted to the rows that the run selects. For images, only the run's test share and split method
+    /// The node's options, adjusted to the rows that the run selects. For images, only the run's test fraction and split method
     /// are applied.
     /// </summary>
     public NodeOptions Options => options with
@@ -49,7 +49,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// </summary>
     public RunRefusal? Refusal { get; init; }
 
-    /// <summary>Returns the current manual decision; null if the site does not require approval.</summary>
+    /// <summary>Returns the approver's current decision; null if the site does not require manual approval.</summary>
     public Func<Verdict?>? Approval { get; init; }
 
     /// <summary>
@@ -77,7 +77,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
         _ => new() { Decision = IsReady ? Acceptance.Accepted : Acceptance.Considering },
     };
 
-    /// <exception cref="IOException">The used rows could not be recorded.</exception>
+    /// <exception cref="IOException">The rows that the run uses could not be recorded.</exception>
     public void PrepareUpdate()
     {
         if (!_isClaimRecorded)
@@ -99,9 +99,11 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 /// <param name="ForSite">A sentence for the site's own logs, with the fix.</param>
 internal sealed record RunRefusal(string ForOperator, string ForSite)
 {
-    /// <summary>Whether the cause is in the data, which can be corrected while the node is running.</summary>
+    /// <summary>Whether the refusal is caused by the site's data, which can be corrected while the node is running.</summary>
     public bool MayPass { get; init; }
 
-    /// <summary>Whether the only cause is the node's run limit, so that the run waits for its turn.</summary>
+    /// <summary>
+    /// Whether the run is refused only because of the node's run limit, in which case it waits for a free slot.
+    /// </summary>
     public bool IsOfLimit { get; init; }
 }

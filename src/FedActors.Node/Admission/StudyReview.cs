@@ -10,7 +10,10 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
     private AnalysisNeeds Needs => field ??= StudyNeeds.Of(_plan, _methods);
 
-    /// <summary>Returns the reason why the site declines the run without reading its data, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the reason for declining the run that can be determined without reading the site's data, or null if there is no
+    /// such reason.
+    /// </summary>
     public RunRefusal? Validate()
     {
         if (options.SiteName is { } own && description.Sites?.Contains(own) == false)
@@ -61,8 +64,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         return new RunData { Study = new SiteStudy(table, entry) };
     }
 
-    /// <summary>Completes an approval request with the site-specific details of its analyses.</summary>
-    /// <param name="hasRows">False if the row filter failed and the study's rows were read unfiltered.</param>
+    /// <summary>Adds the site-specific details of the analyses to an approval request.</summary>
+    /// <param name="hasRows">False if the row filter was rejected and the study's rows were read unfiltered.</param>
     public SiteRequest Complete(SiteRequest request, SiteStudy study, StudyHistory history, bool hasRows)
     {
         string[] columns = [.. study.Table.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)];

@@ -1,10 +1,12 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Decides whether a session may start, for a node that needs no schema. The node connects immediately and reviews whichever
-/// run the seed node names in its welcome message.
+/// Decides whether a session may start on a node that needs no schema. The node connects immediately and reviews whichever run
+/// the seed node names in its welcome message.
 /// </summary>
-/// <param name="rereads">Whether to close the gate when the next run starts, which makes the node read its data again.</param>
+/// <param name="rereads">
+/// Whether to stop admitting sessions when the next run starts, so that the node reads its data again.
+/// </param>
 /// <param name="ended">Called if a run ends while the site is not taking part in it.</param>
 /// <param name="started">
 /// The model options with which the script was started; null if the node does not train with a script.
@@ -17,7 +19,8 @@ internal sealed class EveryRunGate(
     private SiteRun? _examined;
 
     /// <summary>
-    /// Whether the gate closed because the script was started with other settings or arguments than the run requires.
+    /// Whether sessions are no longer admitted because the run requires different script settings or arguments from those that
+    /// the script was started with.
     /// </summary>
     public bool NeedsOtherScript { get; private set; }
 
@@ -29,7 +32,7 @@ internal sealed class EveryRunGate(
             : (await exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, cancellation))?.Description;
         if (description?.Digest() != terms.Description || (description is not null && description.Run != terms.RunId))
         {
-            // The run has changed since the welcome message, or no seed node responded.
+            // Either the run has changed since the seed node's welcome message, or no seed node responded.
             _examined = null;
             return false;
         }

@@ -19,7 +19,7 @@ internal sealed class ExitSession(
     private (SiteRun? Part, TaskKey Key, SecAggStage Stage) _secured;
     private (SiteRun? Part, long Examples) _greeted;
 
-    /// <summary>The metrics that the site may disclose in addition to updates, given its number of rows.</summary>
+    /// <summary>The metrics that the site may disclose in addition to updates, based on the site's row count.</summary>
     public MetricsPolicy Metrics => metrics;
 
     /// <summary>Receives the seed node's messages that pass validation.</summary>
@@ -85,7 +85,7 @@ internal sealed class ExitSession(
     public Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) =>
         link.ModelAsync(model, cancellation);
 
-    /// <summary>Asks the seed nodes which model a run exports.</summary>
+    /// <summary>Asks the seed nodes which of a run's models is the exported model.</summary>
     public Task<ModelPlace> PlaceAsync(string run, CancellationToken cancellation) =>
         exit.ModelAsync(run, link.Seeds, cancellation);
 
@@ -121,7 +121,8 @@ internal sealed class ExitSession(
 
     /// <summary>
     /// Describes how a task deviates from the accepted run, or returns null if it does not. Tasks must match the run
-    /// description only if the run has analyses or was approved manually. The site's policy checks every task separately.
+    /// description only if the run has analyses or was approved manually. Every task is checked separately against the site's
+    /// policy.
     /// </summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
@@ -185,7 +186,7 @@ internal sealed class ExitSession(
     }
 
     /// <param name="update">
-    /// The update, or null if the message has no body because the body was already sent or stays at the site.
+    /// The update, or null if the message carries no update because the update was already sent or is kept at the site.
     /// </param>
     private bool Record(SiteRun part, TaskKey key, UpdateNote note, LocalUpdate.Ready? update)
     {

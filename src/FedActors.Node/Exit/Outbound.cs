@@ -8,7 +8,7 @@ namespace FedActors.Node.Exit;
 /// </summary>
 internal static partial class Outbound
 {
-    /// <param name="metrics">The metrics that the site may disclose, given its number of rows.</param>
+    /// <param name="metrics">The metrics that the site may disclose, based on the site's row count.</param>
     public static AggregatorMessage Of(AggregatorMessage message, MetricsPolicy metrics) => message switch
     {
         AggregatorMessage.Hello hello => new AggregatorMessage.Hello(metrics.Release(hello.Examples), hello.Working,
@@ -59,8 +59,8 @@ internal static partial class Outbound
     }
 
     /// <summary>
-    /// Removes exception text from a failure reason, because any exception, such as one from a user's strategy, can quote a
-    /// data row.
+    /// Removes exception text from a failure reason, because an exception message, for example from a user-defined strategy,
+    /// can quote a data row.
     /// </summary>
     private static string WithoutException(string reason) =>
         Exception().Match(reason) is { Success: true } found

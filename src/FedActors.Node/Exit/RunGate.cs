@@ -9,7 +9,8 @@ internal abstract class RunGate : ISessionGate
     public SiteRun? Part { get; protected set; }
 
     /// <summary>
-    /// Completes when the node must prepare again, because another run has started or this run is no longer accepted.
+    /// Completes when the node must prepare its task again, because another run has started or the site no longer accepts this
+    /// run.
     /// </summary>
     public Task Closed => _closed.Task;
 

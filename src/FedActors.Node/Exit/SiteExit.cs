@@ -5,9 +5,9 @@ namespace FedActors.Node.Exit;
 
 /// <summary>
 /// The only path from a node to the seed nodes. It discloses nothing about the site's data until the site has accepted the run,
-/// applies the policy and the disclosure threshold, and logs each disclosure before sending it. Sessions use its
-/// <see cref="ExitSession"/>s. The run queue and each concurrent run have their own instance, and all instances write to the
-/// same log.
+/// applies the policy and the disclosure threshold, and logs each disclosure before sending it. Each session goes through an
+/// <see cref="ExitSession"/>. There is one instance for the run queue and one for each concurrent run, and all instances write
+/// to the same log.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class SiteExit(
@@ -36,7 +36,7 @@ internal sealed class SiteExit(
     public bool IsConcurrent => lane.Length > 0;
 
     /// <summary>
-    /// A value that changes whenever the leader has been unreachable or was replaced. After such a change, the leader may be
+    /// A value that changes whenever the leader becomes unreachable or is replaced. After such a change, the leader may be
     /// running a different release.
     /// </summary>
     public (int Misses, Uri? Leader) SeedsSeen => (transport.Contact.Misses, _seeds.Leader);
@@ -74,7 +74,8 @@ internal sealed class SiteExit(
     }
 
     /// <summary>
-    /// Sends the site's columns, categories and classes, or a notice that the site withholds them. Returns the run's next step.
+    /// Sends a description of the site's columns, categories and classes, or a notice that the site withholds them. Returns the
+    /// run's next step.
     /// </summary>
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
@@ -174,7 +175,7 @@ internal sealed class SiteExit(
     }
 
     /// <summary>Reports a model's performance on the site's test rows, as far as the policy allows.</summary>
-    /// <param name="metrics">The metrics that both the site and the run allow.</param>
+    /// <param name="metrics">The metrics that are allowed by both the site's policy and the run's settings.</param>
     public async Task ReportAsync(
         SiteRun part, MetricsPolicy metrics, CentreReport found, IReadOnlyList<Uri> known, CancellationToken cancellation)
     {
@@ -198,7 +199,7 @@ internal sealed class SiteExit(
         }
     }
 
-    /// <summary>Asks the seed nodes which model a run exports.</summary>
+    /// <summary>Asks the seed nodes which of a run's models is the exported model.</summary>
     public Task<ModelPlace> ModelAsync(string run, IReadOnlyList<Uri> known, CancellationToken cancellation) =>
         SeedsAt(known).ModelAsync(run, cancellation: cancellation);
 
@@ -210,8 +211,8 @@ internal sealed class SiteExit(
         new(time.GetUtcNow(), SiteLogEvent.Release, kind, summary) { Run = part.Run, DataSet = part.DataSet };
 
     /// <summary>
-    /// Writes an entry, or only flushes queued entries if it is null. Returns false if the log cannot be written, in which case
-    /// nothing may be sent.
+    /// Writes an entry, or only flushes the queued entries if the entry is null. Returns false if the log cannot be written, in
+    /// which case nothing may be sent.
     /// </summary>
     internal bool Record(SiteLogEntry? entry, bool isDurable = false, Action? first = null)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Validates each query of a study against the accepted description and the site's earlier answers. It records the study before
-/// the first counts are sent, and again before the first sums.
+/// Validates each query of a study against the accepted run description and the site's earlier answers. The study is recorded
+/// in the site's history before the first counts are sent, and again before the first sums are sent.
 /// </summary>
 /// <param name="sites">The sites that the seed node announced for the run.</param>
 internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, StudyHistory history, ILogger log)
@@ -12,12 +12,11 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     private AnsweredStudy? _admitted;
 
     /// <summary>
-    /// The position of this site's region within the parent study; null if the site takes part directly instead of through a
-    /// region.
+    /// The region through which this site takes part in the parent study; null if the site takes part directly.
     /// </summary>
     public RegionPlacement? Region { get; init; }
 
-    /// <summary>The sites whose answers are summed with this site's, in its region and in the parent run.</summary>
+    /// <summary>The sites whose answers are added to this site's answers, both within its region and in the parent run.</summary>
     private IReadOnlyList<string> Summed => field ??= Region is null ? sites : [.. sites, .. Region.Sites.Where(site => site != Region.Name)];
 
     private AnsweredStudy Entry => _study.Entry with { Sites = Summed };
@@ -25,8 +24,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     private bool MayChangeSites => part.Approval is not null || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
 
     /// <summary>
-    /// The terms under which the client may answer queries. The client also counts the signed cohorts for each query subject,
-    /// which protects the site even if the seed node misreports the participating sites.
+    /// The terms under which the client may answer queries. The client also counts the distinct signed cohorts for which it has
+    /// answered on the same subject, which protects the site even if the seed node misreports the participating sites.
     /// </summary>
     public QuerySite Approved => new(Entry.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(
         string.Join('\n', [Entry.Rows, .. Entry.Columns, .. MayChangeSites ? sites : []]))));

@@ -24,7 +24,9 @@ internal sealed class SumRelease(string kind, string summary, bool needsMasks)
     /// <summary>The values of the most recently computed contribution.</summary>
     public JsonNode? Values { get => _values; set => _values = value; }
 
-    /// <summary>Whether the most recent contribution is a histogram of boosted trees. Histograms are logged in blocks.</summary>
+    /// <summary>
+    /// Whether the most recent contribution is a histogram for training boosted trees. Histograms are logged in blocks.
+    /// </summary>
     public bool IsHistogram { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Completes if the site's policy declines a task of the session.</summary>

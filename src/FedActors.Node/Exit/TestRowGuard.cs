@@ -1,6 +1,8 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>Withholds the evaluation of a round's model if it is based on too few test rows, overall or in one class.</summary>
+/// <summary>
+/// Withholds the evaluation of a round's model if the evaluation is based on too few test rows, overall or in any class.
+/// </summary>
 internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
 {
     private readonly MetricsPolicy _policy = new() { CellMin = cellMin };

@@ -67,13 +67,13 @@ internal static class NodeProgram
     }
 
     /// <param name="hasTrainer">
-    /// Whether the host program supplies the trainer, so that the file only declares the run's data.
+    /// Whether the host program supplies the trainer, in which case the configuration file only declares the run's data.
     /// </param>
     public static NodeOptions Read(string file, IReadOnlyList<string> settings, bool hasTrainer = false) =>
         NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings,
             "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true), hasTrainer);
 
-    /// <summary>Runs the node until it is asked to stop or the run has ended for this node.</summary>
+    /// <summary>Runs the node until a stop is requested or the node's part in the run has ended.</summary>
     /// <param name="actors">The host program's actors; null for none.</param>
     /// <param name="trainer">The host program's trainer; null to use the trainer from the configuration file.</param>
     /// <param name="contact">Tracks whether a seed node responds, for the host program's health check.</param>
@@ -155,8 +155,8 @@ internal static class NodeProgram
     }
 
     /// <summary>
-    /// Prepares the node's training before any run is known. Returns null if its script needs a run's settings or a missing
-    /// module.
+    /// Prepares the node's training before any run is known. Returns null if the node's script requires a run's settings or a
+    /// module that is missing.
     /// </summary>
     private static NodeTask? TryStart(NodeOptions options, ClientId number, ILogger log)
     {
@@ -181,8 +181,8 @@ internal static class NodeProgram
     }
 
     /// <summary>
-    /// Checks the data at startup. An unreadable default file is fatal, but a database or an additional data set may become
-    /// available later, because each run reads its data again.
+    /// Checks the data at startup. An unreadable file for the default data set is fatal. An unavailable database or additional
+    /// data set is not, because each run reads its data again.
     /// </summary>
     private static void CheckData(NodeOptions options, ILogger log, bool hasTrainer)
     {

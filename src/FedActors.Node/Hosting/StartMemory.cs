@@ -6,8 +6,8 @@ namespace FedActors.Node.Hosting;
 /// </summary>
 internal static partial class StartMemory
 {
-    // The heap size above which the collection is skipped. A larger heap consists mostly of the site's data, so compacting it
-    // would be expensive and free little memory.
+    // The heap size above which the garbage collection is skipped. A larger heap consists mostly of the site's data, so
+    // compacting it would be expensive and free little memory.
     private const int HeapBytesMax = 1 << 26;
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(15);

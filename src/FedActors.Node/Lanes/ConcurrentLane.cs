@@ -20,7 +20,7 @@ internal sealed class ConcurrentLane
     }
 
     /// <summary>
-    /// Takes part until the run ends or the node stops. After a failure, the method returns after a short delay.
+    /// Takes part in the run until it ends or the node stops. On failure, the method returns after a short delay.
     /// </summary>
     /// <param name="closing">Cancelled when the node stops. The node then leaves the run and keeps the run's files.</param>
     public void Follow(CancellationToken closing)

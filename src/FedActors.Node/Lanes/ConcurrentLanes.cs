@@ -1,10 +1,10 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>Polls the seed nodes for concurrent runs and follows each on its own thread. Thread-safe.</summary>
+/// <summary>Polls the seed nodes for concurrent runs and takes part in each run on a separate thread. Thread-safe.</summary>
 /// <param name="queue">The context of the run queue, which supplies the node's shared state.</param>
 internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
 {
-    // The maximum number of concurrent runs that the node follows. It exceeds node.runs-max, because declined and waiting runs
+    // The maximum number of concurrent runs that the node tracks. It exceeds node.runs-max, because declined and waiting runs
     // also need a thread.
     public const int LanesMax = 512;
 
@@ -16,11 +16,11 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     private Task _watching = Task.CompletedTask;
     private volatile bool _hasFoundRuns;
 
-    // Set if the seed nodes are too old to list concurrent runs. They log every unknown request, so polling resumes only after
-    // the leader changes or becomes reachable again.
+    // Set if the seed nodes' release cannot list concurrent runs. Such seed nodes log every unknown request, so polling resumes
+    // only after the leader changes or becomes reachable again.
     private (int Misses, Uri? Leader)? _olderSeeds;
 
-    /// <summary>Whether this process has ever followed a concurrent run.</summary>
+    /// <summary>Whether this process has ever started tracking a concurrent run.</summary>
     public bool HasFoundRuns => _hasFoundRuns;
 
     public void Begin() => _watching = Task.Run(WatchAsync);
@@ -33,7 +33,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         Start(AskAsync(-1, patience.Token).GetAwaiter().GetResult()?.Runs ?? []);
     }
 
-    /// <summary>Returns when no concurrent run is left, or the node stops.</summary>
+    /// <summary>Blocks until all concurrent runs have ended or the node stops.</summary>
     public void WaitForAll()
     {
         for (Refresh(); Ends() is [_, ..] ends; Refresh())
@@ -47,7 +47,9 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    /// <summary>Signals the node to leave all concurrent runs and keep their state. Does not wait for completion.</summary>
+    /// <summary>
+    /// Signals the node to leave all concurrent runs without deleting their state. Does not wait for completion.
+    /// </summary>
     public void Stop() => _closing.Cancel();
 
     public void Dispose()
@@ -78,7 +80,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
                 continue;
             }
 
-            // If node.runs-max does not allow all runs, pause so that the queued run is admitted first, as it was on nodes that
+            // If node.runs-max is too low for all runs, pause so that the queued run is admitted first, as on nodes that
             // started earlier.
             await PauseAsync(isFirst && list.Runs.Count >= queue.Options.RunsMax ? QueueHeadStart : TimeSpan.Zero);
             Start(list.Runs);
@@ -112,7 +114,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
         catch (Exception error)
         {
-            // The thread that follows the run queue encounters the same failure and reports it.
+            // The run queue's thread encounters the same failure and reports it.
             queue.Log.Event(LogLevel.Debug, "runs-unknown", $"the list of concurrent runs is unavailable: {error.Message}");
             lock (_lanes)
             {
@@ -124,8 +126,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     }
 
     /// <summary>
-    /// Starts following each new run. A run is never abandoned because the list omits it: a new leader may not know all runs
-    /// yet.
+    /// Starts tracking each new run. A run is never abandoned just because the list omits it: a new leader may not know all
+    /// runs yet.
     /// </summary>
     private void Start(IReadOnlyList<string> runs)
     {
@@ -147,7 +149,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     }
 
     /// <summary>
-    /// Follows a run. After a failure, the run is followed again if the next list shows that it is still active.
+    /// Takes part in a run. After a failure, the run is rejoined if the next list of runs shows that it is still active.
     /// </summary>
     private void Follow(string run)
     {

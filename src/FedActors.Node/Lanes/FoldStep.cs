@@ -74,8 +74,8 @@ internal static class FoldStep
         && models.Folds.All(model => model is null || model.Rounds <= description.Method.Rounds);
 
     /// <summary>
-    /// Whether the rows are unchanged. Changed rows produce different folds, so a fold's model may have been trained on rows
-    /// that are now held out.
+    /// Whether the site's rows are unchanged since the folds were trained. Changed rows produce different folds, so a fold's
+    /// model may have been trained on rows that are now held out.
     /// </summary>
     private static bool HasSameRows(NodeOptions options, string validation, SiteRun part)
     {

@@ -6,7 +6,8 @@ internal static class LocalSchema
     private const int NamedMax = 5;
 
     /// <summary>
-    /// Returns the run's schema with this site's name for the label, plus the local classes that were too rare to disclose.
+    /// Returns the run's schema with this site's name for the label column, and with the site's classes that were too rare to
+    /// disclose.
     /// </summary>
     /// <exception cref="DataRequestException">The schema uses a column that the site has not offered to the run.</exception>
     public static Schema Of(Schema agreed, SiteRun part)

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Follows the run queue and all concurrent runs of a node, and decides when the node exits. The run queue is followed on the
-/// caller's thread.
+/// Drives a node's participation in the run queue and in all concurrent runs, and decides when the node exits. The run queue is
+/// processed on the caller's thread.
 /// </summary>
 internal sealed class NodeLanes(NodeContext node)
 {
@@ -40,7 +40,7 @@ internal sealed class NodeLanes(NodeContext node)
     }
 
     /// <summary>
-    /// Follows the run queue. A failure stops the node if it has no concurrent runs; otherwise the node retries.
+    /// Takes part in the queued runs. A failure stops the node if it has no concurrent runs; otherwise the node retries.
     /// </summary>
     private (string Reason, HostExit Exit) FollowQueue(NodeTask? prepared, ConcurrentLanes concurrent)
     {

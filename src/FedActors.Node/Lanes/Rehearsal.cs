@@ -5,8 +5,8 @@ namespace FedActors.Node.Lanes;
 
 /// <summary>
 /// Warms up the JIT compiler while the node waits for other sites, by connecting and then training or analysing once.
-/// Otherwise, nodes that share a machine would all compile when the run starts. The warm-up has no side effects, and a failure
-/// costs only time.
+/// Otherwise, nodes that share a machine would all JIT-compile their code at once when the run starts. The warm-up has no side
+/// effects, and a failure is harmless.
 /// </summary>
 /// <param name="isMasked">Whether the run uses secure aggregation.</param>
 internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
@@ -39,7 +39,7 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
     });
 
     /// <summary>
-    /// Ends the warm-up and waits until its connection is closed. That connection would otherwise supersede the node's real
+    /// Ends the warm-up and waits until its connection is closed. An open warm-up connection could supersede the node's real
     /// session.
     /// </summary>
     public void End()
@@ -104,7 +104,9 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
         node.Log.Event(LogLevel.Debug, "rehearsed", "the warm-up for the first round has finished");
     }
 
-    /// <summary>Answers the first queries of the accepted study for this site alone, and discards the answers.</summary>
+    /// <summary>
+    /// Computes answers to the first queries of the accepted study using only this site's data, and discards the answers.
+    /// </summary>
     private void Analyse(StudyTable table, StudyPlan plan)
     {
         FederationOptions options = node.Options.Federation with { Study = plan, Model = new ModelOptions() };

@@ -3,9 +3,9 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Follows the steps of the run queue or of one concurrent run: decides on the run, describes the site's data, sums column
-/// statistics, trains with the run's schema, and sums test scores. Seed nodes of the first release announce no steps, in which
-/// case columns are matched by position.
+/// Executes the announced steps of the queued runs or of one concurrent run: decides whether to take part, describes the site's
+/// data, sums column statistics, trains with the run's schema, and sums test scores. Seed nodes of the first release announce
+/// no steps, in which case columns are matched by position.
 /// </summary>
 internal sealed class RunFollower(
     NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) evaluated = default)
@@ -123,7 +123,7 @@ internal sealed class RunFollower(
         return reading.GetAwaiter().GetResult();
     }
 
-    /// <summary>Returns the reason why the site is not currently taking part, or null if it is.</summary>
+    /// <summary>Returns the reason why the site is not currently taking part in the run, or null if it is taking part.</summary>
     private SiteDecision? Objection(SiteRun part)
     {
         if (_misfit is var (failed, reason, at) && failed == part)
@@ -145,8 +145,8 @@ internal sealed class RunFollower(
     {
         switch (brief.Stage)
         {
-            // Seed nodes of earlier releases may still have the description from this node's previous process, so send the
-            // current description.
+            // Seed nodes of earlier releases may still hold the table description from this node's previous process, so send
+            // the current description.
             case RunStage.Describe:
             case RunStage.Wait when _described != part:
                 return Describe(part);
@@ -303,7 +303,7 @@ internal sealed class RunFollower(
 
     /// <summary>
     /// Handles data that are incompatible with a run. The node exits if no run can match its configuration. It waits for the
-    /// next run if it has already taken part in a run, or if the data were selected by this run.
+    /// next run instead if it has already taken part in a run, or if this run selected the data.
     /// </summary>
     private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
     {
@@ -323,7 +323,7 @@ internal sealed class RunFollower(
                 + "again" },
                 part, patience.Token);
 
-            // Ignore a failure to send: the error is also in the node's own log.
+            // Ignore a failure to send the report: the error is also in the node's log.
             told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
             throw error;
         }

@@ -1,6 +1,8 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>Follows the run queue on a node whose data need no schema. The node joins whichever run the site accepts.</summary>
+/// <summary>
+/// Takes part in the queued runs on a node whose data need no schema. The node joins each run that the site accepts.
+/// </summary>
 internal static class SessionFollower
 {
     /// <param name="first">The task for the first run.</param>
@@ -20,8 +22,8 @@ internal static class SessionFollower
                 return exit;
             }
 
-            // Switch to RunFollower if the script must restart or if the gate is still open. An open gate means that the seed
-            // nodes are requesting the masked sum of test scores.
+            // Switch to RunFollower if the script must restart or if the session gate is still open. An open gate means that
+            // the seed nodes are requesting the masked sum of test scores.
             if (gate.NeedsOtherScript || (hasScript && !gate.Closed.IsCompleted))
             {
                 // From now on the script is started only after the site has accepted a run.

@@ -1,6 +1,6 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>A site's participation in the compute step of a run of analyses. It needs no training slot.</summary>
+/// <summary>A site's participation in the compute step of a run of analyses. This step needs no training slot.</summary>
 internal static class StudyStep
 {
     /// <summary>Answers queries until the run is over for this node.</summary>

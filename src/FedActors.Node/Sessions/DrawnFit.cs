@@ -3,7 +3,7 @@ namespace FedActors.Node.Sessions;
 /// <summary>A model compatibility check that lets the node adopt a run's model shape instead of its configured shape.</summary>
 internal interface IFollowingFit : IModelFit
 {
-    /// <summary>Completes with the run's model shape if the node must prepare again for that shape.</summary>
+    /// <summary>Completes with the run's model shape if the node must prepare its task again for that shape.</summary>
     Task<ModelShape> Wanted { get; }
 }
 

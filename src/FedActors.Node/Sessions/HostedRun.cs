@@ -25,7 +25,7 @@ internal sealed record HostedRun(string? Name)
     /// </summary>
     public bool EndsForScores { get; init; }
 
-    /// <summary>Whether the run has so many short rounds that only some of them are logged.</summary>
+    /// <summary>Whether the run has so many short rounds that only some rounds are logged.</summary>
     public bool HasManyRounds { get; init; }
 
     /// <summary>Whether this process has taken part in a run before.</summary>

@@ -7,11 +7,12 @@ namespace FedActors.Node.Sessions;
 /// </summary>
 internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger log, TimeProvider time) : IDisposable
 {
-    // Pause for nine times the duration of the evaluation, so that evaluation uses at most a tenth of the time.
+    // The pause after an evaluation, as a multiple of the evaluation's duration. It limits evaluation to a tenth of the elapsed
+    // time.
     private const int PauseOverWork = 9;
 
-    // The pause between evaluations doubles each time, because models improve fastest, and users watch most closely, early in a
-    // run.
+    // The pause between evaluations doubles each time, because frequent evaluations are most useful early in a run, when the
+    // model improves fastest.
     private static readonly TimeSpan PauseFirst = TimeSpan.FromSeconds(2), PauseLast = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -46,7 +47,10 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
     }
 
-    /// <summary>Evaluates the exported model (the best or the last) of a finished run, once.</summary>
+    /// <summary>
+    /// Evaluates the exported model of a finished run, which is either the best or the last model. The evaluation runs only
+    /// once.
+    /// </summary>
     /// <returns>A task that completes when the evaluation has finished or failed. It never faults.</returns>
     public Task EndAsync()
     {

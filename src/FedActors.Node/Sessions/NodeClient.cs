@@ -22,7 +22,8 @@ internal static class NodeClient
     }
 
     /// <summary>
-    /// Opens the storage for a trained but uncommitted update. An update from different settings or data is never reused.
+    /// Opens the storage for a trained but uncommitted update. An update that was trained with different settings or data is
+    /// never reused.
     /// </summary>
     public static FileFinishedUpdates FinishedUpdates(NodeContext node, NodeTask task)
     {
@@ -34,8 +35,8 @@ internal static class NodeClient
     }
 
     /// <summary>
-    /// Returns the credentials that secure aggregation uses to sign and verify messages, or null if the kit cannot sign.
-    /// Without them, the node declines tasks with secure aggregation but accepts all others.
+    /// Returns the credentials that secure aggregation uses to sign and verify messages, or null if the kit cannot sign
+    /// messages. Without credentials, the node declines only tasks that use secure aggregation.
     /// </summary>
     private static CertificateTrust? TrustOf(NodeContext node)
     {

@@ -6,7 +6,7 @@ namespace FedActors.Node.Sessions;
 /// The state shared by the components of one lane (the run queue or a concurrent run). The <c>required</c> properties are the
 /// same for all of the node's lanes.
 /// </summary>
-/// <param name="Stop">Stops only this lane (the run queue or one concurrent run), not the whole node.</param>
+/// <param name="Stop">Stops only the run queue or this concurrent run, not the whole node.</param>
 internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger Log, StopRequest Stop, SiteExit Exit)
 {
     public required SiteKit Kit { get; init; }
@@ -29,7 +29,7 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     public ClientId Number => Kit.Identity.Client!.Value;
 
-    /// <summary>Stops following runs if the node is configured to exit when a run ends.</summary>
+    /// <summary>Stops taking part in runs if the node is configured to exit when a run ends.</summary>
     public void StopIfWanted(RunBrief ended)
     {
         if (Options.ExitWhenRunEnds)

@@ -2,7 +2,9 @@ using FedActors.Actors;
 
 namespace FedActors.Node.Sessions;
 
-/// <summary>Hosts one step of a run on a node: the client actor, its work, and its link to the current leader.</summary>
+/// <summary>
+/// Hosts one step of a run on a node: the client actor, its background work, and its link to the current leader.
+/// </summary>
 internal sealed class NodeHost : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
@@ -12,8 +14,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly RunGate _gate;
     private readonly HostedRun _run;
 
-    // Of the following fields, the first three are null if the step answers queries, and the last is null if the step trains a
-    // model.
+    // The next three fields are null if the step answers queries. The fourth is null if the step trains a model.
     private readonly RunTraining? _training;
     private readonly ModelReview? _review;
     private readonly FileFinishedUpdates? _finished;
@@ -85,7 +86,9 @@ internal sealed class NodeHost : IAsyncDisposable
         return (null, host._review?.Scores);
     }
 
-    /// <summary>Sends the goodbye message before closing the link. Worker threads exit after their current work.</summary>
+    /// <summary>
+    /// Sends the goodbye message and then closes the link. Worker threads exit after finishing their current work.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         _review?.Dispose();
@@ -173,7 +176,8 @@ internal sealed class NodeHost : IAsyncDisposable
                 _ = EndRunAsync(ended.Detail, exits);
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ScoresFirst } when isOfOneRun || _run.EndsForScores:
-                // End this step after the evaluation, because the seed node requests the site's test scores next.
+                // End this step once the evaluation has finished, because the seed node will request the site's test scores
+                // next.
                 _ = EndReviewAsync().ContinueWith(_ => _stepEnded.TrySetResult(), TaskScheduler.Default);
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ColumnsFirst } when isOfOneRun:
@@ -184,7 +188,8 @@ internal sealed class NodeHost : IAsyncDisposable
                 _ = EndRunAsync(over.Detail, exits || !isOfOneRun);
                 break;
             case LinkEvent.GaveUp { Refusal: var refusal }:
-                // A model mismatch affects only this run. All other refusals concern the node or its certificate.
+                // A model mismatch stops only this run. All other refusals concern the node or its certificate, and stop the
+                // whole node.
                 StopRequest stop = refusal.Reason == Reasons.BadTensors ? _node.Stop : _node.Process;
                 stop.Ask($"refused ({refusal.Reason}): {refusal.Detail}", HostExit.Refused);
                 break;

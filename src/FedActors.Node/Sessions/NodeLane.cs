@@ -1,9 +1,8 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// A sequence of runs that a node follows independently of others: either the run queue or one concurrent run. A concurrent run
-/// keeps its finished update, strategy state and downloads in its own directory. The run queue keeps them in the node's state
-/// directory.
+/// Either the run queue or one concurrent run; a node takes part in each independently. A concurrent run keeps its finished
+/// update, strategy state and downloads in a separate directory. The run queue keeps these files in the node's state directory.
 /// </summary>
 /// <param name="Name">The name of the concurrent run; empty for the run queue.</param>
 /// <param name="NodeState">The node's state directory.</param>
@@ -16,8 +15,8 @@ internal sealed record NodeLane(string Name, string NodeState)
 
     public bool IsQueue => Name.Length == 0;
 
-    // The directory for this lane's files. Its name includes a digest, because run names can differ only in case or contain
-    // characters that are invalid in file names.
+    // The directory for this concurrent run's files. The directory name includes a digest, because run names can differ only in
+    // case or contain characters that are invalid in file names.
     private string Root => Path.Combine(NodeState, Runs,
         $"{string.Concat(Name.Take(ReadableMax).Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '-'))}-"
         + Sha256Digest.Of(Encoding.UTF8.GetBytes(Name)).ToString()[..DigestDigits]);
@@ -40,7 +39,7 @@ internal sealed record NodeLane(string Name, string NodeState)
         File.WriteAllText(Path.Combine(Root, NameFile), Name);
     }
 
-    /// <param name="keepsMemory">Whether to keep the strategy's state because the run can be resumed.</param>
+    /// <param name="keepsMemory">Whether to keep the strategy's state, so that the run can be resumed.</param>
     public void DeleteDirectory(bool keepsMemory)
     {
         if (!keepsMemory || !Directory.Exists(Path.Combine(Root, Memory)))

@@ -4,7 +4,7 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// Checks the model of a site's script against the model that the seed node loaded from its initial model file.
+/// Checks that the model in a site's script matches the model that the seed node loaded from the initial model file.
 /// </summary>
 internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, ILogger log) : IFollowingFit
 {

@@ -1,6 +1,6 @@
 namespace FedActors.Node.Training;
 
-/// <summary>Trains only while its run holds one of the node's training slots.</summary>
+/// <summary>A trainer that holds one of the node's training slots for the duration of each task.</summary>
 internal sealed class QueuedTrainer(ITrainer trainer, TrainingQueue queue, string lane, ILogger log) : ITrainer
 {
     public long Examples => trainer.Examples;

@@ -13,7 +13,7 @@ internal sealed class TrainingQueue(int slots, TimeProvider time)
 
     private TimeSpan Now => time.GetElapsedTime(_began);
 
-    /// <summary>Waits for a slot, which is held until the result is disposed.</summary>
+    /// <summary>Waits for a training slot. The slot is held until the returned object is disposed.</summary>
     /// <param name="waitsLong">Called once if the wait is long enough to be logged.</param>
     /// <exception cref="OperationCanceledException">The task was cancelled while it waited.</exception>
     public IDisposable Enter(string lane, Action waitsLong, CancellationToken cancellation)
@@ -80,7 +80,8 @@ internal sealed class TrainingQueue(int slots, TimeProvider time)
     }
 
     /// <summary>
-    /// Grants free slots. The caller must hold the lock. Waiting threads are also woken if their timeout has changed.
+    /// Grants free slots to waiting tasks. The caller must hold the lock. Waiting threads are also woken if their timeout has
+    /// changed.
     /// </summary>
     private void StartTurns()
     {

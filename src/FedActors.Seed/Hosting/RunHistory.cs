@@ -19,13 +19,13 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
         bool isQueueOpen = state.Queue.Status() is not null;
         RunRow[] rows = [.. catalog.Rows().Where(row => !RunCatalog.IsOfTotals(row.RunId))];
 
-        // Ignore the state of the run that a new leader is about to resume. Until the queue is open, the catalogue wrongly
-        // lists that run as ended.
+        // Ignore the state of the run that a new leader is about to resume. Until the leader has opened the run queue, the
+        // catalogue wrongly lists that run as ended.
         RunRow? resumed = isQueueOpen ? null : rows.LastOrDefault(row => row is { IsConcurrent: false, State: not "queued" });
         List<ListedRun> runs = [.. rows.Select(row => Listed(row.RunId, row == resumed ? null : row.State))];
 
-        // Add the run from the seed node's configuration file if it is missing: it is stored only after the sites have agreed on their
-        // columns.
+        // Add the run defined in the seed node's configuration file if it is missing: that run is stored only after the sites
+        // have agreed on their columns.
         if (state.Queue is { RunId: var own } queue && !runs.Exists(run => run.Run == own))
         {
             RunStatus? status = queue.Status();

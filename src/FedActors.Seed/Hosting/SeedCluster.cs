@@ -28,7 +28,7 @@ internal sealed class SeedCluster
         };
     }
 
-    /// <summary>The parent of the actors of this seed node's runs.</summary>
+    /// <summary>The actor tree that hosts this seed node's runs.</summary>
     public ActorTree Tree => _membership.Member.Tree;
 
     public IReadOnlyList<ClusterRow>? Members() =>
@@ -51,7 +51,7 @@ internal sealed class SeedCluster
     /// <summary>Leaves the cluster gracefully. Must be called while the nodes are still connected.</summary>
     public void Leave() => _membership.DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    /// <summary>Whether a node is already a cluster member or the cluster has room for it.</summary>
+    /// <summary>Whether a node may be a cluster member: true if it is one already or the cluster is not full.</summary>
     private bool HasPlace(MemberName node, int membersMax)
     {
         HashSet<MemberName> nodes = [.. _membership.Connected, .. _membership.Members.Select(member => member.Name)];

@@ -2,10 +2,12 @@ using FedActors.Actors;
 
 namespace FedActors.Seed.Hosting;
 
-/// <summary>A seed node: its server, its part in leader election, and the runs while it is the leader.</summary>
+/// <summary>
+/// Hosts a seed node: serves requests, takes part in leader election, and leads the runs while it is the leader.
+/// </summary>
 internal sealed class SeedHost : ILeadershipHost
 {
-    // These timeouts and the web server's timeout add up to less than the timeout for the whole shutdown.
+    // The sum of these timeouts and the web server's shutdown timeout must stay below the overall shutdown timeout.
     private static readonly TimeSpan ReleaseMax = TimeSpan.FromSeconds(2), StoreWorkMax = TimeSpan.FromSeconds(4), SuccessorMax = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan WarmUpEndMax = TimeSpan.FromSeconds(1);
 
@@ -30,11 +32,11 @@ internal sealed class SeedHost : ILeadershipHost
     private readonly PeerTransport _transport;
     private readonly LeaderWatch _watch;
 
-    // Null in a warm-up rehearsal, because a process can host only one cluster member.
+    // Null during the warm-up, because a process can host only one cluster member.
     private readonly SeedCluster? _cluster;
 
     // The current leadership term, and a task that completes when the runs of all terms have finished their work. Only the
-    // leadership thread sets them.
+    // leadership thread sets these fields.
     private volatile LeaderTerm? _term;
     private volatile Task _ending = Task.CompletedTask;
     private volatile bool _isStopping;
@@ -117,7 +119,7 @@ internal sealed class SeedHost : ILeadershipHost
         (string reason, HostExit exit) = stop.Wait();
         host.StopAll(reason);
 
-        // Give the warm-up time to delete its files.
+        // Give the warm-up time to delete its temporary files.
         warmUp.Wait(WarmUpEndMax);
         return exit;
     }
@@ -211,7 +213,7 @@ internal sealed class SeedHost : ILeadershipHost
                 + "leader once the lease expires");
         }
 
-        // Leave the cluster in parallel, because that is slow and nodes should not have to wait for it.
+        // Leave the cluster in the background, because leaving is slow and must not delay the nodes.
         var leaving = Task.Run(() => _cluster?.Leave());
 
         // Naming the successor lets nodes reconnect in time for the next round, without trying each seed node.

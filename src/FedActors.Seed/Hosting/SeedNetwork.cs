@@ -44,7 +44,7 @@ internal sealed class SeedNetwork : IDisposable
 
     public ClusterEndpoint Cluster { get; } = new() { IsStarting = true };
 
-    /// <summary>The address at which nodes and other seed nodes reach this one.</summary>
+    /// <summary>The address at which nodes and other seed nodes reach this seed node.</summary>
     public string Address { get; private set; } = "";
 
     public string Listening { get; private set; } = "";
@@ -61,7 +61,7 @@ internal sealed class SeedNetwork : IDisposable
     }
 
     /// <summary>
-    /// Notifies the watching seed nodes that this seed node is stopping. Returns whether any seed node was watching.
+    /// Notifies the standby seed nodes that this seed node is stopping. Returns whether any standby was connected.
     /// </summary>
     public bool PartFromSeeds() => _server.PartFromSeeds();
 
@@ -79,7 +79,9 @@ internal sealed class SeedNetwork : IDisposable
 
 internal static class SeedAddress
 {
-    /// <summary>Returns the configured address, or else the certificate's first host with the listening port.</summary>
+    /// <summary>
+    /// Returns the configured address or, if there is none, the certificate's first host name combined with the listening port.
+    /// </summary>
     /// <exception cref="MalformedInputException">The certificate is not valid for the host, so no node could connect.</exception>
     public static string Of(SeedOptions options, X509Certificate2 certificate, IPEndPoint listening)
     {

@@ -36,7 +36,7 @@ internal static class SeedProgram
         ["--tensorboard"] = "export.tensorboard",
     };
 
-    // The timeout for shutdown. The separate timeouts for requests in progress and for the store add up to much less than this.
+    // The overall shutdown timeout. It is well above the sum of the timeouts for requests in progress and for the store.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
     public static HostExit Run(string[] arguments)

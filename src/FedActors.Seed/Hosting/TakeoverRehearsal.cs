@@ -3,9 +3,9 @@ using FedActors.Actors;
 namespace FedActors.Seed.Hosting;
 
 /// <summary>
-/// Leads, stops and resumes a tiny run in a temporary federation with its own certificate authority, store and nodes on a
-/// loopback port. This loads and JIT-compiles the failover code, which would otherwise take longer than the failover itself.
-/// The real federation is not involved.
+/// Leads, stops and resumes a tiny run in a temporary federation that has a separate certificate authority, store and nodes on
+/// a loopback port. This loads and JIT-compiles the failover code in advance; compiling it during a failover would take longer
+/// than the failover itself. The real federation is not involved.
 /// </summary>
 internal static class TakeoverRehearsal
 {

@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Hosting;
 
 /// <summary>
-/// Loads and JIT-compiles the code of a run and opens the store's connections in advance. It does not modify the store.
+/// Loads and JIT-compiles the code that a run needs, and opens the store's connections, before the first run starts. The store
+/// is not modified.
 /// </summary>
 internal static class WarmUp
 {
@@ -37,7 +38,7 @@ internal static class WarmUp
             }
             else
             {
-                // A SQLite store has no standby, so only the code of the first round needs warming up.
+                // A seed node with a SQLite store has no standby, so only the code for the first round needs warming up.
                 InProcessFederation.Rehearse(Play, stopping);
             }
 
@@ -46,7 +47,7 @@ internal static class WarmUp
         }
         catch (Exception error)
         {
-            // The only consequence is a slower first failover.
+            // A failed warm-up only makes the first failover slower.
             log.Event(stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "not-warmed-up",
                 "the warm-up failed, so a failover to this seed node will be slightly slower: "
                 + $"{error.Message}", ("reason", error.Message));

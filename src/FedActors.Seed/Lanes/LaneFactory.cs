@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// Creates a seed node's lanes (connection points for nodes): one for the run queue and one for each concurrent run. It keeps
-/// their upload spools across leadership terms. Thread-safe.
+/// Creates a seed node's lanes (connection points for nodes): one for the run queue and one for each concurrent run. The lanes'
+/// upload spools are kept across leadership terms. Thread-safe.
 /// </summary>
 internal sealed class LaneFactory
 {

@@ -7,7 +7,8 @@ namespace FedActors.Seed.Lanes;
 /// <param name="region">Leads the run queue if this federation is a region.</param>
 internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlanner planner, RegionLane? region, StopRequest stop)
 {
-    // How long an ended run keeps accepting nodes, to notify them of the end and to receive their evaluations.
+    // How long an ended run keeps accepting connections, in order to notify nodes that it has ended and to receive their
+    // evaluations.
     private static readonly TimeSpan LaneAfterEnd = TimeSpan.FromMinutes(1);
 
     private readonly SeedServices _seed = term.Seed;
@@ -35,7 +36,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         catch (Exception error)
         {
-            // Runs handle their own failures, so either the term has ended or the store or seed node has failed.
+            // Runs handle their own failures, so an exception here means that the term has ended or that the store or seed node
+            // has failed.
             if (!term.Over.IsCancellationRequested)
             {
                 string reason = HostFailure.MessageOf(error);
@@ -68,8 +70,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
                 lanes.KeepSpoolsOf([.. active, .. _concurrent.Keys]);
             }
 
-            // Open the runs in store order, but start resumed runs first, so that they keep their place among the runs that
-            // share a privacy budget.
+            // Open the runs in the order in which they were stored, but start resumed runs first, so that they keep their
+            // position among the runs that share a privacy budget.
             List<(PlannedRun Plan, Lane Lane)> starting = [.. due.Select(plan => (plan, OpenLane(plan)))];
             starting.InsertRange(0, next is null ? [] : [(next, lanes.Queue)]);
             foreach ((PlannedRun plan, Lane lane) in starting.OrderBy(run => !run.Plan.HasBegun))
@@ -89,7 +91,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         catch (StoreException)
         {
-            // Ignore the error: the lease renewal reports an unresponsive store, and the next pass retries.
+            // Ignore the error: lease renewal detects and reports an unresponsive store, and the next iteration retries.
             return true;
         }
     }

@@ -16,8 +16,8 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
     private bool _hasServed;
 
     /// <returns>
-    /// The last run, if the seed node should exit after it. Null if the seed node stops because of a problem with the parent
-    /// run.
+    /// The last run that was led, if the seed node should exit after that run. Null if the seed node stops because of a problem
+    /// with the parent run.
     /// </returns>
     public async Task<RunScope?> RunAsync()
     {
@@ -39,8 +39,8 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         {
             RunBrief brief = await NextAsync(last?.Run.Name);
 
-            // If the region's last run has ended in the parent federation, rejoin that run first: the parent then immediately
-            // sends its final model.
+            // If the region's last run has ended in the parent federation, rejoin that run first, so that the parent sends the
+            // run's final model.
             bool isToEnd = last is not null && await above.HasEndedAsync(last, brief, term.Over);
             string name = isToEnd ? last!.Run.Name : brief.Run;
             try
@@ -146,7 +146,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
         catch (IOException)
         {
-            // Do not exit because of an unresponsive store; the lease renewal reports it.
+            // Do not exit because the store is unresponsive; lease renewal detects and reports that failure.
             return true;
         }
     }

@@ -15,7 +15,8 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
     private FederationOptions Own => seed.Options.Federation;
 
     /// <summary>
-    /// Returns the queue's next run, or null if none is waiting. The first call falls back to the most recently trained run.
+    /// Returns the queue's next run, or null if none is waiting. On the first call, returns the most recently trained run
+    /// instead of null.
     /// </summary>
     public PlannedRun? NextInQueue()
     {
@@ -32,7 +33,8 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
     }
 
     /// <summary>
-    /// Plans a run that an operator started. An unreadable run is planned as failed, so that it does not block the queue.
+    /// Plans a run that an operator started. A run with unreadable settings is marked as failed, so that it does not block the
+    /// queue.
     /// </summary>
     public PlannedRun Started(RegisteredRun known)
     {
@@ -51,7 +53,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
         }
     }
 
-    /// <summary>Returns the run that the previous leader opened last, if it still has rounds or scoring to do.</summary>
+    /// <summary>Returns the last run that the previous leader opened, if that run's rounds or scoring are unfinished.</summary>
     private PlannedRun? Interrupted(RegisteredRun[] started)
     {
         PlannedRun last = Array.FindLast(started, run => run.HasBegun) is { } known ? Started(known) : OwnRun();
@@ -76,7 +78,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
         return null;
     }
 
-    /// <summary>Returns the most recently trained run, which operator commands refer to while the queue is empty.</summary>
+    /// <summary>Returns the most recently trained run. Operator commands apply to that run while the queue is empty.</summary>
     private PlannedRun TrainedLast(RegisteredRun[] started)
     {
         IRoundJournal journal = seed.Store.OpenJournal(seed.Self);

@@ -7,7 +7,10 @@ internal interface ILeadershipHost
 
     void StepDown(Epoch epoch, string reason);
 
-    /// <summary>Called when another seed node is the leader: redirect nodes to it and watch its process.</summary>
+    /// <summary>
+    /// Called when another seed node is the leader. The host must redirect nodes to the leader and monitor the leader's
+    /// process.
+    /// </summary>
     void Follow(SeedIncarnation leader, string address, Epoch epoch);
 
     void NoLeader(string reason);
@@ -17,7 +20,7 @@ internal interface ILeadershipHost
 
 /// <summary>
 /// Drives a <see cref="LeadershipMachine"/> in real time on two dedicated threads: one steps the machine and runs its timers,
-/// and the other calls the store, which may block. Dedicated threads ensure that a busy seed node can still renew its lease.
+/// and the other makes the blocking store calls. Dedicated threads ensure that a busy seed node can still renew its lease.
 /// </summary>
 internal sealed class LeadershipDriver : IDisposable
 {
@@ -54,7 +57,9 @@ internal sealed class LeadershipDriver : IDisposable
 
     public void Tell(LeadershipInput input) => Do(() => Step(input));
 
-    /// <summary>Releases the lease if it is held, stops claiming it, and waits for the store to confirm.</summary>
+    /// <summary>
+    /// Releases the lease if it is held, stops trying to acquire it, and waits for the store to confirm the release.
+    /// </summary>
     /// <returns>Whether the store responded in time. If not, the lease expires on its own.</returns>
     public bool Stop(TimeSpan patience)
     {
@@ -74,7 +79,7 @@ internal sealed class LeadershipDriver : IDisposable
     {
         Task<LeaseView?> answer = _asker.Successor(patience);
 
-        // The timeout also covers a hung store.
+        // This wait also times out if the store hangs.
         return answer.Wait(patience) ? answer.Result?.Address : null;
     }
 
@@ -91,7 +96,7 @@ internal sealed class LeadershipDriver : IDisposable
     }
 
     /// <summary>
-    /// The driver's loop. Expired timers are handled before inputs, so that the lease deadline is never delayed.
+    /// The driver's main loop. Expired timers are handled before inputs, so that lease expiry is never handled late.
     /// </summary>
     private void Run()
     {

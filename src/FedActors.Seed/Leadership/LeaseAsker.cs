@@ -68,7 +68,7 @@ internal sealed class LeaseAsker : IDisposable
         }
         catch (Exception error)
         {
-            // After any exception the outcome is unknown; the next lease claim resolves it.
+            // After an exception, it is unknown whether this seed node holds the lease; the next lease claim determines that.
             answer = new LeadershipInput.StoreFailed(
                 error is IOException or MalformedInputException ? error.Message : $"{doing} failed: {error.Message}", askedAt);
         }

@@ -4,7 +4,7 @@ namespace FedActors.Seed.Operations;
 /// Logs and exports the quality of a finished run's exported model. The sites hold the test rows and report their evaluations
 /// at different times.
 /// </summary>
-/// <param name="patience">How long to wait for more sites before reporting, or before reporting again.</param>
+/// <param name="patience">How long to wait for more sites' evaluations before reporting or updating the metrics.</param>
 internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILogger log, TimeSpan patience)
 {
     private int _isDue;
@@ -12,14 +12,14 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
     /// <summary>Receives the round and the metrics of the exported model.</summary>
     public Action<int, ModelMetrics>? Told { get; init; }
 
-    /// <summary>Receives the round and the scripts' metrics of the exported model.</summary>
+    /// <summary>Receives the exported model's round and the metrics that the sites' scripts reported for that model.</summary>
     public Action<int, IReadOnlyDictionary<string, double>>? NamedTold { get; init; }
 
     public LeakWatch? Leaks { get; init; }
 
     /// <summary>
     /// Called when a site has evaluated a finished run's model. The task completes after the metrics are logged and exported,
-    /// or immediately if that is already scheduled.
+    /// or immediately if a report is already scheduled.
     /// </summary>
     public async Task HearAsync(string run)
     {

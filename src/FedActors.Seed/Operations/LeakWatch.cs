@@ -3,7 +3,8 @@ using FedActors.Learning.Models;
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// Finds a <see cref="LeakWarning"/> for a run using only data in the store, so sites disclose nothing further. Thread-safe.
+/// Checks whether a run warrants a <see cref="LeakWarning"/>. Only data in the store are used, so sites disclose nothing
+/// further. Thread-safe.
 /// </summary>
 internal sealed class LeakWatch(ILogger log)
 {
@@ -26,7 +27,7 @@ internal sealed class LeakWatch(ILogger log)
             ModelCard card = StoredColumns.OptionsOf(run) is { } options ? FederatedTaskFactory.CardOf(options) : new ModelCard();
             ModelVector? Model() => StoredColumns.Read(store, last.Best?.Model ?? last.NextModel);
 
-            // Fall back to the training rows unless there is an AUC or R2 on enough test rows.
+            // Fall back to the training metrics unless an AUC or R2 value based on enough test rows is available.
             LeakWarning? warning = pooled is null ? null : LeakCheck.Of(pooled, "test", round ?? 0, card, Model);
             warning ??= pooled is { Examples: >= LeakCheck.RowsMin } && (pooled.Auc ?? pooled.R2) is not null
                 ? null : LeakCheck.Of(last, card, Model);

@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// Lists every site that has ever joined, with its state in one run and the concurrent runs that it takes part in.
+/// Lists every site that has ever joined the federation, with the site's state in a given run and the concurrent runs that the
+/// site takes part in.
 /// </summary>
 internal sealed class MemberList(SeedState state, RunCatalog runs, ParticipationBooks participation)
 {

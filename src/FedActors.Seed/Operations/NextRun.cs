@@ -3,12 +3,12 @@ namespace FedActors.Seed.Operations;
 /// <summary>Builds the configuration that the dashboard offers for the next run.</summary>
 internal static class NextRun
 {
-    // A run name has at most 200 characters, including the numeric suffix.
+    // The maximum length of a run name without its numeric suffix. The full name is limited to 200 characters.
     private const int StemMax = 188;
 
     /// <summary>
-    /// Returns the current run's settings under an unused run name. Settings that seed nodes generate or take from their own
-    /// file are omitted.
+    /// Returns the current run's settings with an unused run name. Settings that seed nodes generate or read from their
+    /// configuration file are omitted.
     /// </summary>
     public static string Settings(FederationOptions present, IReadOnlySet<string> taken) => ChangedSettings.AsText(present with
     {

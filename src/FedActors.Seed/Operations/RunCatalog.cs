@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Lists the runs in the store, with their state as far as this seed node knows it.</summary>
+/// <summary>Lists the runs in the store, with each run's state as known to this seed node.</summary>
 internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)
 {
     /// <summary>The run in this seed node's configuration file. It is stored only after the sites have agreed on their columns.</summary>
@@ -9,7 +9,9 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     /// <exception cref="IOException">The store has not been reached yet.</exception>
     public FederationStore Store => connection.Store;
 
-    /// <summary>Opens the journal for reading. No lease is needed, because the owner matters only for appends.</summary>
+    /// <summary>
+    /// Opens the journal for reading. No lease is needed, because lease ownership is checked only when appending.
+    /// </summary>
     public IRoundJournal Journal() => Store.OpenJournal(new SeedIncarnation(seed, Guid.Empty));
 
     public RegisteredRun? Find(string run) => Store.Runs.Find(run);
@@ -71,7 +73,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         RunNotice? notice = end is null ? null : new RunNotice.Ended(end, IsStarted: true, IsStudy: study is not null);
         bool isQueued = Queued().Contains(run);
 
-        // Look the run up again, because it may have left the queue and begun since the first lookup.
+        // Look the run up again, because it may have been dequeued and started since the first lookup.
         (string phase, string? detail) = isActive || (led ?? state.Find(run)) is not null ? ("waiting", null)
             : isQueued ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
             : ("ended", notice?.Cause);
@@ -90,7 +92,8 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     }
 
     /// <summary>
-    /// Returns a run's settings under an unused name for an operator to edit, or an empty string if they are unknown.
+    /// Returns a run's settings with an unused run name, for an operator to edit. Returns an empty string if the settings are
+    /// unknown.
     /// </summary>
     /// <param name="run">The run, or null for the queue's current run.</param>
     public string NextSettings(string? run = null) => OptionsOf(run ?? state.Queue.RunId) is { } options

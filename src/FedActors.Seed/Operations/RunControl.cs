@@ -9,7 +9,7 @@ namespace FedActors.Seed.Operations;
 internal sealed class RunControl(
     SeedState state, RunCatalog runs, RunStarter starter, string? parent, Action changed, ILogger log)
 {
-    /// <summary>The registry to which desired states are written. The default is the store's registry.</summary>
+    /// <summary>The run registry to which runs' desired states are written. Defaults to the store's registry.</summary>
     public IRunRegistry? Registry { get; init; }
 
     /// <inheritdoc cref="RunStarter.Start"/>
@@ -22,7 +22,8 @@ internal sealed class RunControl(
             return null;
         }
 
-        // Register the seed node's own run first, because runs are led in store order.
+        // Register the run from the seed node's configuration file first, because runs are led in the order in which they were
+        // stored.
         FindOrRegister(runs.OwnRun?.Name);
         RunRow? started = starter.Start(settings, by, isConcurrent, out problem);
         if (started is not null)
@@ -114,7 +115,8 @@ internal sealed class RunControl(
             return true;
         }
 
-        // Another operator may stop the run concurrently. The store keeps the stop and ignores this change.
+        // Another operator may stop the run concurrently. In that case, the run stays stopped and the store ignores this
+        // change.
         (Registry ?? runs.Store.Runs).SetWish(run, wish);
         known = runs.Find(run)!;
         problem = Refusal(known, wish) ?? (Restarts(known, wish) ? starter.Restart(run) : null);
@@ -138,8 +140,8 @@ internal sealed class RunControl(
             && runs.Store.ConcurrentRuns.EndOf(run.RunId)?.Reason == RunEndReason.Failed;
 
     /// <summary>
-    /// Returns an error with advice if the desired state cannot take effect, otherwise null. Stopping an ended run is not an
-    /// error.
+    /// Returns an error with advice if the run cannot be moved to the desired state; otherwise null. Stopping an ended run is
+    /// not an error.
     /// </summary>
     private Problem? Refusal(RegisteredRun run, RunWish wish)
     {

@@ -33,8 +33,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
     }
 
     /// <summary>
-    /// Returns the scripts' test metrics for the exported model, or the latest metrics if sites have not evaluated that model
-    /// yet.
+    /// Returns the test metrics that the sites' scripts reported for the exported model, or their latest metrics if that model
+    /// has not been evaluated yet.
     /// </summary>
     private PooledMetrics? NamedOf(RoundRecord? last, IEnumerable<(ClientId Client, CentreReport Report)> reports)
     {
@@ -113,8 +113,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return false;
         }
 
-        // Reject reports for future rounds. Only a report for a later round replaces a stored one, so a report for a future
-        // round would block all valid reports.
+        // Reject reports for future rounds. A stored report is replaced only by a report for a later round, so a report for a
+        // future round would block all valid reports.
         RoundRecord? last = runs.Journal().Last(run);
         int committed = last?.Round.Value ?? 0;
         if (report.Round > committed)

@@ -6,12 +6,12 @@ namespace FedActors.Seed.Operations;
 /// </param>
 internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, ILogger log)
 {
-    // Serialises all starts. Queued and concurrent runs compete for the last free slot, but the store serialises only the
+    // Serialises all run starts. Queued and concurrent runs compete for the last free slot, but the store serialises only the
     // starts of concurrent runs.
     private readonly Lock _gate = new();
 
     /// <summary>Registers a run, or returns null if it is rejected.</summary>
-    /// <param name="isConcurrent">True to start the run now alongside the others; false to queue it.</param>
+    /// <param name="isConcurrent">True to start the run immediately, alongside other runs; false to queue it.</param>
     public RunRow? Start(string settings, string by, bool isConcurrent, out Problem? problem)
     {
         RegisteredRun run;

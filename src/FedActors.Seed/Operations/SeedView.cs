@@ -34,7 +34,7 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public StudyResults Studies { get; }
 
-    /// <summary>Supplies <see cref="RunsChanged"/> while this seed node is the leader.</summary>
+    /// <summary>Supplies the value of <see cref="RunsChanged"/> while this seed node is the leader.</summary>
     public Func<Task?>? TermChanged { get; set; }
 
     public Task RunsChanged => TermChanged?.Invoke() ?? new TaskCompletionSource().Task;

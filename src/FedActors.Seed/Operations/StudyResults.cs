@@ -39,15 +39,16 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             return null;
         }
 
-        // If the seed node's file was edited, do not present the earlier result as the result of the new settings.
+        // If the seed node's configuration file was edited, do not present the earlier result as the result of the new
+        // settings.
         if (runs.OwnRun is { Study: not null } own && own.Name == run && BegunRun.Conflict(runs.Store, own) is { } conflict)
         {
             problem = Problems.BadSettings($"Run {run}: {conflict}");
             return null;
         }
 
-        // Read the status first: if the run had ended by then, its result is in the store. Only a leader that has opened the
-        // queue knows the status.
+        // Read the status before the result: if the status shows that the run has ended, its result is already in the store.
+        // Only a leader that has opened the run queue knows the status.
         RunStatus? status = state.Queue.Status() is null ? null : runs.StatusOf(run);
         if (Find(run) is { } found)
         {
@@ -89,8 +90,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     }
 
     /// <summary>
-    /// Returns the newest run with results. The run in the seed node's configuration file is stored only when it begins; until then it is
-    /// treated as newer than the runs stored by earlier processes.
+    /// Returns the newest run with results. The run in the seed node's configuration file is stored only when it begins; until
+    /// then, it is treated as newer than the runs stored by earlier processes.
     /// </summary>
     private string? Newest()
     {
@@ -109,7 +110,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             warnings.Add($"{StudyNumbers.Capitalised(notice)}.");
         }
 
-        // Warn if the run was extended by more rounds after it finished, because its cross-validation folds are not retrained.
+        // Warn if more rounds were added to the run after it finished, because its cross-validation folds are not retrained.
         if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
         {
             warnings.Add($"The cross-validation models were trained for at most {folds.Run.RoundsMax} rounds and the final "

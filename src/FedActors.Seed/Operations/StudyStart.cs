@@ -64,7 +64,7 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
         : null;
 
     /// <summary>
-    /// Returns the connected sites and those that have ever joined, so that a temporarily disconnected site is included.
+    /// Returns all sites that are connected or have ever joined, so that temporarily disconnected sites are included.
     /// </summary>
     private string[] KnownSites() =>
     [

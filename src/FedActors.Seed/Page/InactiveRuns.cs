@@ -15,7 +15,9 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
 
     public RunProgress? Find(string run) => _last.Runs.FirstOrDefault(each => each.RunId == run);
 
-    /// <summary>Returns the runs. They are read again only after a run has been queued, has begun or has ended.</summary>
+    /// <summary>
+    /// Returns the inactive runs. They are reloaded from the store only after a run has been queued, has begun or has ended.
+    /// </summary>
     public Snapshot Refresh(SeedStatus status, IReadOnlyList<string> queued)
     {
         if (status.Runs is not [_, ..] active)
@@ -23,8 +25,7 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
             return _last = Snapshot.Empty;
         }
 
-        // The cache key changes no later than a run's first committed round, so it detects runs that were stored when they
-        // began.
+        // The cache key also changes when a run commits its first round, because some runs are stored only when they begin.
         string key = string.Join('\n', [
             $"{status.Epoch}", .. active.Select(run => $"{run.RunId} {run.Phase == "ended"} {run.Committed > 0}"), .. queued]);
         return _last is var last && last.Key == key ? last : _last = Read(key, active, queued);
@@ -59,8 +60,8 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
         run.Resume(default, catalog.Journal().Last(known.RunId), known.Wish);
         if (!isWaiting)
         {
-            // Fall back to "stopped": the store records neither that a queued training run failed nor that the run in a seed
-            // node's file was replaced.
+            // Fall back to "stopped": the store does not record that a queued training run failed, or that the run in a seed
+            // node's configuration file was replaced.
             run.End(catalog.Store.ConcurrentRuns.EndOf(known.RunId)
                 ?? StoredEnds.Of(catalog.Store, known, options.Run, _clock.Now())
                 ?? StoredEnds.AtLastRound(catalog.Store, known.RunId, RunEndReason.Stopped, "it did not complete its rounds"));
@@ -84,7 +85,7 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
     {
         public static Snapshot Empty { get; } = new("", [], 0, new Dictionary<string, DateTimeOffset>());
 
-        /// <summary>Returns an operator's list of runs: the active ones, then the queued ones, then the finished ones.</summary>
+        /// <summary>Returns the list of runs for an operator: active runs first, then queued runs, then finished runs.</summary>
         public IReadOnlyList<PageRun> ListWith(IReadOnlyList<PageRun> active) =>
         [
             .. active.UnionBy(Runs.Select(run => PageRun.Of(StatusOf(run))), run => run.RunId)

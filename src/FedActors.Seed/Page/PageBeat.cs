@@ -8,7 +8,7 @@ namespace FedActors.Seed.Page;
 /// </summary>
 internal sealed class PageBeat
 {
-    // The minimum wait keeps a dashboard whose timer fires early from polling twice in one interval.
+    // The minimum wait prevents a dashboard from polling twice in one interval if its timer fires early.
     private const int EveryMillis = 2000, WaitMillisMin = 500;
 
     // Every request has a fixed cost, so the polling interval doubles when at least this many dashboards are open.

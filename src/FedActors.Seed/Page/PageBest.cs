@@ -1,5 +1,5 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>The best model of a run.</summary>
-/// <param name="By">The metric, as spelled in <c>run.best-by</c>.</param>
+/// <param name="By">The metric's name, as written in <c>run.best-by</c>.</param>
 internal sealed record PageBest(string By, int Round, double Value);

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>A snapshot of the dashboard's data for one kind of viewer: an operator or a site.</summary>
+/// <summary>A snapshot of the dashboard's data for either an operator or a site.</summary>
 internal sealed record PageData
 {
     /// <summary>The federation's name.</summary>
@@ -25,7 +25,10 @@ internal sealed record PageData
     /// <summary>The run that is shown, if there is one.</summary>
     public RunStatus? Run { get; init; }
 
-    /// <summary>Whether <see cref="Run"/> is queued, or has finished and is no longer served to nodes.</summary>
+    /// <summary>
+    /// Whether <see cref="Run"/> is inactive, meaning that it is either still queued, or finished and no longer served to
+    /// nodes.
+    /// </summary>
     public bool IsInactive { get; init; }
 
     /// <summary>The runs that the viewer may select. A site sees only the active runs.</summary>
@@ -52,7 +55,7 @@ internal sealed record PageData
     /// <summary>The chart's metric, pooled over the sites' test rows, as pairs of round and value.</summary>
     public IReadOnlyList<double[]> Judged { get; init; } = [];
 
-    /// <summary>Whether <see cref="Judged"/> is a script's metric that is pooled over the sites in every round.</summary>
+    /// <summary>Whether <see cref="Judged"/> is a metric reported by the sites' scripts and pooled in every round.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPooled { get; init; }
 
@@ -76,7 +79,7 @@ internal sealed record PageData
     public PageSpending? Spent { get; init; }
 
     /// <summary>
-    /// The reason why sites report no individual metrics (<c>masked</c> or <c>private</c>), or null if sites may report them.
+    /// The reason why sites report no per-site metrics (<c>masked</c> or <c>private</c>), or null if sites may report them.
     /// </summary>
     public string? SitesHidden { get; init; }
 
@@ -89,10 +92,10 @@ internal sealed record PageData
     /// <summary>The cursor into the sites' history. The dashboard sends the cursor back to receive only newer entries.</summary>
     public long Heard { get; init; }
 
-    /// <summary>The rounds that the dashboard does not have yet.</summary>
+    /// <summary>The committed rounds that the dashboard has not received yet.</summary>
     public required PageRounds Rounds { get; init; }
 
-    /// <summary>The site that delays the rounds, or null. Sent to operators only.</summary>
+    /// <summary>The site that is slowing down the rounds, or null. Sent to operators only.</summary>
     public PageDelay? Delay { get; init; }
 
     /// <summary>The number of sites. Sent to operators only.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>The dashboard's HTML and the content security policy that allows only its own script and styles.</summary>
+/// <summary>The dashboard's HTML, and a content security policy that allows only the dashboard's own script and styles.</summary>
 internal sealed record PageFile(byte[] Html, string Policy)
 {
     // The script files share one JavaScript scope and run in this order.

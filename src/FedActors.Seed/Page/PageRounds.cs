@@ -8,13 +8,15 @@ internal sealed record PageRounds
     /// <summary>The duration of each round.</summary>
     public required IReadOnlyList<double> Seconds { get; init; }
 
-    /// <summary>Whether the parent run completed the round without this region. Null if the federation is not a region.</summary>
+    /// <summary>
+    /// For each round, whether the parent run completed the round without this region. Null if the federation is not a region.
+    /// </summary>
     public IReadOnlyList<bool>? Skipped { get; init; }
 
     /// <summary>The number of selected sites in each round. Sent to operators only.</summary>
     public IReadOnlyList<int>? Asked { get; init; }
 
-    /// <summary>The number of counted updates in each round. Sent to operators only.</summary>
+    /// <summary>The number of updates that were aggregated in each round. Sent to operators only.</summary>
     public IReadOnlyList<int>? Counted { get; init; }
 
     /// <summary>The value of the chart's metric for each round in which it was measured. Null if the run has no metric.</summary>

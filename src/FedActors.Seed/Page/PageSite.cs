@@ -4,7 +4,7 @@ namespace FedActors.Seed.Page;
 /// <param name="State">The site's state, as printed by <c>fedactors members</c>.</param>
 /// <param name="Since">The time at which the site connected or disconnected.</param>
 /// <param name="Asked">The number of rounds in which the site was selected; null if sampling is secret.</param>
-/// <param name="Counted">The number of the site's updates that were counted; null if sampling is secret.</param>
+/// <param name="Counted">The number of the site's updates that were aggregated; null if sampling is secret.</param>
 /// <param name="Tasks">
 /// The site's recent tasks, each as round, duration in seconds and outcome (0 counted, 1 late, 2 lost, 3 declined, 4 refused).
 /// </param>

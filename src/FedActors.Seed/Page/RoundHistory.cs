@@ -46,7 +46,9 @@ internal sealed class RoundHistory
 
     /// <summary>Returns the names of the metrics recorded in the rounds.</summary>
     /// <param name="run">The requested run. The result is empty if it is not <see cref="Run"/>.</param>
-    /// <param name="isOfOperator">True for all metrics; false for only those that the seed node measured itself.</param>
+    /// <param name="isOfOperator">
+    /// True to return all metrics; false to return only the metrics that the seed node measured itself.
+    /// </param>
     public IEnumerable<string> Measures(string? run, bool isOfOperator) => run != Run ? [] : isOfOperator ? _measures.Concat(_tested) : _measuresOfSeed;
 
     /// <summary>
@@ -61,7 +63,8 @@ internal sealed class RoundHistory
     public bool IsBestBy(string measure) => Best?.By == measure;
 
     /// <summary>
-    /// Returns the pooled values of the metric that selects the best model, after the given round, as pairs of round and value.
+    /// Returns the pooled values of the <c>run.best-by</c> metric for the rounds after the given one, as pairs of round and
+    /// value.
     /// </summary>
     public IReadOnlyList<double[]> Judged(string? run, int after, string measure) => run != Run ? []
         : [.. Thinned(after).Where(round => !round.IsOfSeed && round.By?.Name() == measure && round.Measure is not null).Select(round => new[] { round.Number - 1, Math.Round(round.Measure!.Value, 4) })];
@@ -72,9 +75,12 @@ internal sealed class RoundHistory
     /// <param name="run">The requested run. The result is empty if it is not <see cref="Run"/>.</param>
     /// <param name="after">The last round that the dashboard already has.</param>
     /// <param name="measure">The metric whose values to include.</param>
-    /// <param name="isOfOperator">True for all values; false for only those that the seed node measured itself.</param>
+    /// <param name="isOfOperator">
+    /// True to return all values; false to return only the values that the seed node measured itself.
+    /// </param>
     /// <param name="isRegion">
-    /// Whether a record without tasks and updates means that the parent run completed the round without this region.
+    /// Whether this federation is a region. In a region, a record without tasks or updates means that the parent run completed
+    /// the round without the region.
     /// </param>
     public PageRounds After(string? run, int after, string? measure, bool isOfOperator, bool isRegion)
     {

@@ -152,7 +152,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
     /// <summary>
     /// Returns the exported model's metrics from the final secure aggregation of scores, for runs in which sites report no
-    /// individual metrics.
+    /// per-site metrics.
     /// </summary>
     private (ModelMetrics Metrics, int Round)? SummedOf(Look look) =>
         shown.SitesHidden is not null && look.Result is { Metrics: { } metrics, MetricsRound: { } round } ? (metrics, round) : null;
@@ -208,8 +208,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     }
 
     /// <summary>
-    /// Returns the run's metrics and the metric to chart: the requested metric, else the one that selects the best model, else
-    /// the most common one.
+    /// Returns the run's metrics and the metric to chart. In order of preference, the charted metric is the requested metric,
+    /// the <c>run.best-by</c> metric, or the most common metric.
     /// </summary>
     private (IReadOnlyList<string> All, string? Drawn) MeasuresOf(Look look, string? wanted, ClientId? reader)
     {
@@ -229,13 +229,13 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             : ModelMeasures.Parse(name) switch { ModelMeasure.Named => 1, ModelMeasure.Accuracy => 2, ModelMeasure.R2 => 3, _ => 4 };
     }
 
-    /// <summary>Returns all sites or, if there are very many, those with the most counted updates.</summary>
+    /// <summary>Returns all sites or, in a very large federation, the sites with the most aggregated updates.</summary>
     private static IEnumerable<MemberRow> Shown(IReadOnlyList<MemberRow> members) =>
         members.Count <= SitesMax ? members : members.OrderByDescending(member => member.Counted ?? 0).ThenBy(member => member.Client).Take(SitesMax);
 
     /// <summary>
-    /// Builds a site's view: its own row, the run's progress and the seed node's own measurements. Other sites' metrics may
-    /// reveal their data, so they are omitted.
+    /// Builds the dashboard data for a site: the site's entry, the run's progress and the seed node's measurements. Other
+    /// sites' metrics are omitted, because they could reveal those sites' data.
     /// </summary>
     private PageData ForNode(Look look, PeerIdentity who, (int Round, long Heard) after, string? wanted)
     {
@@ -314,7 +314,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     /// <summary>A snapshot of the run, with the responses built from it.</summary>
     private sealed record Look(SeedStatus Status, IReadOnlyList<MemberRow> Members, CentresSummary? Result)
     {
-        /// <summary>The cursor of the sites' history at the time of the snapshot.</summary>
+        /// <summary>The cursor into the sites' history at the time of the snapshot.</summary>
         public long Heard { get; init; }
 
         public IReadOnlyList<string> Queued { get; init; } = [];

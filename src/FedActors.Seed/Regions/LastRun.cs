@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Regions;
 
-/// <summary>The last run that a region led, as stored. Its parent run may have ended while the region had no leader.</summary>
+/// <summary>
+/// The last run that a region led, as recorded in the store. The parent run may have ended while the region had no leader.
+/// </summary>
 /// <param name="Rounds">The number of rounds that the region has committed.</param>
 internal sealed record LastRun(FederationOptions Run, int Rounds)
 {

@@ -4,8 +4,8 @@ namespace FedActors.Seed.Regions;
 internal static class RegionCentres
 {
     /// <summary>
-    /// Returns the region's cohort and quorum. By default every site is selected, and a single site's update is never forwarded
-    /// alone.
+    /// Returns the run options with the region's cohort size and quorum. By default every site is selected, and a single site's
+    /// update is never forwarded alone.
     /// </summary>
     public static RunOptions Asking(SeedOptions options, RunOptions run)
     {

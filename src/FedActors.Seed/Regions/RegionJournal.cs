@@ -1,8 +1,10 @@
 namespace FedActors.Seed.Regions;
 
-/// <summary>The journal of a region's run. Its first record determines the parent model that the run starts from.</summary>
+/// <summary>
+/// The journal of a region's run. The first record determines which of the parent's models the run starts from.
+/// </summary>
 /// <param name="journal">The underlying journal.</param>
-/// <param name="closed">Keeps the record of a round whose sum is being sent to the parent.</param>
+/// <param name="closed">Stores a round's record while the round's sum is being sent to the parent.</param>
 /// <param name="begin">Receives the starting model before the first record is stored. It may be called more than once.</param>
 internal sealed class RegionJournal(IRoundJournal journal, IClosedRounds closed, Action<Sha256Digest> begin) : IRoundJournal, IClosedRounds
 {

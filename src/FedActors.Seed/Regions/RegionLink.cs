@@ -10,8 +10,8 @@ internal sealed class RegionLink : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
 
-    // The delay before rejoining lets a former leader's lease expire, and keeps two regions with the same kit from evicting
-    // each other constantly.
+    // The delay before rejoining allows a former leader's lease to expire, and prevents two regions with the same kit from
+    // repeatedly evicting each other.
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1), ComesBackAfter = TimeSpan.FromSeconds(30);
 
     private readonly RunAbove _above;

@@ -90,7 +90,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
 
     /// <summary>Waits for the next parent run that the region has to act on, and returns that run's announcement.</summary>
     /// <param name="last">
-    /// The name of the region's last run; this method also returns when that run ends. Null if its end is already known.
+    /// The name of the region's last run; this method also returns when that run ends. Null if that run is already known to
+    /// have ended.
     /// </param>
     /// <param name="waits">Receives the reason for waiting, as a clause.</param>
     public async Task<RunBrief> NextAsync(string? last, Action<string> waits, CancellationToken cancellation)
@@ -181,7 +182,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {
-                // The parent does not know the run, so this federation was not a region when it led that run.
+                // The run is unknown to the parent, so this federation was not yet a region when it led the run.
                 return false;
             }
             catch (Exception error) when (error is ProblemException or NoSeedException or OperationCanceledException && !cancellation.IsCancellationRequested)
@@ -195,9 +196,9 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
 
     /// <summary>
     /// Returns the options of the region's run. The name, model, strategy, compression and schema come from the parent; the
-    /// rest comes from the region's file.
+    /// rest comes from the region's configuration file.
     /// </summary>
-    /// <exception cref="MalformedInputException">The file is incompatible with the parent run.</exception>
+    /// <exception cref="MalformedInputException">The region's configuration file is incompatible with the parent run.</exception>
     public FederationOptions OptionsOf(RunBrief brief)
     {
         FederationOptions own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), options.Federation);

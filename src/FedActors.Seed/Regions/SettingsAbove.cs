@@ -2,16 +2,18 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Seed.Regions;
 
-/// <summary>Applies a parent run's settings on top of the region's file.</summary>
+/// <summary>Applies a parent run's settings on top of the region's configuration.</summary>
 internal static class SettingsAbove
 {
     // The inherited settings, which control how updates are computed and weighted. Encryption, privacy and receipts protect the
     // region's sites, so only the region's operators may change those settings.
     private static readonly string[] Taken = ["strategy.", "compression.", "run.examples-max"];
 
-    /// <param name="above"><see cref="RunBrief.Settings"/>. Names that this release does not compare are ignored.</param>
+    /// <param name="above">
+    /// The parent's <see cref="RunBrief.Settings"/>. Settings that this release does not compare are ignored.
+    /// </param>
     /// <exception cref="MalformedInputException">
-    /// A setting differs from the parent's, and the region may not or cannot inherit it.
+    /// A setting differs from the parent's, and the region cannot inherit it.
     /// </exception>
     public static FederationOptions Apply(IReadOnlyDictionary<string, string> above, FederationOptions own)
     {

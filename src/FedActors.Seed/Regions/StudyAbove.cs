@@ -17,10 +17,10 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
 
     /// <summary>
     /// Returns the options of the region's run. The name, row selection, analyses and secure aggregation settings come from the
-    /// parent; the rest comes from the region's file.
+    /// parent; the rest comes from the region's configuration file.
     /// </summary>
     /// <exception cref="MalformedInputException">
-    /// The region's file requires more protection than the parent run provides.
+    /// The region's configuration requires more protection than the parent run provides.
     /// </exception>
     public FederationOptions OptionsOf(FederationOptions own)
     {
@@ -90,7 +90,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
     }
 
     /// <summary>
-    /// Returns the terms under which the region's client answers queries. It answers only for the announced set of sites, or
+    /// Returns the terms under which the region's client answers queries. The client answers for the announced set of sites and
     /// for at most one other set.
     /// </summary>
     public QuerySite Approved(IReadOnlyList<string> sites) => new(

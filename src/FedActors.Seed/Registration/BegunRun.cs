@@ -6,13 +6,13 @@ namespace FedActors.Seed.Registration;
 internal static class BegunRun
 {
     /// <summary>
-    /// Returns the options with which the run began, if the file differs from them only in its quorum or in defaults that
-    /// changed between releases. The file's quorum is then stored like an operator's change, so that it also applies to the
-    /// other seed nodes.
+    /// Returns the options with which the run began, if the configuration file differs from them only in the quorum or in
+    /// defaults that changed between releases. The file's quorum is then stored in the same way as an operator's change, so
+    /// that it also applies to the other seed nodes.
     /// </summary>
     /// <returns>
-    /// The run's original options if they can be restored; otherwise the file's options, which <see cref="RunInStore.Open"/>
-    /// corrects or rejects.
+    /// The run's original options if they can be restored; otherwise the configuration file's options, which
+    /// <see cref="RunInStore.Open"/> either stores as a correction or rejects.
     /// </returns>
     public static SeedOptions Resume(SeedOptions options, FederationStore store, ILogger log)
     {
@@ -56,7 +56,8 @@ internal static class BegunRun
     }
 
     /// <summary>
-    /// Describes how the options differ from those of the run's committed rounds, with the fix. Null if they do not differ.
+    /// Describes how the options differ from those with which the run's rounds were committed, and how to fix the conflict.
+    /// Returns null if they do not differ.
     /// </summary>
     public static string? Conflict(FederationStore store, FederationOptions options) =>
         store.Runs.Find(options.Name) is { } known && known.Configuration != options.Configuration && store.LastEntry(options.Name) is not null
@@ -64,7 +65,9 @@ internal static class BegunRun
                 + "Restore them, or give the run another name to compute it with the new settings."
             : null;
 
-    /// <summary>Keeps the test split of a run that has begun. The split is not part of the run's identity.</summary>
+    /// <summary>
+    /// Returns the options with the train/test split that the run began with. The split is not part of the run's identity.
+    /// </summary>
     private static SeedOptions WithSplit(SeedOptions options, FederationStore store)
     {
         string name = options.Federation.Name;

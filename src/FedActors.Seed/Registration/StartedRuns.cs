@@ -11,7 +11,7 @@ internal static class StartedRuns
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
         {
-            // The start command sends an effective configuration, so also accept the settings that occur only in stored runs.
+            // The start command sends the fully resolved configuration, so also accept settings that occur only in stored runs.
             IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, read);
 
             // Do not warn about each aggregation rule's attacker count: it is derived from the cohort and was not written by
@@ -56,7 +56,9 @@ internal static class StartedRuns
         Read(store.Runs.Find(run)?.Settings ?? throw new MalformedInputException($"run {run}",
             "the run is not in the store."), $"settings of run {run}", store.Blobs);
 
-    /// <summary>Whether an operator started the run, in which case no seed node's file describes it.</summary>
+    /// <summary>
+    /// Whether the run was started by an operator instead of being defined in a seed node's configuration file.
+    /// </summary>
     public static bool IsStarted(RegisteredRun run) => run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal);
 
     /// <summary>Parses a run's stored settings.</summary>

@@ -67,8 +67,8 @@ internal sealed class AggregatorHost
     }
 
     /// <summary>
-    /// Stops the aggregator from deciding or sending anything. Work in progress finishes on its own, and the store rejects its
-    /// writes.
+    /// Stops the aggregator from making decisions or sending messages. Work in progress runs to completion, but the store
+    /// rejects its writes.
     /// </summary>
     public void StepDown(string reason)
     {
@@ -92,8 +92,8 @@ internal sealed class AggregatorHost
     {
         await _actor.StopAsync(EndMax);
 
-        // The actor has stopped, but a record or model may still be being written. Wait for that write; work queued behind it
-        // is not started.
+        // The actor has stopped, but a write of a record or model may still be in progress. Wait for that write; work queued
+        // behind it is not started.
         var last = new LastWork();
         _work.Queue(last);
         await last.Done;
@@ -195,7 +195,7 @@ internal sealed class AggregatorHost
 
 internal sealed record AggregatorHostOptions
 {
-    /// <summary>The name of the main run, even while a sub-run with another name sums its columns or scores.</summary>
+    /// <summary>The name of the main run. It stays the same while a sub-run sums the run's columns or scores.</summary>
     public required string Run { get; init; }
 
     public required FederationOptions Federation { get; init; }
@@ -226,7 +226,7 @@ internal sealed record AggregatorHostOptions
     /// <summary>The sites of a computation; null for training.</summary>
     public QueryOptions? Cohort { get; init; }
 
-    /// <summary>Adjusts the cohort and quorum with which a region selects its sites.</summary>
+    /// <summary>Adjusts the cohort size and quorum that a region uses to select its sites.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 
     /// <summary>Reads the operators' change to the run's quorum from the store.</summary>
@@ -239,7 +239,7 @@ internal sealed record AggregatorHostOptions
     public ISiteTrust? Identity { get; init; }
 
     /// <summary>
-    /// Called on the work pool with each model that nodes may be asked to train next. The callee must not keep the model.
+    /// Called on the work pool with each model that nodes may be asked to train next. The callback must not retain the model.
     /// </summary>
     public required Action<Sha256Digest, ModelVector> Chosen { get; init; }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>How the sites read their tables in a run.</summary>
+/// <summary>Describes how the sites read their tables in a run.</summary>
 /// <param name="Schema">The agreed schema, or null if columns are matched by position.</param>
 /// <param name="IsUnscaled">Whether each site scales numeric columns using statistics of its own rows.</param>
 internal sealed record AgreedColumns(Schema? Schema, bool IsUnscaled = false)

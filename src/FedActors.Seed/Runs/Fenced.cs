@@ -14,9 +14,7 @@ internal sealed class LeaderEpoch(Epoch epoch)
     public void End() => _isOver = true;
 }
 
-/// <summary>
-/// An aggregator's view of the sessions. It drops the aggregator's messages once the aggregator's epoch has ended.
-/// </summary>
+/// <summary>Wraps the node sessions for one aggregator, and drops the aggregator's messages once its epoch has ended.</summary>
 internal sealed class FencedLinks(IClientLinks sessions, LeaderEpoch epoch) : IClientLinks
 {
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message)
@@ -63,7 +61,7 @@ internal sealed class FencedModels(Func<IModelStore> open, Action<Sha256Digest, 
 }
 
 /// <summary>
-/// An aggregator's view of the update spool. Once its epoch has ended, the aggregator cannot delete updates that the next
+/// Wraps the update spool for one aggregator. Once its epoch has ended, the aggregator cannot delete updates that the next
 /// aggregator may need.
 /// </summary>
 internal sealed class FencedUpdateStore(IUpdateStore spool, LeaderEpoch epoch) : IUpdateStore

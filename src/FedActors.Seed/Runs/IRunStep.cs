@@ -7,7 +7,7 @@ namespace FedActors.Seed.Runs;
 internal interface IRunStep
 {
     /// <param name="cancellation">
-    /// Cancelled when the seed node loses leadership, or an operator stops a run that is not training.
+    /// Cancelled when the seed node loses leadership, or when an operator stops the run outside its training step.
     /// </param>
     Task RunAsync(RunScope run, CancellationToken cancellation);
 }

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// The connection point for a run's nodes. It holds the sessions, tasks, update spool, table descriptions, status and log. The
-/// run queue has one instance, which serves its runs in sequence. Each concurrent run has its own instance.
+/// The connection point for a run's nodes. It holds the sessions, tasks, update spool, table descriptions, status and log. All
+/// queued runs use one instance in turn. Each concurrent run has a separate instance.
 /// </summary>
 internal sealed partial class Lane
 {

@@ -32,7 +32,8 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     public Task Changed => Volatile.Read(ref _changed).Task;
 
     /// <summary>
-    /// Waits for the change, but for at most one second, because an operator may have sent the command to another seed node.
+    /// Waits at most one second for the change. The timeout is needed because an operator may have sent a command to another
+    /// seed node.
     /// </summary>
     public static async Task WaitAsync(Task changed, CancellationToken cancellation)
     {
@@ -40,7 +41,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         cancellation.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Applies a quick change that is visible to nodes or operators, unless the term is over.</summary>
+    /// <summary>Runs a short action whose effect is visible to nodes or operators, unless the leadership term is over.</summary>
     /// <exception cref="OperationCanceledException">The term is over.</exception>
     public void WhileLeading(Action change)
     {
@@ -71,7 +72,9 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         return Task.Delay(Timeout.InfiniteTimeSpan, Over);
     }
 
-    /// <summary>Ends the term. No run decides or sends anything afterwards. The runs' steps finish on other threads.</summary>
+    /// <summary>
+    /// Ends the leadership term. Afterwards, no run makes decisions or sends messages. The runs' steps finish on other threads.
+    /// </summary>
     public void End(string reason)
     {
         lock (_gate)

@@ -14,6 +14,6 @@ internal sealed record PlannedRun(FederationOptions Options)
     /// <summary>Whether a leader has opened the run before.</summary>
     public bool HasBegun { get; init; }
 
-    /// <summary>Adjusts the quorum and cohort. Only a region changes them.</summary>
+    /// <summary>Adjusts the quorum and cohort size. They are changed only in a region.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 }

@@ -44,7 +44,9 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
     }
 
     /// <summary>Starts an aggregator and admits nodes.</summary>
-    /// <param name="refuse">Returns why a node must wait, or null if it may join. If omitted, all nodes may join.</param>
+    /// <param name="refuse">
+    /// Returns the reason why a node must wait, or null if the node may join. If omitted, all nodes may join.
+    /// </param>
     public AggregatorHost Start(AggregatorHostOptions options, Func<PeerIdentity, Refusal?>? refuse = null)
     {
         AggregatorHost? started = null;

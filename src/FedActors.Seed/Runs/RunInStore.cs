@@ -6,7 +6,7 @@ namespace FedActors.Seed.Runs;
 /// </summary>
 /// <param name="openModels">Opens the run's model store, using the registry's state at the time of the call.</param>
 /// <param name="hasRounds">Whether the run has a committed round.</param>
-/// <param name="keepWhole">Stores the whole initial model if only part of it is trained.</param>
+/// <param name="keepWhole">Stores the complete initial model. Used if only part of the model is trained.</param>
 internal sealed class RunInStore(
     IRunRegistry registry, FederationOptions options, SeedTask task, Func<IModelStore> openModels, SeedIncarnation self, Epoch epoch, Func<bool> hasRounds,
     Func<TensorFile, Sha256Digest>? keepWhole = null)
@@ -72,7 +72,7 @@ internal sealed class RunInStore(
             + $"{found.Short}. Restore the store's models, or start the run under another name.");
     }
 
-    /// <summary>Records the parent run's initial model if it differs from the one generated here.</summary>
+    /// <summary>Records the parent run's initial model if it differs from the model that this seed node generated.</summary>
     public void BeginWith(Sha256Digest model)
     {
         if (Find() is { } known && known.InitialModel != model)
@@ -177,8 +177,8 @@ internal sealed class WishWatch : IDisposable
         }
         catch (Exception)
         {
-            // An unhandled exception on this thread would end the process. An unresponsive store is reported by the lease
-            // renewal, and the next poll retries.
+            // Catch the exception, because it would otherwise end the process. Lease renewal detects and reports an
+            // unresponsive store, and the next poll retries.
             return null;
         }
     }

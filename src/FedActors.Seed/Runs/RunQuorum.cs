@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// The number of sites that a run waits for, including operators' changes and excluding sites whose policy refuses the run.
+/// Tracks the number of sites that a run waits for, taking into account operators' changes and sites whose policy refuses the
+/// run.
 /// </summary>
 internal sealed class RunQuorum(RunScope run)
 {

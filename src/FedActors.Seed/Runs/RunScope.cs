@@ -6,7 +6,7 @@ namespace FedActors.Seed.Runs;
 /// </summary>
 internal sealed class RunScope
 {
-    // The interval at which idle nodes poll for the next run. Nodes with tables are notified immediately.
+    // The interval at which idle nodes poll for the next run. Nodes with tabular data are notified immediately.
     private const int NextRunMilliseconds = 5000;
 
     private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3), EvaluationPoll = TimeSpan.FromMilliseconds(50);
@@ -65,7 +65,7 @@ internal sealed class RunScope
 
     /// <summary>Executes the steps in order, then notifies the sites that the run has ended.</summary>
     /// <exception cref="OperationCanceledException">This seed node lost leadership.</exception>
-    /// <exception cref="RunAbandonedException">A step left the run without ending it.</exception>
+    /// <exception cref="RunAbandonedException">A step abandoned the run without ending it.</exception>
     public async Task<RunEnd> RunAsync(IReadOnlyList<IRunStep> steps)
     {
         try
@@ -84,7 +84,7 @@ internal sealed class RunScope
         }
     }
 
-    /// <summary>Sets the options that the status and the exporters show.</summary>
+    /// <summary>Sets the run options that are shown in the status and passed to the exporters.</summary>
     public void Present(FederationOptions options) => Term.WhileLeading(() =>
     {
         Options = options;
@@ -98,7 +98,7 @@ internal sealed class RunScope
         });
     });
 
-    /// <summary>Shows the run's stored state in the status.</summary>
+    /// <summary>Updates the run's status from its stored state.</summary>
     public void ShowStored(RoundRecord? last, RunWish desired) =>
         Lane.Progress.Resume(Term.Epoch, last, desired, last is null ? StoredEnds.BudgetOf(Store, Options.Run)?.Epsilon : null);
 
@@ -122,7 +122,7 @@ internal sealed class RunScope
     public void CloseSessions(Refusal refusal, Refusal? next = null) =>
         Term.WhileLeading(() => Lane.Sessions.StepDown(refusal, next ?? refusal));
 
-    /// <summary>Shows in the status what the run is waiting for.</summary>
+    /// <summary>Updates the run's status to show what the run is waiting for.</summary>
     public void Wait(RunNotice notice) => Term.WhileLeading(() => Lane.Progress.Wait(notice));
 
     /// <summary>Reports the end of training. Later steps may still evaluate the model.</summary>
@@ -223,7 +223,7 @@ internal sealed class RunScope
             }
             catch (IOException)
             {
-                // Ignore the error: the lease renewal reports an unresponsive store.
+                // Ignore the error: lease renewal detects and reports an unresponsive store.
             }
 
             await LeaderTerm.WaitAsync(changed, stopped.Token);
@@ -256,7 +256,7 @@ internal sealed class RunScope
         }
         catch (StoreException)
         {
-            // Ignore the error: the lease renewal reports an unresponsive store, and the next leader retries the run.
+            // Ignore the error: lease renewal detects and reports an unresponsive store, and the next leader retries the run.
         }
     }
 
@@ -272,10 +272,11 @@ internal sealed class RunScope
 }
 
 /// <summary>
-/// Thrown when this seed node leaves a run that continues elsewhere, as when a region cannot train its parent's model.
+/// Thrown when this seed node abandons a run that continues elsewhere, for example because a region cannot train its parent's
+/// model.
 /// </summary>
 internal sealed class RunAbandonedException(string reason) : Exception(reason)
 {
-    /// <summary>Whether the run was left only because the parent run has advanced, which is not an error.</summary>
+    /// <summary>Whether the run was abandoned only because the parent run has advanced, which is not an error.</summary>
     public bool IsOutdated { get; init; }
 }

@@ -23,7 +23,7 @@ internal sealed record SeedServices
     /// <summary>Opens the lookup of site certificates that secure aggregation uses.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }
 
-    /// <summary>Countersigns receipts; null if the kit cannot sign.</summary>
+    /// <summary>The identity that countersigns receipts; null if the kit cannot sign.</summary>
     public required ISiteTrust? Identity { get; init; }
 
     public required IRunResults Results { get; init; }

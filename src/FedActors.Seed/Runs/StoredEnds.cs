@@ -7,7 +7,7 @@ internal static class StoredEnds
     public const string GrownDetail = "all trees have been trained";
 
     /// <summary>
-    /// Returns the summary of a finished run of trees, or null for any other run or if the store is unavailable.
+    /// Returns the summary of a finished boosted-tree run, or null for any other run or if the store is unavailable.
     /// </summary>
     public static TreeSummary? TreesOf(FederationStore store, FederationOptions options, RunEnd end)
     {

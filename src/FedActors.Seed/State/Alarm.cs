@@ -35,8 +35,8 @@ internal abstract record Alarm
     }
 
     /// <summary>
-    /// An alarm that the store rejects writes. No other alarm covers this case, because a store on a full disk still serves
-    /// reads and the leader keeps its lease.
+    /// An alarm raised when the store rejects writes. No other alarm covers this case, because a store on a full disk still
+    /// serves reads and the leader keeps its lease.
     /// </summary>
     /// <param name="Run">The name of a concurrent run, or null for the queue's run.</param>
     public sealed record StoreTrouble(int Round, string Reason, DateTimeOffset Since, string? Run = null) : Alarm
@@ -88,7 +88,7 @@ internal abstract record Alarm
             + "seed nodes";
     }
 
-    /// <param name="Finding">The problem with the certificate, its key or the accompanying lists, and the fix.</param>
+    /// <param name="Finding">A description of the problem with the kit's certificate, key or lists, and how to fix it.</param>
     public sealed record Kit(string Finding) : Alarm
     {
         public override string Event => "kit";

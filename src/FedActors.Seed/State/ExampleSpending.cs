@@ -2,17 +2,17 @@ using FedActors.Learning.Privacy;
 
 namespace FedActors.Seed.State;
 
-/// <summary>The example-level privacy budget that a site's counted updates have spent.</summary>
+/// <summary>The example-level privacy budget that a site has spent on its aggregated updates.</summary>
 internal sealed record PageSpending(string Site, int Updates, double Epsilon, double Delta);
 
 /// <summary>
-/// Computes <see cref="PageSpending"/> from the run's settings in the same way as a node's own privacy ledger. That ledger
-/// stays at the site and also includes tasks that were not counted. Thread-safe.
+/// Computes <see cref="PageSpending"/> from the run's settings in the same way as a node's privacy ledger. The node's ledger
+/// never leaves the site, and also includes tasks whose updates were not aggregated. Thread-safe.
 /// </summary>
 internal sealed class ExampleSpending(LocalTraining local, ExamplePrivacy privacy)
 {
-    // The number of sites for which epsilon is computed, which takes milliseconds per site. The sites with the largest value of
-    // steps x (sampling rate)^2 are chosen, because that value predicts epsilon.
+    // The maximum number of sites for which epsilon is computed; the computation takes milliseconds per site. The sites with
+    // the largest value of steps x (sampling rate)^2 are chosen, because that value predicts epsilon.
     private const int AskedMax = 3;
 
     private readonly RdpAccountant _accountant = new();

@@ -9,7 +9,7 @@ internal static class FewerSites
     /// Returns a clause that explains how to continue with the given number of sites, or null if nothing needs to change or
     /// there are no sites.
     /// </summary>
-    /// <param name="run">The run with earlier changes applied.</param>
+    /// <param name="run">The run's options, with earlier quorum changes applied.</param>
     public static string? Advice(RunOptions run, int sites)
     {
         string options = (sites < run.MembersMin ? $" --members-min {sites}" : "") + (sites < run.UploadsMin ? $" --uploads-min {sites}" : "");

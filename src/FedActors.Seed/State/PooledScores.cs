@@ -22,7 +22,7 @@ internal sealed class PooledScores
 
         if (!_pool.Add(report))
         {
-            // The model's classes have changed, so start again.
+            // The model's classes have changed, so discard the pooled scores.
             Clear();
             _pool.Add(report);
         }

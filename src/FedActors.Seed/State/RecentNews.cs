@@ -8,7 +8,7 @@ internal sealed class RecentNews(TimeProvider time)
 {
     private const int LinesMax = 40;
 
-    // The events to exclude. They name the selected sites, which some runs must keep secret.
+    // The log events to exclude. These events name the selected sites, which some runs must keep secret.
     private static readonly string[] Elsewhere = ["round", "slot-ended"];
 
     private readonly Queue<PageNews> _lines = [];

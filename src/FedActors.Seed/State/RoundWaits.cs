@@ -1,13 +1,13 @@
 namespace FedActors.Seed.State;
 
-/// <summary>The site that delays the rounds.</summary>
-/// <param name="Seconds">The time that the run spent waiting for this site alone.</param>
+/// <summary>The site that is slowing down the rounds.</summary>
+/// <param name="Seconds">The time that the run spent waiting only for this site.</param>
 /// <param name="Share">The waiting time as a fraction of the rounds' total duration.</param>
 /// <param name="Rounds">The number of recent rounds considered.</param>
 /// <param name="Last">The number of recent rounds in which the site finished last.</param>
 internal sealed record PageDelay(int Client, double Seconds, double Share, int Rounds, int Last);
 
-/// <summary>Tracks which site finished last in each recent round, and how long after the other sites. Not thread-safe.</summary>
+/// <summary>Tracks which site finished last in each recent round, and by what margin. Not thread-safe.</summary>
 internal sealed class RoundWaits
 {
     private const int RoundsMax = 40, RecentRounds = 20, RoundsMin = 3;
@@ -46,7 +46,9 @@ internal sealed class RoundWaits
         _committed = 0;
     }
 
-    /// <summary>Returns the site that delays the rounds, or null if none does. Rounds with a single site are ignored.</summary>
+    /// <summary>
+    /// Returns the site that is slowing down the rounds, or null if there is none. Rounds with a single site are ignored.
+    /// </summary>
     public PageDelay? Longest()
     {
         Wait[] over = [.. _rounds.Where(round => round.Key <= _committed && round.Value is { Counted: > 0, Next: > 0 }).Select(round => round.Value)];
@@ -54,8 +56,8 @@ internal sealed class RoundWaits
     }
 
     /// <summary>
-    /// Among the sites that usually finish last, returns the one that causes the most delay. "Usually" is based on the number
-    /// of rounds instead of their duration, so that one slow start does not dominate.
+    /// Among the sites that usually finish last, returns the one that causes the most delay. Sites qualify by the number of
+    /// rounds in which they were last, not by duration, so that one slow start does not dominate.
     /// </summary>
     private static PageDelay? UsuallyLast(Wait[] rounds) => rounds.Where(wait => wait.IsClear).CountBy(wait => wait.Client)
         .Where(site => IsUsual(site.Key, site.Value, rounds)).Select(site => DelayOf(site.Key, rounds)).MaxBy(delay => delay.Seconds);
@@ -75,9 +77,9 @@ internal sealed class RoundWaits
     }
 
     /// <summary>
-    /// Returns a site that causes a long total delay even though it is rarely selected or rarely slow. The delay must be one
-    /// second per round and a fifth of the total time, or ten seconds and half of the total time. It must also be twice that of
-    /// any other site.
+    /// Returns a site that causes a long total delay even though it is rarely selected or rarely slow. The delay must be at
+    /// least one second per round and a fifth of the total time, or at least ten seconds and half of the total time. It must
+    /// also be at least twice that of any other site.
     /// </summary>
     private static PageDelay? Costliest(Wait[] rounds)
     {
@@ -98,7 +100,7 @@ internal sealed class RoundWaits
     /// <param name="Next">The duration of the longest task of any other site.</param>
     private readonly record struct Wait(ClientId Client, double Longest, double Next, int Counted, List<ClientId> Asked)
     {
-        /// <summary>The time that the round waited for the slowest site alone.</summary>
+        /// <summary>The time that the round spent waiting only for the slowest site.</summary>
         public double Lead => Longest - Next;
 
         public bool IsClear => Lead >= Math.Max(LeadSecondsMin, LeadShareMin * Longest);

@@ -64,7 +64,7 @@ internal sealed class RunProgress
     public SiteHistory Sites { get; } = new();
 
     /// <summary>
-    /// The reason why sites report no individual metrics (<c>masked</c> or <c>private</c>), or null if sites may report them.
+    /// The reason why sites report no per-site metrics (<c>masked</c> or <c>private</c>), or null if sites may report them.
     /// </summary>
     public string? SitesHidden { get; private set; }
 
@@ -86,7 +86,7 @@ internal sealed class RunProgress
     /// <summary>Whether the run is asynchronous, so that no site waits for another.</summary>
     public bool IsAsynchronous { get; private set; }
 
-    /// <summary>The run's name if it may be shown which sites took part, or null if sampling is secret.</summary>
+    /// <summary>The run's name if its participating sites may be shown, or null if site sampling is secret.</summary>
     public string? OpenlySampledRun => _privacy?.Mechanism == PrivacyMechanism.Central ? null : _runId;
 
     /// <param name="isStudy">Whether the run computes analyses.</param>
@@ -108,14 +108,14 @@ internal sealed class RunProgress
     /// <summary>Sets the cohort that answers every query of the current run.</summary>
     public void Fix(QueryOptions cohort) => _gate.Read(() => _cohort = cohort);
 
-    /// <summary>Shows and exports a finished iteration of boosted trees.</summary>
+    /// <summary>Updates the status with a finished boosting iteration and exports the iteration's metrics.</summary>
     public void Iterate(IterationReport report)
     {
         Show(report);
         Exports.Iterate(report);
     }
 
-    /// <summary>Shows the number of trees and their test metrics in the status.</summary>
+    /// <summary>Updates the status with the number of trees and their test metrics.</summary>
     public void Show(IterationReport report) => _gate.Read(() => _iteration = report);
 
     /// <summary>Whether the current round sends this model or query to its sites.</summary>
@@ -341,7 +341,7 @@ internal sealed class RunProgress
     private string? LackOf(ClientId client) => _unfit.GetValueOrDefault(client) ?? _empty.GetValueOrDefault(client);
 
     /// <summary>
-    /// Extends the notice about missing nodes to name a node that is connected but cannot take part, if there is one.
+    /// Extends the notice about missing nodes with the name of a node that is connected but cannot take part, if there is one.
     /// </summary>
     private RunNotice WhyMissing(RunNotice missing, IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf) =>
         objections.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
@@ -362,7 +362,7 @@ internal sealed class RunProgress
 
     private void NotTaken(RunEvent.JournalTrouble trouble)
     {
-        // Ignore late commit failures of an aggregator that has stepped down.
+        // Ignore commit failures that an aggregator reports after it has stepped down.
         if (_ledIn is not null)
         {
             DateTimeOffset since = _notTaken is { } known && known.Round == trouble.Round.Value ? known.Since : TimeProvider.System.GetUtcNow();

@@ -1,12 +1,13 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// The leader, the store's health and the runs that this seed node leads. The state is in memory, so it can be reported while
-/// the store is down. Thread-safe.
+/// Tracks the current leader, the store's health and the runs that this seed node leads. The state is held in memory, so it can
+/// be reported while the store is down. Thread-safe.
 /// </summary>
 internal sealed class SeedState : IDisposable
 {
-    // The number of ended runs to keep. Sites may still be evaluating their last models, and operators may read their results.
+    // The number of ended runs to keep in memory. Sites may still be evaluating those runs' final models, and operators may
+    // read the results.
     private const int EndedKeptMax = 8;
 
     private readonly Lock _gate = new();
@@ -85,9 +86,7 @@ internal sealed class SeedState : IDisposable
         }
     }
 
-    /// <summary>
-    /// Records why and since when the store has been unreachable. Null clears the record once the store is reachable.
-    /// </summary>
+    /// <summary>Records the reason and start time of a store outage. Pass null once the store is reachable again.</summary>
     public void SetStoreTrouble((string Trouble, DateTimeOffset Since)? trouble)
     {
         lock (_gate)
@@ -109,7 +108,7 @@ internal sealed class SeedState : IDisposable
         }
     }
 
-    /// <param name="connectedMin">The number of nodes known to be connected independently of any run.</param>
+    /// <param name="connectedMin">A lower bound on the number of connected nodes, independent of any run.</param>
     /// <param name="alarms">Additional alarms to include.</param>
     public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int connectedMin, string storeKind,
         IEnumerable<Alarm> alarms)

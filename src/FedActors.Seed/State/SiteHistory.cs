@@ -53,7 +53,7 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>Records a run event. Call this only if it may be shown which sites took part in the run.</summary>
+    /// <summary>Records a run event. Call this method only if the run's participating sites may be shown.</summary>
     public void Hear(string run, Instant now, RunEvent happened)
     {
         lock (_gate)
@@ -121,7 +121,7 @@ internal sealed class SiteHistory
     public long? TestRowsOf(string run, ClientId client) =>
         _gate.Read(() => run == _run ? _sites.GetValueOrDefault(client)?.TestRows : null);
 
-    /// <summary>Returns the site that delays the rounds, or null.</summary>
+    /// <summary>Returns the site that is slowing down the rounds, or null.</summary>
     public PageDelay? Delay(string run)
     {
         lock (_gate)

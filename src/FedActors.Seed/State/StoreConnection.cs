@@ -31,7 +31,7 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
     public string Kind => Name.StartsWith("sqlite", StringComparison.Ordinal) ? "sqlite" : "postgresql";
 
     /// <summary>
-    /// The last failure and the time since which the store has been unreachable; null if it is open or has not been tried.
+    /// The last failure and the start time of the outage; null if the store is open or no connection has been attempted.
     /// </summary>
     public (string Trouble, DateTimeOffset Since)? Away { get; private set; }
 

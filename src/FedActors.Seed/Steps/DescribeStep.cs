@@ -4,7 +4,7 @@ namespace FedActors.Seed.Steps;
 /// Collects the sites' table descriptions and merges their columns, categories and classes into one schema. A run with
 /// committed rounds keeps its original schema.
 /// </summary>
-/// <param name="isAgain">Whether the sites have described their tables for this run before.</param>
+/// <param name="isAgain">Whether the sites have already described their tables for this run.</param>
 internal sealed class DescribeStep(bool isAgain = false) : IRunStep
 {
     // How long to wait for more sites after the latest site has arrived. A run that needs only one site waits longer, because

@@ -2,7 +2,7 @@ namespace FedActors.Seed.Steps;
 
 /// <summary>
 /// Waits until the sites of an analysis run have accepted it and described their columns, then fixes the cohort. A run never
-/// begins with fewer sites than its file, its start command or an operator specified.
+/// begins with fewer sites than were specified in its run file, in its start command or by an operator.
 /// </summary>
 internal sealed class FixCohortStep : IRunStep
 {
@@ -54,8 +54,8 @@ internal sealed class FixCohortStep : IRunStep
         ReportedTable[] ready = [.. run.Lane.Tables.Present
             .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
 
-        // Secure aggregation is the default with three or more sites, so a third site changes the run description that all
-        // sites decide on.
+        // Secure aggregation is the default with three or more sites, so adding a third site changes the run description that
+        // all sites must accept.
         int masksMin = SecAggSetting.CohortMin;
         _readyBefore = Math.Min(_readyBefore, Connected(run).Distinct().Count());
         bool isMasked = run.Options.Run.Encryption is not null
@@ -78,7 +78,8 @@ internal sealed class FixCohortStep : IRunStep
     }
 
     /// <summary>
-    /// Fails the run if all of its sites lack a column. That is a mistake in the run file, and waiting would block the queue.
+    /// Fails the run if a column is missing at all of its sites. That indicates a mistake in the run file, and waiting would
+    /// block the queue.
     /// </summary>
     private static void RequireKnownColumns(RunScope run, IReadOnlyList<string> named, int sites)
     {
@@ -140,7 +141,7 @@ internal sealed class FixCohortStep : IRunStep
     {
         run.Wait(notice);
 
-        // Connected sites respond quickly and each response changes the notice, so log only notices that persist.
+        // Connected sites respond quickly and each response changes the status notice, so log only notices that persist.
         _shown = notice.Cause == _shown.Cause ? _shown : (notice.Cause, TimeProvider.System.GetTimestamp());
         bool isLasting = notice is RunNotice.TablesDiffer || TimeProvider.System.GetElapsedTime(_shown.Since) > PollInterval;
         if (isLasting && notice.Cause != _logged?.Cause)

@@ -2,16 +2,16 @@ namespace FedActors.Seed.Steps;
 
 /// <summary>
 /// Scores the exported model of a run with secure aggregation. Each site evaluates the model on its test rows and reports only
-/// that it has done so; one round of secure aggregation then sums the results. A failure here does not fail the run.
+/// that it has done so; one round of secure aggregation then sums the results. A failure in this step does not fail the run.
 /// </summary>
 internal sealed class ScoreStep : IRunStep
 {
-    // The timeouts for the sites' evaluations; a million rows take seconds. Once a quorum has reported, the wait is extended
-    // only by the time spent so far, because the remaining sites may have exited when the run ended.
+    // The timeouts for the sites' evaluations; evaluating a million rows takes seconds. Once a quorum has reported, the wait is
+    // extended only by the time spent so far, because the remaining sites may have exited when the run ended.
     private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether the ended run has scores to sum that are not in the store yet.</summary>
+    /// <summary>Whether the ended run's scores still need to be summed and stored.</summary>
     public static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
         end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && run.Study is null && ScoresRun.Follows(run)
         && NamedScores(store, run.Name) is null
@@ -67,7 +67,7 @@ internal sealed class ScoreStep : IRunStep
     }
 
     /// <param name="sites">
-    /// The nodes that were in the run at its end; empty if this seed node became the leader afterwards.
+    /// The nodes that were in the run when it ended; empty if this seed node became the leader afterwards.
     /// </param>
     private static async Task<JudgedModel[]> EvaluateAsync(RunScope run, ClientId[] sites, CancellationToken cancellation)
     {

@@ -6,7 +6,7 @@ namespace FedActors.Seed.Steps;
 /// </summary>
 internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 {
-    // Trees take hundreds of rounds, so the log shows only some of them.
+    // Training boosted trees takes hundreds of rounds, so only some rounds are logged.
     private static readonly TimeSpan TreesInterval = TimeSpan.FromSeconds(2);
 
     private readonly RunLines _others = new(run.Log, run.Lane.NameOf, roundsMax: 0);

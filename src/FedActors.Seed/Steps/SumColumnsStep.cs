@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Sums the counts, means and squares of the sites' columns in two rounds, and completes the schema with the resulting scales.
+/// Aggregates the counts, means and sums of squares of the sites' columns in two rounds, and adds the resulting scaling to the
+/// schema.
 /// </summary>
 internal sealed class SumColumnsStep : IRunStep
 {

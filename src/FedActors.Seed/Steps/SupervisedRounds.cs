@@ -9,7 +9,7 @@ internal sealed class SupervisedRounds(RunScope run)
 
     private TimeSpan _restartAfter = RestartMin;
 
-    /// <param name="lead">Starts an aggregator and waits for its end.</param>
+    /// <param name="lead">Starts an aggregator and waits for it to finish.</param>
     public async Task RunAsync(Func<Task<RunEnd>> lead, CancellationToken cancellation)
     {
         while (run.End is null)
@@ -65,7 +65,7 @@ internal sealed class SupervisedRounds(RunScope run)
         };
     }
 
-    /// <summary>Returns when the aggregator may be restarted, or throws if a restart would not help.</summary>
+    /// <summary>Waits until the aggregator may be restarted, or throws if a restart would not help.</summary>
     private async Task RecoverAsync(Exception cause, CancellationToken cancellation)
     {
         string bug = cause is InvariantBrokenException ? " This is a bug in FedActors." : "";
@@ -90,7 +90,10 @@ internal sealed class SupervisedRounds(RunScope run)
         _restartAfter = _restartAfter * 2 < RestartMax ? _restartAfter * 2 : RestartMax;
     }
 
-    /// <summary>Whether this seed node lacks memory, or its file differs from the settings that the run began with.</summary>
+    /// <summary>
+    /// Whether the failure is specific to this seed node: it is out of memory, or its configuration file differs from the
+    /// settings that the run began with.
+    /// </summary>
     private bool IsFaultOfThisSeed(Exception cause) => cause is OutOfMemoryException
         || (cause is MalformedInputException && run.Options.Run.StartedBy is null
             && run.Store.Runs.Find(run.Name) is { } known && known.Configuration != run.Options.Configuration);

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Cross-validates a model before the run's own rounds: a sub-run trains each fold, and a computation scores the held-out rows.
-/// Each has a journal, so a new leader resumes where the previous leader stopped.
+/// Cross-validates a model before the main training rounds: a sub-run trains each fold, and a computation scores the held-out
+/// rows. Each of these has a journal, so a new leader resumes where the previous leader stopped.
 /// </summary>
 internal sealed class ValidateStep : IRunStep
 {
@@ -30,7 +30,7 @@ internal sealed class ValidateStep : IRunStep
         await ScoreAsync(run, main, new FoldModels(start, models, TrainingAlone.Of(main.Run)), cancellation);
     }
 
-    /// <summary>Waits for the sites to register, unless they have just done so to agree on their columns.</summary>
+    /// <summary>Waits for the sites to register, unless they already registered while agreeing on their columns.</summary>
     private static async Task RequireTablesAsync(RunScope run, CancellationToken cancellation)
     {
         if (run.Columns is null)
@@ -94,8 +94,8 @@ internal sealed class ValidateStep : IRunStep
             return;
         }
 
-        // Wait for as many sites as trained the last fold. A site that joined during that training describes its table only
-        // now.
+        // Wait for the same number of sites as trained the last fold. A site that joined during that training has not described
+        // its table yet.
         RoundRecord trained = run.Store.LastEntry(ValidationRuns.Fold(main, models.Folds.Count - 1).Name)!.Open(run.Store.Name);
         int needed = Math.Max(trained.Accepted.DistinctBy(update => update.Client).Count(), QuorumChange.MaskedMin(main.Run));
         FixedCohort cohort = FixedCohort.Find(run.Store, scores.Name, scores.Configuration)

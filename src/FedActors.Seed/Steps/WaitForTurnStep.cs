@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Waits until the earlier runs of the same privacy population have ended; see <see cref="PrivacyTurns"/>.</summary>
+/// <summary>
+/// Waits until all earlier runs that share this run's privacy budget have ended; see <see cref="PrivacyTurns"/>.
+/// </summary>
 internal sealed class WaitForTurnStep : IRunStep
 {
     public async Task RunAsync(RunScope run, CancellationToken cancellation)

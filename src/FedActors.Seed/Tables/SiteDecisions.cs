@@ -1,20 +1,23 @@
 namespace FedActors.Seed.Tables;
 
 /// <summary>
-/// Tracks the sites that have not accepted the current run, from their repeated decision messages. Thread-safe.
+/// Tracks the sites that have not accepted the current run, based on the decision messages that their nodes send periodically.
+/// Thread-safe.
 /// </summary>
 internal sealed class SiteDecisions(TimeProvider time)
 {
     private const int NamedMax = 5, ReasonLengthMax = 400;
 
-    // The time after which a silent node's decision is dropped. Nodes repeat their decision twice a second.
+    // The time after which an unresponsive node's decision is discarded. Nodes resend their decision twice a second.
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<ClientId, Said> _said = [];
     private IReadOnlyList<string> _only = [];
 
-    /// <summary>Called with the site's name and a sentence when a site starts waiting for approval or declines.</summary>
+    /// <summary>
+    /// Called with the site's name and a descriptive sentence when a site starts waiting for approval or declines the run.
+    /// </summary>
     public Action<string, string>? Changed { get; set; }
 
     public void Hear(PeerIdentity node, Acceptance decision, string? reason)
@@ -60,7 +63,7 @@ internal sealed class SiteDecisions(TimeProvider time)
     /// </summary>
     public int RefusedByPolicy => Current().Count(said => said.Decision == Acceptance.Declined && said.Reason.StartsWith("policy: ", StringComparison.Ordinal));
 
-    /// <summary>The sites that are waiting for a person's approval or have declined.</summary>
+    /// <summary>The sites that are waiting for manual approval or have declined the run.</summary>
     public IEnumerable<string> Objecting => Current().Where(said => said.Decision != Acceptance.Considering).Select(said => said.Site);
 
     /// <summary>The sites that decline because they lack a column, grouped by their reason.</summary>
@@ -74,8 +77,8 @@ internal sealed class SiteDecisions(TimeProvider time)
     public bool Any(Acceptance decision) => Current().Any(said => said.Decision == decision);
 
     /// <summary>
-    /// Returns a sentence for each site that awaits approval, declines or is still reading its data. Those awaiting approval
-    /// come first.
+    /// Returns a sentence for each site that is awaiting approval, has declined or is still reading its data. Sites awaiting
+    /// approval come first.
     /// </summary>
     public IReadOnlyList<string> Sentences()
     {

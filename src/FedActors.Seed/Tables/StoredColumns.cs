@@ -7,7 +7,8 @@ internal static class StoredColumns
         OptionsOf(run) is { } options ? new RunColumns(options.Data.SchemaInForce, ModelTerms.Of(options.Model) with { Loss = FederatedTaskFactory.CardOf(options).Architecture?.Loss }) : new RunColumns(null, null);
 
     /// <summary>
-    /// Returns the column statistics that may be published, given those of earlier runs. Null if the columns were not summed.
+    /// Returns the column statistics that may be published, taking into account the statistics of earlier runs. Null if the
+    /// columns were not summed.
     /// </summary>
     public static FederationStatistics? StatisticsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
     {
@@ -37,7 +38,7 @@ internal static class StoredColumns
         return null;
     }
 
-    /// <summary>Returns the smallest number of sites counted in any round of a column-sum run.</summary>
+    /// <summary>Returns the smallest number of sites that contributed to any round of a column-sum run.</summary>
     public static int SitesOf(FederationStore store, string sums) =>
         Enumerable.Range(1, ColumnLayout.Rounds).Select(round => RecordOf(store, sums, round)).OfType<RoundRecord>().Select(record => record.Accepted.Count).DefaultIfEmpty(0).Min();
 
@@ -110,7 +111,9 @@ internal static class StoredScores
         return null;
     }
 
-    /// <summary>Returns the scripts' summed metrics for the exported model, or null if there are none.</summary>
+    /// <summary>
+    /// Returns the summed metrics that the sites' scripts reported for the exported model, or null if there are none.
+    /// </summary>
     /// <param name="last">The run's last record.</param>
     public static PooledMetrics? NamedOf(RoundRecord last, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
         SubRuns.OfScores(known, last.RunId, last.Round.Value)

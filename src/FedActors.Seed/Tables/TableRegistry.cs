@@ -3,7 +3,7 @@ namespace FedActors.Seed.Tables;
 /// <summary>
 /// Collects the sites' table descriptions and announces the current step of the run (<c>RunBrief</c>). A node that already has
 /// the latest announcement long-polls for the next one. A description is valid for one run and one node process, because a
-/// restarted node may have a different file. Thread-safe.
+/// restarted node may have a different data file. Thread-safe.
 /// </summary>
 /// <param name="notLeading">Returns the refusal to send if this seed node is not the leader; null while it leads.</param>
 internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time) : ITableRegistry
@@ -33,10 +33,13 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     public Action? Heard { get; set; }
 
-    /// <summary>Called with the name of a node whose data file does not match, and the reason.</summary>
+    /// <summary>Called with the node's name and the reason when a node's data file does not match the run.</summary>
     public Action<string, string>? MisfitReport { get; set; }
 
-    /// <summary>The nodes whose data files do not match, with the reasons, until they reconnect with other files.</summary>
+    /// <summary>
+    /// The nodes whose data files do not match the run, with the reasons. A node stays listed until it reconnects with a
+    /// different file.
+    /// </summary>
     public IReadOnlyList<string> Misfits => _gate.Read<IReadOnlyList<string>>(() => [.. _told.Values.Where(told => told.Flaw is not null).Select(told => $"{told.Site}: {told.Flaw}")]);
 
     /// <summary>The sites that are present, ordered by client number.</summary>
@@ -45,7 +48,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>The number of nodes that are polling this registry because no run admits them yet.</summary>
     public int Waiting => _gate.Read<int>(() => _brief is { Stage: RunStage.Wait } ? _told.Values.Count(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter) : 0);
 
-    /// <summary>The sites that have evaluated the last model since the evaluation was requested, by client number.</summary>
+    /// <summary>
+    /// The sites that have evaluated the last model since the evaluation was requested, keyed by client number.
+    /// </summary>
     public IReadOnlyDictionary<ClientId, JudgedModel> Judged => _gate.Read<IReadOnlyDictionary<ClientId, JudgedModel>>(() => new SortedDictionary<ClientId, JudgedModel>(_judged));
 
     /// <summary>Whether the node polls for the run's steps. Other nodes train according to their own configuration.</summary>
@@ -118,7 +123,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public bool AllGiveSums(IEnumerable<ReportedTable> sites) =>
         _gate.Read(() => _told.Values.Where(told => told.Table is { GivesSums: true }).Select(told => told.Site).ToHashSet()).IsSupersetOf(sites.Select(site => site.Site));
 
-    /// <summary>Whether the table descriptions can still change because no run has begun with them.</summary>
+    /// <summary>Whether the table descriptions may still change, which is the case until a run begins to use them.</summary>
     private bool IsOpen => _brief is null or { Stage: RunStage.Wait or RunStage.Ended };
 
     /// <summary>
@@ -237,7 +242,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
             lock (_gate)
             {
-                // Once training has begun, a mismatch report does not replace the table description that training began with.
+                // Once training has begun, a mismatch report does not replace the table description that is in use.
                 if (flaw is null || IsOpen || _brief!.Stage == RunStage.Sum || !_told.ContainsKey(client))
                 {
                     _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true)
@@ -363,7 +368,8 @@ internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt
     public bool HasTable => ReadsSchema && !HasOwnData;
 
     /// <summary>
-    /// The reason why the site's file does not match, as reported before its node exited; null if the site takes part.
+    /// The reason why the site's data file does not match the run, as reported before its node exited; null if the site takes
+    /// part.
     /// </summary>
     public string? Flaw { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Sites.Ledgers;
 
-/// <summary>A site's record of a study (a run of analyses) that it has answered.</summary>
+/// <summary>A site's record of a study (a run of analyses) whose queries it has answered.</summary>
 /// <param name="Selected">The digest of all rows that the study's filter selected, including incomplete rows.</param>
 /// <param name="Columns">The sorted keys of the columns that the study reads.</param>
 /// <param name="IsBySite">Whether this site's own sums can be derived from the study's answers.</param>
@@ -23,8 +23,8 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     public bool SharesColumn(AnsweredStudy other) => Columns.Intersect(other.Columns).Any();
 
     /// <summary>
-    /// Returns the sites that are in only one of two studies with secure aggregation. The difference between the studies would
-    /// expose those sites' contribution.
+    /// Compares two studies with secure aggregation and returns the sites that take part in only one of them. The difference
+    /// between the studies' results would expose those sites' contribution.
     /// </summary>
     public IReadOnlyList<string> ExposedBeside(AnsweredStudy other) =>
         [.. HiddenOnlyHere(other).Concat(other.HiddenOnlyHere(this)).Order(StringComparer.Ordinal)];

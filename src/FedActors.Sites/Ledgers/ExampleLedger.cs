@@ -8,8 +8,8 @@ namespace FedActors.Sites.Ledgers;
 internal sealed class ExampleLedger
 {
     /// <summary>
-    /// The maximum number of distinct step and noise tree configurations in one file. A run adds one configuration, or a few if
-    /// task sizes vary.
+    /// The maximum number of distinct privacy configurations (sampled steps or noise trees) in one ledger file. A run adds one
+    /// configuration, or a few if task sizes vary.
     /// </summary>
     public const int KindsMax = 10_000;
 
@@ -47,11 +47,12 @@ internal sealed class ExampleLedger
     public IReadOnlyList<PrivacyEvent> Spent => _gate.Read(() => EventsOf(_steps));
 
     /// <summary>
-    /// Records a use of the examples unless it would exceed the budget. The use must not happen before it is recorded.
+    /// Charges a use of the site's examples to the privacy budget, unless the budget would be exceeded. The examples must not
+    /// be used until the charge is recorded.
     /// </summary>
     /// <param name="budget">The site's budget; null for no limit.</param>
-    /// <returns>Null if the use was recorded; otherwise the reason for the refusal.</returns>
-    /// <exception cref="IOException">The file could not be written, so the use must not happen.</exception>
+    /// <returns>Null if the charge was recorded; otherwise the reason for the refusal.</returns>
+    /// <exception cref="IOException">The ledger file could not be written, so the examples must not be used.</exception>
     public string? Charge(IReadOnlyList<PrivacyEvent> uses, IPrivacyAccountant accountant, ExampleBudget? budget)
     {
         lock (_gate)

@@ -35,12 +35,13 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     /// <summary>
     /// Returns the rows that a run may use, or null if its filter must be refused. If an earlier run had the same filter and
-    /// only the data changed, the run is not refused, but some rows are withheld: new rows until there are enough of them, and
-    /// further rows if a few were removed or edited.
+    /// only the data changed, the run is not refused, but some rows are withheld. New rows are withheld until there are enough
+    /// of them, and additional rows are withheld if a few rows were removed or edited.
     /// </summary>
     /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
     /// <param name="ignores">
-    /// Selects earlier answers to skip, by the <see cref="Digest"/> of their rows, because the caller compares them itself.
+    /// Given the <see cref="Digest"/> of an earlier answer's rows, returns true to skip that answer because the caller checks
+    /// it separately.
     /// </param>
     public ulong[]? Usable(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
     {
@@ -121,7 +122,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         Dictionary<string, ColumnFigures> figures = ReadFigures(digest);
         foreach (ColumnProfile column in columns.Where(column => column.Quantiles.Count > 0))
         {
-            // The key includes the count, because runs can find different numbers of non-missing values in the same rows.
+            // The key includes the count, because different runs can find different numbers of non-missing values in the same
+            // rows.
             figures[$"{column.Name}\n{column.Present}"] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
         }
 

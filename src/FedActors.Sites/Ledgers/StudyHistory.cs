@@ -1,9 +1,9 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Records the studies (runs of analyses) that were answered on a data set. It refuses a study if subtracting an earlier
-/// study's result would reveal a few rows, or the masked contribution of one or two sites. All runs on the data set share one
-/// thread-safe instance.
+/// Records the studies (runs of analyses) that the site has answered for a data set. A study is refused if subtracting an
+/// earlier study's result would reveal a few rows, or the masked contribution of one or two sites. All runs on the data set
+/// share one thread-safe instance.
 /// </summary>
 /// <remarks>
 /// Studies with different columns have different sets of complete rows. <see cref="RowHistory"/> would withhold rows whenever
@@ -37,8 +37,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
     }
 
     /// <summary>
-    /// Returns the sites of the latest study with secure aggregation that has the same row selection and a shared column, or
-    /// null if there was none.
+    /// Returns the sites of the latest study with secure aggregation that has the same row selection as the given study and
+    /// shares a column with it, or null if there was none.
     /// </summary>
     public IReadOnlyList<string>? EarlierSites(AnsweredStudy study) => _gate.Read(() => All.LastOrDefault(earlier =>
         earlier is { IsMasked: true, Total: not null } && earlier.Run != study.Run && earlier.Selected == study.Selected
@@ -56,7 +56,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
             : comparable.LastOrDefault(earlier => study.ExposedBeside(earlier).Count is > 0 and < HiddenSitesMin);
     }
 
-    /// <summary>Returns the digest of the rows that a run last used, or null if the run has not been answered.</summary>
+    /// <summary>
+    /// Returns the digest of the rows that a run last used, or null if the site has answered no query of that run.
+    /// </summary>
     public string? RowsOf(string run) => _gate.Read(() => All.LastOrDefault(earlier => earlier.Run == run)?.Rows);
 
     /// <summary>Durably records that the study's row counts are about to be disclosed.</summary>
@@ -73,7 +75,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
     /// <param name="incomplete">
     /// The number of incomplete rows across all sites; null if it is below the disclosure threshold.
     /// </param>
-    /// <returns>False if the sums would reveal a few rows. The study's next row reservation then withholds some rows.</returns>
+    /// <returns>
+    /// False if the sums would reveal a few rows. In that case, some rows are withheld the next time the study reserves rows.
+    /// </returns>
     public bool TrySum(AnsweredStudy study, ulong[] fingerprints, long? incomplete)
     {
         using Lock.Scope turn = _gate.EnterScope();
@@ -86,7 +90,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         return !isTooClose;
     }
 
-    /// <summary>Whether an earlier study already disclosed everything that this study's rows and sites could disclose.</summary>
+    /// <summary>
+    /// Whether the earlier study has already disclosed everything that this study could disclose with its rows and sites.
+    /// </summary>
     private static bool Covers(AnsweredStudy earlier, AnsweredStudy study) => earlier.Sites.SequenceEqual(study.Sites)
         && !study.Columns.Except(earlier.Columns).Any() && (earlier.IsBySite || !study.IsBySite);
 
@@ -102,7 +108,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         AnsweredStudy[] earlier = [.. All.Where(each => each.Rows == answered)];
         if (answered == study.Rows)
         {
-            // RowHistory always allows previously answered rows again, so let it see the earlier answer only if that answer
+            // RowHistory always allows a previously answered row set to be reused, so include the earlier answer only if it
             // disclosed at least as much as this study would.
             bool wasDisclosed = earlier.Any(each => each.Total is not null && (each.IsBySite || !study.IsBySite));
             return !trustsTotals || !(wasDisclosed || WasTrainedOn(answered));

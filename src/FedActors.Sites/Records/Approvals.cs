@@ -2,7 +2,7 @@ namespace FedActors.Sites.Records;
 
 /// <summary>
 /// Approval requests and decisions, stored as files in the node's state directory. The node writes requests and CLI commands
-/// append decisions, so the two need no connection and each works while the other is stopped. Thread-safe.
+/// append decisions, so the CLI needs no connection to the node and works while the node is stopped. Thread-safe.
 /// </summary>
 internal sealed class Approvals(string state)
 {
@@ -77,8 +77,8 @@ internal sealed class Approvals(string state)
         using FileStream turn = TakeLock();
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
 
-        // Warm up the serialiser before taking the timestamp. The first call is so slow that the node could answer several
-        // rounds between the timestamp and the write.
+        // Warm up the serialiser before taking the timestamp. The first call is so slow that the node could take part in
+        // several rounds between the timestamp and the write.
         LineOf(decision);
         decision = decision with { Time = at ?? DateTimeOffset.UtcNow };
         file.Write(LineOf(decision));

@@ -7,7 +7,7 @@ internal sealed record RequestStatus(SiteRequest Request, string Digest, bool Is
 {
     private const int ShortDigits = 12;
 
-    /// <summary>For an undecided request, the most recently decided request of the same run; null if there is none.</summary>
+    /// <summary>If this request is undecided, the same run's most recently decided request; null if there is none.</summary>
     public RequestStatus? Earlier { get; init; }
 
     public string Run => Request.Description.Run;

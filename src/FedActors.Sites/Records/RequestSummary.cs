@@ -21,8 +21,8 @@ internal static class RequestSummary
     }
 
     /// <summary>
-    /// Formats the text under a heading as lines that are safe to display. Only the two headings with lists are split into
-    /// lines, because they contain no operator input.
+    /// Formats a section's text as lines that are safe to display. Only the two sections that contain lists are split into
+    /// lines; this is safe because they contain no operator input.
     /// </summary>
     public static IEnumerable<string> Lines(string heading, string text) =>
         (heading is ProtectionHeading or LeavingHeading ? text.Split(Separator) : [text]).Select(SafeText.Line);

@@ -7,7 +7,9 @@ internal sealed record SiteLogQuery
 {
     private const long TailBytesMin = 1 << 16;
 
-    /// <summary>Selects this run and the sub-runs that sum its column statistics and test scores.</summary>
+    /// <summary>
+    /// Limits the result to entries of the named run and of the sub-runs that sum its column statistics and test scores.
+    /// </summary>
     public string? Run { get; init; }
 
     public DateTimeOffset? Since { get; init; }

@@ -1,7 +1,7 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// Gives a site's staff access to its requests, decisions and log. It works without a running node, a seed node or the data.
+/// Gives a site's staff access to the site's requests, decisions and log. No running node, seed node or data set is required.
 /// </summary>
 /// <param name="state">The node's state directory.</param>
 /// <param name="modes">The approval mode of each data set that the node offers.</param>

@@ -3,7 +3,7 @@ using System.Text.Encodings.Web;
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// Formats a site's records for display. They contain operator input, so they are sanitised for terminals and web pages.
+/// Formats a site's records for display. The records contain operator input, so they are sanitised for terminals and web pages.
 /// </summary>
 internal static class SiteText
 {

@@ -86,7 +86,8 @@ internal static class StudyRequestSummary
     }
 
     /// <summary>
-    /// Describes an analysis. The approval covers every setting, so settings that the method's summary omits are appended.
+    /// Describes an analysis. An approval covers all of the analysis's settings, so any settings that the method's summary
+    /// omits are appended.
     /// </summary>
     private static string Analysis(AnalysisSpec analysis, string? summary)
     {

@@ -74,7 +74,7 @@ internal sealed class FileCentreMemory : ICentreMemory
             string ending = string.Create(CultureInfo.InvariantCulture, $".{round.Value}{Provisional}");
             foreach (string path in Directory.Exists(_place) ? Directory.GetFiles(_place, $"*{ending}") : [])
             {
-                // The rename is not flushed. If the machine fails before it reaches the disk, the site resumes from its
+                // The rename is not flushed. If the machine fails before the rename reaches the disk, the site resumes from its
                 // previous state.
                 File.Move(path, path[..^Provisional.Length] + Holds, overwrite: true);
             }

@@ -33,7 +33,7 @@ internal sealed class SiteReceipts
     }
 
     /// <summary>
-    /// Writes all queued receipts. It is idempotent, may run on any thread, and is called once more at shutdown.
+    /// Writes all queued receipts. This method is idempotent, may run on any thread, and is called once more at shutdown.
     /// </summary>
     /// <exception cref="IOException">A receipt could not be written. The remaining receipts stay queued.</exception>
     public void Write()

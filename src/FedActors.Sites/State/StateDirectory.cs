@@ -1,8 +1,8 @@
 namespace FedActors.Sites.State;
 
 /// <summary>
-/// An exclusive lock on a node's state directory. Two processes would overwrite each other's privacy ledgers and discard each
-/// other's finished updates. The operating system releases the lock when the process exits.
+/// An exclusive lock on a node's state directory. Without the lock, two processes would overwrite each other's privacy ledgers
+/// and discard each other's finished updates. The operating system releases the lock when the process exits.
 /// </summary>
 internal sealed class StateDirectory : IDisposable
 {

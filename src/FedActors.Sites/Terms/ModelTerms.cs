@@ -1,6 +1,6 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>The settings of a run's model section that nodes must share.</summary>
+/// <summary>The settings in a run's model section that must be the same on all nodes.</summary>
 internal sealed record ModelTerms(ModelKind Kind, IReadOnlyList<int> Hidden, Activation Activation, Normalisation Normalisation, int Groups)
 {
     /// <summary>The loss function, needed for prediction; null in the terms that are sent to nodes.</summary>
@@ -9,7 +9,7 @@ internal sealed record ModelTerms(ModelKind Kind, IReadOnlyList<int> Hidden, Act
     /// <summary>The tensors to train; null for all.</summary>
     public IReadOnlyList<string>? Trained { get; init; }
 
-    /// <summary>The layers of a CNN; null for other model kinds and from seed nodes of earlier releases.</summary>
+    /// <summary>The layers of a CNN; null for other model kinds, or if the seed node is of an earlier release.</summary>
     public IReadOnlyList<string>? Layers { get; init; }
 
     public static ModelTerms Of(ModelOptions model) => new(model.Kind, model.Hidden, model.Activation, model.Normalisation, model.Groups)
@@ -17,7 +17,9 @@ internal sealed record ModelTerms(ModelKind Kind, IReadOnlyList<int> Hidden, Act
         Trained = model.Trained.Count == 0 ? null : model.Trained, Layers = model.Kind == ModelKind.Cnn ? model.Layers : null,
     };
 
-    /// <summary>Applies the run's model to a node's options. The node keeps its own choice of trainer process.</summary>
+    /// <summary>
+    /// Applies the run's model settings to a node's options. The node's trainer process settings are preserved.
+    /// </summary>
     public ModelOptions Over(ModelOptions own) => own with
     {
         Kind = own.IsOfProcess ? own.Kind : Kind, Hidden = Hidden, Activation = Activation, Normalisation = Normalisation, Groups = Groups,

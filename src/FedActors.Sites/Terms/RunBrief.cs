@@ -6,7 +6,7 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>Incremented on every change, so that a node can long-poll for updates.</summary>
     public int Version { get; init; }
 
-    /// <summary>What the run requests from sites and guarantees to them; null from seed nodes of earlier releases.</summary>
+    /// <summary>The run's requests and guarantees to sites; null if the seed node is of an earlier release.</summary>
     public RunDescription? Description { get; init; }
 
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
@@ -19,36 +19,38 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     public bool IsUnscaled { get; init; }
 
     /// <summary>
-    /// With <see cref="RunStage.AddScores"/>: whether sites sum only their scripts' metrics, without prediction counts.
+    /// For <see cref="RunStage.AddScores"/>: whether sites sum only their scripts' metrics, without prediction counts.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfMetricsOnly { get; init; }
 
     /// <summary>
-    /// With <see cref="RunStage.Sum"/>, whose schema is a draft: the number of rows that one unit in the sums represents.
+    /// For <see cref="RunStage.Sum"/>, which uses a draft schema: the number of rows that one unit in the sums represents.
     /// </summary>
     public long RowsUnit { get; init; }
 
     /// <summary>
-    /// With <see cref="RunStage.Wait"/>: whether the run will use secure aggregation, so that nodes can prepare for it.
+    /// For <see cref="RunStage.Wait"/>: whether the run will use secure aggregation. Sent in advance so that nodes can prepare.
     /// </summary>
     public bool IsMasked { get; init; }
 
-    /// <summary>With <see cref="RunStage.Compute"/>: the sites that answer every query, in ordinal order.</summary>
+    /// <summary>For <see cref="RunStage.Compute"/>: the sites that answer every query, sorted by ordinal comparison.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
     /// <summary>
-    /// With <see cref="RunStage.Compute"/> in a region: the region's name and the sites of the parent run. Otherwise null.
+    /// For <see cref="RunStage.Compute"/> in a region: the region's name and the sites of the parent run. Otherwise null.
     /// </summary>
     public RegionPlacement? Region { get; init; }
 
     /// <summary>The run's model; null if the node's own configuration defines it.</summary>
     public ModelTerms? Model { get; init; }
 
-    /// <summary>The run's number of rounds, for regions; null if the seed node does not send it.</summary>
+    /// <summary>The run's number of rounds, which regions need; null if the seed node does not send it.</summary>
     public int? Rounds { get; init; }
 
-    /// <summary>The settings that a region must share with the run; null if the seed node does not send them.</summary>
+    /// <summary>
+    /// The settings that must be the same in a region as in this run; null if the seed node does not send them.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Settings { get; init; }
 
     /// <summary>A sentence that describes what the run is waiting for, or what is wrong.</summary>

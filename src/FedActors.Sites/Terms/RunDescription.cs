@@ -22,7 +22,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>The analyses that the run computes instead of training; null if it trains or evaluates a model.</summary>
     public StudyPlan? Study { get; init; }
 
-    /// <summary>The sites of a run of analyses, in ordinal order; null if any site that accepts the run may take part.</summary>
+    /// <summary>
+    /// The sites of a run of analyses, sorted by ordinal comparison; null if any site that accepts the run may take part.
+    /// </summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
     /// <summary>The folds for cross-validation before the final training; null if the run has none.</summary>
@@ -92,7 +94,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 }
 
 /// <summary>The model that a run trains and the amount of work per site.</summary>
-/// <param name="SendsGradients">Whether sites send one gradient instead of training.</param>
+/// <param name="SendsGradients">Whether each site sends a single gradient instead of training locally.</param>
 internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, int Epochs, int BatchSize, bool SendsGradients)
 {
     /// <summary>The metric that sites report in each round for <c>run.best-by</c>; null for none.</summary>

@@ -6,7 +6,7 @@ namespace FedActors.Sites.Terms;
 internal sealed record ScriptInputs(JsonElement Settings, IReadOnlyList<string> Arguments)
 {
     /// <summary>
-    /// Returns the script inputs, or null if the run passes none, so that the digest of such a run's description is unchanged.
+    /// Returns the script inputs, or null if the run passes none. Null leaves the digest of the run's description unaffected.
     /// </summary>
     public static ScriptInputs? Of(ModelOptions model) => model.HasScriptInputs ? new(JsonElement.Parse(model.Settings), model.Arguments) : null;
 
@@ -72,7 +72,7 @@ internal sealed record ScriptInputs(JsonElement Settings, IReadOnlyList<string> 
     private static bool IsNumber(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && double.IsFinite(number);
 
-    // "data=/srv/study/*" must not allow a path that leaves that directory. Only "*" alone allows everything.
+    // The pattern "data=/srv/study/*" must not match a path outside that directory. Only the pattern "*" allows everything.
     private static bool Lists(IReadOnlyList<string> patterns, string input) => patterns.Any(pattern => pattern == "*" || pattern == input
         || (!input.Contains("..", StringComparison.Ordinal) && FileSystemName.MatchesSimpleExpression(pattern, input, ignoreCase: false)));
 }

@@ -3,7 +3,7 @@ namespace FedActors.Sites.Terms;
 /// <summary>The message that a node sends to the seed node while it is not taking part in the current run.</summary>
 internal sealed record SiteDecision
 {
-    /// <summary>Null if the node is exiting because its data do not fit the run.</summary>
+    /// <summary>The site's decision; null if the node is exiting because its data do not fit the run.</summary>
     public Acceptance? Decision { get; init; }
 
     /// <summary>The run that the decision applies to; null if the node does not know the run yet.</summary>
@@ -14,7 +14,9 @@ internal sealed record SiteDecision
     /// </summary>
     public string? Flaw { get; init; }
 
-    /// <summary>Sent as the only field, instead of a table description, by a site whose script loads its own data.</summary>
+    /// <summary>
+    /// Whether the site's script loads its own data. Such a site sends only this field instead of a table description.
+    /// </summary>
     public bool? HasOwnData { get; init; }
 
     /// <summary>

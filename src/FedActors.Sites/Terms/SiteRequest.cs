@@ -1,6 +1,8 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>A run's description combined with its effect at one site. This is exactly what a person approves.</summary>
+/// <summary>
+/// A run's description combined with the run's effect on one site. A manual approval applies to exactly this request.
+/// </summary>
 /// <param name="DataSet">The name of the site's data set; <see cref="DefaultDataSet"/> for its <c>data</c> section.</param>
 /// <param name="Allowed">The metrics that the site's policy allows it to disclose in addition to updates.</param>
 internal sealed record SiteRequest(string Federation, RunDescription Description, string DataSet, int CellMin, SiteMetrics Allowed)
@@ -10,7 +12,7 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     /// <summary>The column to predict; null if the data are not a table.</summary>
     public string? Label { get; init; }
 
-    /// <summary>The other columns that the run may use; null if the data are not a table.</summary>
+    /// <summary>The columns other than the label that the run may use; null if the data are not a table.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
 
     /// <summary>

@@ -38,8 +38,8 @@ internal static class StudyPolicy
     public static SitePolicy? ForQueries(SitePolicy? policy) => policy is null ? null : policy with { ClipMax = null };
 
     /// <summary>
-    /// Returns the site's permissions for computations: its <c>permissions</c> setting plus those implied by its <c>metrics</c>
-    /// setting.
+    /// Returns the site's permissions for computations: those in its <c>permissions</c> setting plus those implied by its
+    /// <c>metrics</c> setting.
     /// </summary>
     public static SitePermissions PermissionsOf(DataSetRules rules) => rules.Permissions
         | (rules.Metrics is { Noise: 0 } exact && exact.Allows(SiteMetrics.TestScores) ? SitePermissions.TestScores : 0)

@@ -2,7 +2,7 @@ namespace FedActors.Sites.Terms;
 
 /// <summary>What a run's analyses request from one site, as described by the methods installed at that site.</summary>
 /// <param name="Summaries">The <see cref="AnalysisNeeds.Summary"/> of each analysis of the plan.</param>
-/// <param name="Required">The columns in which a row must be complete.</param>
+/// <param name="Required">The columns in which a row must have no missing values.</param>
 /// <param name="Permissions">The entries of <c>node.policy.permissions</c> that the analyses require.</param>
 /// <param name="IsBySite">Whether this site's own sums can be derived from the answers.</param>
 internal sealed record StudyRequest(
@@ -12,8 +12,8 @@ internal sealed record StudyRequest(
     public long? CompleteRows { get; init; }
 
     /// <summary>
-    /// The sites of the latest study with secure aggregation that has the same rows and a shared column; null if there was
-    /// none.
+    /// The sites of the latest study with secure aggregation that has the same rows as this study and shares a column with it;
+    /// null if there was none.
     /// </summary>
     public IReadOnlyList<string>? EarlierSites { get; init; }
 
