@@ -104,7 +104,8 @@ internal static class DataSetSettings
     }
 
     /// <summary>
-    /// A policy section that sets only cell-min, approval or permissions does not enable the allow list, which would be empty.
+    /// Whether the policy section enables the allow list. A section that sets only cell-min, approval or permissions does not,
+    /// because the list would be empty.
     /// </summary>
     private static bool HasAllowList(ConfigSection section) =>
         section.HasValue("policy") && KeysOf(section, "policy") is var keys

@@ -30,7 +30,8 @@ internal static class FederationReader
         Read(root, StudyRun.IsIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false);
 
     /// <summary>
-    /// Reads an analysis run for a process that holds the tables of all sites. Every method must be installed in that process.
+    /// Reads an analysis run for a process that holds the tables of all sites. Every analysis method that the run uses must be
+    /// installed in that process.
     /// </summary>
     public static FederationOptions ReadLocalStudy(ConfigSection root)
     {
@@ -67,7 +68,8 @@ internal static class FederationReader
                     + "with data.csv.key.");
         }
 
-        // A node's file may include the run file, but a node always receives its analyses and trees from the seed nodes.
+        // A node's configuration may include the run file, but the node always receives its analysis and tree settings from the
+        // seed nodes.
         options = options.Model.Kind != ModelKind.Trees ? options : options with
         {
             Model = usual.Model,
@@ -119,7 +121,7 @@ internal static class FederationReader
         return options;
     }
 
-    /// <summary>Limits the default cohort to the number of sites.</summary>
+    /// <summary>Caps the default cohort size at the number of sites.</summary>
     private static FederationOptions WithCohort(ConfigSection root, FederationOptions options) =>
         root.Section("run").HasValue("cohort") || options.Data.Centres >= options.Run.CohortSize ? options : options with { Run = options.Run with { CohortSize = options.Data.Centres } };
 

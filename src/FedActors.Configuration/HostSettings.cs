@@ -7,7 +7,8 @@ internal static class HostSettings
     private const int SeedsMax = 100;
 
     /// <summary>
-    /// A directory path, relative to the file that sets it. The default path is relative to the configuration file.
+    /// A directory path, relative to the file that contains the setting. The default path is relative to the configuration
+    /// file.
     /// </summary>
     public static SettingType<string> Place { get; } = Text with
     {
@@ -35,7 +36,7 @@ internal static class HostSettings
             : throw section.Error(name, $"found {section.Strings(name).Count} addresses; expected at most {SeedsMax}."),
     };
 
-    /// <summary>A list of addresses, a single address, or null for none.</summary>
+    /// <summary>The type of a setting that accepts a list of addresses, a single address, or null for no addresses.</summary>
     public static SettingType<IReadOnlyList<string>> AddressOrSeveral { get; } = Addresses with
     {
         Words = $"https address, list of at most {SeedsMax}, or null",

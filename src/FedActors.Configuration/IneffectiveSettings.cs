@@ -105,8 +105,8 @@ internal static class IneffectiveSettings
                 continue;
             }
 
-            // A setting at its default value is not reported, because some files list every setting. The exception is a run
-            // setting in a node's or region's file, where even the default may contradict the run.
+            // A setting that has its default value is not reported, because some files list every setting. The exception is a
+            // run setting in a node's or region's file, where even the default value may contradict the run's value.
             bool contradictsRun = use.Place is SettingPlace.Node or SettingPlace.Region && !scope.Has(use.Place);
             if (contradictsRun || !IsDefault(path, entry, root))
             {
@@ -119,8 +119,8 @@ internal static class IneffectiveSettings
         entry.IsDefault?.Invoke(path.LastIndexOf('.') is > 0 and var dot ? root.Section(path[..dot]) : root) == true;
 
     /// <summary>
-    /// Returns the files that describe only a run: they set the run's name or a <c>run</c> setting, and no setting specific to
-    /// a seed node or node.
+    /// Returns the files that only describe a run. Such a file sets the run's name or a <c>run</c> setting, and has no settings
+    /// that are specific to a seed node or node.
     /// </summary>
     private static HashSet<string> RunFilesOf(ConfigSection root, SettingFile host)
     {

@@ -24,7 +24,7 @@ internal sealed record NodeOptions
 
     public int? Centre { get; init; }
 
-    /// <summary>The name in the node's certificate; null until the kit is read.</summary>
+    /// <summary>The site name in the node's certificate; null until the kit has been read.</summary>
     public string? SiteName { get; init; }
 
     public bool TellsExamplesPerClass { get; init; }

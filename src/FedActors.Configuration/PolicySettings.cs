@@ -2,7 +2,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration;
 
-/// <summary>The rules of <c>node.policy</c>, which decide which runs and tasks a node accepts.</summary>
+/// <summary>The <c>node.policy</c> settings, which determine which runs and tasks a node accepts.</summary>
 internal static class PolicySettings
 {
     private const int DigestLength = 64;

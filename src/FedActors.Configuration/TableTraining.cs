@@ -1,8 +1,8 @@
 namespace FedActors.Configuration;
 
 /// <summary>
-/// The training defaults for tables, which usually have few rows and need many epochs. They depend only on the data, so a file
-/// trains the same way in one process and on a cluster.
+/// The training defaults for tables, which usually have few rows and need many epochs. The defaults depend only on the data, so
+/// a run file trains the same way in a single process and on a cluster.
 /// </summary>
 internal static class TableTraining
 {
@@ -21,8 +21,8 @@ internal static class TableTraining
     private const string ScheduleName = "strategy.schedule.kind";
 
     /// <summary>
-    /// Returns the defaults for a run file. If only the sites know the kind of data, the table defaults apply until the sites
-    /// report the kind.
+    /// Returns the defaults for a run file. If only the sites know what kind of data they have, the defaults for tables apply
+    /// until the sites report it.
     /// </summary>
     public static FederationOptions Usual(ConfigSection root)
     {
@@ -50,7 +50,7 @@ internal static class TableTraining
 
     public static bool WasOtherForSeed(ConfigSection root) => HasTable(root) || (MayHaveTables(root) && root.Bool("training.synthetic", false));
 
-    /// <summary>Reverts the table defaults, once it is known that no site has a table.</summary>
+    /// <summary>Replaces the defaults for tables with the general defaults, once it is known that no site has a table.</summary>
     public static FederationOptions WithoutTables(FederationOptions run)
     {
         FederationOptions other = FederationSettings.Defaults;

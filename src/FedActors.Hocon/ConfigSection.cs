@@ -74,7 +74,7 @@ internal sealed partial class ConfigSection
 
     public bool HasList(string name) => Find(name, out _) is HoconArray;
 
-    /// <summary>Returns the location of the setting's value, or of this section if the setting is absent.</summary>
+    /// <summary>Returns the source location of the setting's value, or of this section if the setting is absent.</summary>
     public HoconOrigin OriginOf(string path)
     {
         var at = this;
@@ -89,7 +89,9 @@ internal sealed partial class ConfigSection
         }
     }
 
-    /// <summary>Creates the error for a setting with an invalid value, located at that setting.</summary>
+    /// <summary>
+    /// Creates an error for a setting with an invalid value. The error points to the setting's source location.
+    /// </summary>
     public HoconException Error(string path, string problem) =>
         new(OriginOf(path), KeyPath.Show([.. _path, .. KeyPathParser.Parse(path).Names]), problem);
 

@@ -12,7 +12,7 @@ namespace FedActors.Torch.Weaver;
 /// </summary>
 internal static class HandleOwners
 {
-    /// <summary>Rewrites all methods that call native code, and returns their number.</summary>
+    /// <summary>Rewrites all methods that call native code, and returns the number of methods rewritten.</summary>
     public static int KeepAlive(ModuleDefinition module)
     {
         MethodReference keepAlive = module.ImportReference(typeof(GC).GetMethod(nameof(GC.KeepAlive)));
@@ -45,7 +45,7 @@ internal static class HandleOwners
         }
 
         // Also keep the method's arguments and locals alive, because the handles of tensors in a list are read by helper
-        // methods instead of this one.
+        // methods, not by the method being rewritten.
         Instruction[] given = [.. method.Parameters.Where(parameter => IsObject(parameter.ParameterType)).Select(parameter => Instruction.Create(OpCodes.Ldarg, parameter))];
         Instruction[] held = [.. body.Variables.Where(variable => IsObject(variable.VariableType)).Select(variable => Instruction.Create(OpCodes.Ldloc, variable))];
         Instruction[] self = method.HasThis && !method.DeclaringType.IsValueType ? [Instruction.Create(OpCodes.Ldarg, body.ThisParameter)] : [];

@@ -5,7 +5,7 @@ internal static class ConfigurationFile
     private const string OwnDirectory = "hocon/", ScenarioDirectory = "hocon/scenarios";
 
     /// <exception cref="UsageException">
-    /// The file does not exist. The message suggests the most similar name in its directory.
+    /// The file does not exist. The message suggests the most similar file name in the same directory.
     /// </exception>
     public static string Require(string path)
     {

@@ -63,7 +63,9 @@ internal static class Options
     public static Argument<string> ConfigurationFile(string name) => new(name) { Description =
         "A HOCON file. See hocon/ for all settings and hocon/scenarios/ for examples." };
 
-    /// <summary>Parses the value of --store. An invalid address is reported as a usage error, not as bad input.</summary>
+    /// <summary>
+    /// Parses the value of --store. An invalid address is reported as a command-line error, not as an error in the input data.
+    /// </summary>
     public static StoreAddress Store(string text)
     {
         try

@@ -6,7 +6,8 @@ internal static class SettingWarnings
     public static void Print(IEnumerable<IneffectiveSetting> settings) => ErrorLine.Warn(settings.Select(setting => $"{setting}"));
 
     /// <param name="place">
-    /// The name of the calling mode, for the warning. Such modes simulate several runs and do not support cross-validation.
+    /// The name of the simulation mode, as shown in the warning. The modes that call this method simulate several runs and do
+    /// not support cross-validation.
     /// </param>
     public static void OfValidation(FederationOptions options, string place) => ErrorLine.Warn(options is { Validation: not null, Study: null }
         ? [$"validation.folds has no effect in {place}. To cross-validate, simulate a single run."] : []);

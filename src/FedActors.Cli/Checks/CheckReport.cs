@@ -30,7 +30,7 @@ internal sealed record CheckReport
     /// <summary>The duration of a complete task on this machine, excluding network time.</summary>
     public double? RoundSeconds { get; init; }
 
-    /// <summary>Whether the task was stopped early, so that its time is extrapolated.</summary>
+    /// <summary>Whether the task was stopped early, in which case its duration is an estimate.</summary>
     public bool IsEstimated { get; init; }
 
     public required double DeadlineSeconds { get; init; }
@@ -38,7 +38,7 @@ internal sealed record CheckReport
     /// <summary>Findings that are suspicious but would not stop a run.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The reasons why the site's update would not be counted.</summary>
+    /// <summary>The reasons why a round would not accept the site's update.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 }
 

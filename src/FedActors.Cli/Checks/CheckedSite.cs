@@ -3,7 +3,9 @@ namespace FedActors.Cli.Checks;
 /// <summary>The site that <c>fedactors check</c> tests: its data and script, combined with the run's settings.</summary>
 internal sealed record CheckedSite(FederationOptions Options) : IDisposable
 {
-    /// <summary>The node's options with the chosen data set, or null if a run file is checked.</summary>
+    /// <summary>
+    /// The node's options for the chosen data set, or null if a run file is being checked instead of a node's configuration.
+    /// </summary>
     public NodeOptions? Node { get; private init; }
 
     /// <summary>The run file given with <c>--run</c>, or null.</summary>
@@ -36,7 +38,9 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
             : new CheckedSite(options with { Threads = 1 });
     }
 
-    /// <summary>Chooses the data partition to check. The default is the largest, because it takes longest.</summary>
+    /// <summary>
+    /// Chooses the data partition to check. The default is the largest partition, because it takes the longest to train on.
+    /// </summary>
     public ClientId Choose(int? given, FederatedTask task)
     {
         if (Options.Site is { Centre: var own } && given is not null && given != own)

@@ -3,8 +3,8 @@ namespace FedActors.Cli.Checks;
 /// <summary>Executes the first task of a run as a node would, without storing or sending anything.</summary>
 internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId centre)
 {
-    // A training loop that does not use task.batches() cannot stop early, so it is cancelled after the time limit multiplied by
-    // this factor.
+    // A training loop that does not use task.batches() cannot stop early, so it is cancelled once it has run for this many
+    // times the time limit.
     private const int PatienceFactor = 6;
 
     private readonly RunOptions _run = site.Options.Run;
@@ -57,8 +57,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     }
 
     /// <summary>
-    /// Collects the warnings of the FedActors Python package, which are identified by a prefix, and prints all other script
-    /// output immediately.
+    /// Collects the warnings from the FedActors Python package, which are identified by a prefix. All other script output is
+    /// printed immediately.
     /// </summary>
     private void Hear(string line)
     {

@@ -6,12 +6,12 @@ using programs::FedActors.Node.Admission;
 namespace FedActors.Cli.Checks;
 
 /// <summary>
-/// <c>fedactors check</c> for a run of analyses. Reviews the run as the node would and reports what it would read and disclose.
-/// It neither changes the node's state nor sends anything.
+/// <c>fedactors check</c> for an analysis run. Reviews the run as the node would and reports what the run would read and
+/// disclose. The check neither changes the node's state nor sends anything.
 /// </summary>
 internal static class StudyCheck
 {
-    /// <summary>Returns the options of the node and of the run, or null if the run does not compute analyses.</summary>
+    /// <summary>Returns the node's options and the run's options, or null if the run is not an analysis run.</summary>
     public static (NodeOptions Node, FederationOptions Run)? Read(
         string file, string[] settings, string? runFile, string? dataSet)
     {
@@ -36,8 +36,8 @@ internal static class StudyCheck
         List<string> warnings = [];
         using var log = new HostLog(entry => warnings.Add(entry.Text));
 
-        // Assume automatic approval. With manual approval, the review would stop before it checks whether comparing results
-        // with earlier ones could reveal individual rows.
+        // Assume automatic approval. With manual approval, the review would stop before checking whether this run's results,
+        // compared with earlier results, could reveal individual rows.
         static DataSetRules Automatic(DataSetRules rules) => rules with { Approval = ApprovalMode.Automatic };
         NodeOptions unattended = node with
         {
@@ -74,7 +74,7 @@ internal static class StudyCheck
     }
 
     /// <summary>
-    /// Describes the run as the seed node would. The number of sites is assumed if the run file does not state it.
+    /// Describes the run as the seed node would. If the run file does not state the number of sites, a number is assumed.
     /// </summary>
     private static RunDescription Describe(FederationOptions run, List<string> warnings)
     {

@@ -28,7 +28,7 @@ internal sealed class ClusterConnection : IDisposable
     public static bool NamesSeeds(ParseResult parsed) => parsed.GetValue(Seeds) is { Length: > 0 };
 
     /// <summary>Opens the kit without connecting.</summary>
-    /// <param name="isForNodes">Whether a node's kit is also accepted.</param>
+    /// <param name="isForNodes">Whether a node's kit is accepted as well as an operator's kit.</param>
     public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) => Open(
         parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
             ?? throw new UsageException("this command needs an operator's kit: pass --kit DIR or --config FILE, or set "
@@ -77,7 +77,10 @@ internal sealed class ClusterConnection : IDisposable
     /// </summary>
     public SeedStatus LeaderStatus() => Status() is var first && first is { Run: null, LeaderAddress: not null } ? Ask(client => client.StatusAsync()) : first;
 
-    /// <summary>Returns the run named by <c>--run</c>, else the queue's current run, else the queue's newest run.</summary>
+    /// <summary>
+    /// Returns the run named by <c>--run</c>. Without that option, returns the queue's current run, or its newest run if there
+    /// is no current run.
+    /// </summary>
     public string RunOf(ParseResult parsed)
     {
         if (parsed.GetValue(Options.Run) is { } named)

@@ -2,18 +2,18 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Cluster;
 
-/// <summary>Fetches the result of a run of analyses.</summary>
+/// <summary>Fetches the result of an analysis run.</summary>
 internal static class ClusterResults
 {
-    // The longest seed node outage that is tolerated. It is longer than a restart or a failover takes.
+    // The longest seed node outage to tolerate. The limit allows enough time for a restart or a failover.
     private static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1), OutagePause = TimeSpan.FromMilliseconds(250);
 
-    // The delay before printing that the run is waiting.
+    // The delay before reporting that the run is waiting.
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
 
-    /// <param name="run">The run's name, or null for the newest run of analyses.</param>
+    /// <param name="run">The run's name, or null for the newest analysis run.</param>
     /// <param name="waits">Whether to wait for a run that has not ended.</param>
-    /// <exception cref="ProblemException">The run has no result, or has none yet.</exception>
+    /// <exception cref="ProblemException">The run has not produced a result.</exception>
     public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits, CancellationToken stop = default)
     {
         long began = Stopwatch.GetTimestamp(), answered = began;

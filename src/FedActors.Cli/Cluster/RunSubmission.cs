@@ -8,8 +8,8 @@ namespace FedActors.Cli.Cluster;
 /// </summary>
 internal static partial class RunSubmission
 {
-    // Settings that can be omitted for a seed node of an earlier release, which supports only one train/test split method and
-    // one set of defaults.
+    // Settings that can be omitted when submitting to a seed node from an earlier release. Such a node supports only one
+    // train/test split method and one set of defaults.
     private static readonly string[] Dispensable = ["data.split", "data.sent-defaults", "training.table-defaults"];
 
     /// <summary>

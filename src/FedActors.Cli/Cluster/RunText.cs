@@ -1,11 +1,11 @@
 namespace FedActors.Cli.Cluster;
 
-/// <summary>Messages about a cluster's runs that several commands share.</summary>
+/// <summary>Messages about a cluster's runs, shared by several commands.</summary>
 internal static class RunText
 {
     /// <summary>
-    /// Returns a warning if a command without <c>--run</c> would apply to an ended run while other runs are active; otherwise
-    /// null.
+    /// Returns a warning if a command without <c>--run</c> would apply to a run that has ended while other runs are still
+    /// active; otherwise null.
     /// </summary>
     public static string? OthersUnderWay(SeedStatus status) =>
         status.Run is { Phase: "ended" } present && status.Concurrent.Where(run => run.Phase != "ended").ToArray() is [_, ..] others

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>Commands that another program implements: the seed node, the node, or the launcher script.</summary>
+/// <summary>Commands that are implemented by another program: the seed node, the node, or the launcher script.</summary>
 internal static class AbsentCommands
 {
     public static Command BuildSeed() => BuildForHost(
@@ -26,13 +26,17 @@ internal static class AbsentCommands
     }
 
     /// <summary>
-    /// Lists a command that only the launcher script implements, because it builds the sources or starts other programs.
+    /// Creates the help entry for a command that only the launcher script implements. Such commands build the sources or start
+    /// other programs.
     /// </summary>
     public static Command BuildForLauncher(string name, string description) => Build(name, description, $"./fedactors {name}")
         .Does(int (_) => throw new UsageException($"{name} is provided by the launcher script: run ./fedactors {name} in a "
             + "clone of the repository."));
 
-    /// <summary>Declares a program for the command list and for completion. The program parses its own arguments.</summary>
+    /// <summary>
+    /// Creates the help and shell completion entry for a command that starts another program. That program parses its own
+    /// arguments.
+    /// </summary>
     private static DocumentedCommand BuildForHost(string name, string description, params Option[] options)
     {
         DocumentedCommand command = Build(name, description, $"fedactors {name} --help");

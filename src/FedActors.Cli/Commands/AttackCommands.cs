@@ -3,7 +3,9 @@ using FedActors.Learning.Attacks;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors attack</c>: demonstrates what models and gradients leak, with and without protection.</summary>
+/// <summary>
+/// <c>fedactors attack</c>: demonstrates what information models and gradients leak, with and without privacy protection.
+/// </summary>
 internal static class AttackCommands
 {
     // The number of models to train: enough to distinguish an attack's success from random guessing, but few enough to finish

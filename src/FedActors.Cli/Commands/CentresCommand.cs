@@ -19,7 +19,9 @@ internal static class CentresCommand
         }
     });
 
-    /// <summary>Sorts by accuracy, lowest first. Sites without a score come last, in order of their numbers.</summary>
+    /// <summary>
+    /// Prints the sites in order of accuracy, lowest first. Sites without a score come last, ordered by site number.
+    /// </summary>
     private static void Print(string run, CentresSummary centres)
     {
         if (centres.Rows.Count > 0)

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>The options with which the training commands override a run file.</summary>
+/// <summary>Command-line options that override run file settings in the training commands.</summary>
 internal sealed class ChangeOptions(string seed, string data = "Override the data set's directory.")
 {
     public Option<ulong?> Seed { get; } = Options.Seed(seed);

@@ -3,8 +3,7 @@ using System.Diagnostics;
 namespace FedActors.Cli.Commands;
 
 /// <summary>
-/// <c>fedactors chaos</c>: runs one simulation with randomly injected faults for each random seed, and checks the invariants in
-/// each simulation.
+/// <c>fedactors chaos</c>: for each random seed, runs one simulation with randomly injected faults and checks the invariants.
 /// </summary>
 internal static class ChaosCommand
 {

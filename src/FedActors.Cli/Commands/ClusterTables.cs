@@ -105,7 +105,8 @@ internal static class ClusterTables
     private static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
 
     /// <summary>
-    /// Lists a site's concurrent runs other than the displayed run. If there are more than two, returns only their count.
+    /// Lists a site's concurrent runs, excluding the displayed run. If there are more than two, returns only the number of
+    /// runs.
     /// </summary>
     private static string OtherRuns(MemberRow member, string? shown) => member.ConcurrentRuns?.Where(run => run.RunId != shown).ToArray() switch
     {

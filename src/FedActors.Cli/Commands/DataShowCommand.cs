@@ -89,7 +89,7 @@ internal static class DataShowCommand
         }
     }
 
-    /// <exception cref="UsageException">A setting is outside <c>data.csv</c>.</exception>
+    /// <exception cref="UsageException">One of the settings is not in the <c>data.csv</c> section.</exception>
     public static TableOptions Read(IReadOnlyList<string> settings) => Data(settings, "csv").Csv.Table;
 
     private static DataOptions Data(IReadOnlyList<string> settings, string section)

@@ -2,7 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary>The <c>fedactors provision</c> commands that manage members: issue, request, renew and revoke.</summary>
+/// <summary>
+/// The <c>fedactors provision</c> commands that manage the certificates of a federation's members: issue, request, renew and
+/// revoke.
+/// </summary>
 internal static class KitCommands
 {
     // A signing request is a few hundred bytes long. The limit avoids reading a huge file that was named by mistake.

@@ -92,7 +92,7 @@ internal static class ModelCommand
         }
     }
 
-    // Removes the file name from the reader's message, so that it is not printed twice.
+    // Removes the file name from the error message, so that the name is not printed twice.
     private static string Reason(MalformedInputException error, string path) =>
         error.Message.StartsWith($"{path}: ", StringComparison.Ordinal) ? error.Message[(path.Length + 2)..] : error.Message;
 

@@ -134,7 +134,7 @@ internal static class ModelExportCommand
     private static UsageException NotTrees() =>
         new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
 
-    /// <summary>Exports the model contained in the result of a cluster run that computed boosted trees or analyses.</summary>
+    /// <summary>Exports the model from the result of a boosted-tree or analysis run on a cluster.</summary>
     private static void ExportResult(ParseResult parsed, string file, string format)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);

@@ -3,7 +3,7 @@ namespace FedActors.Cli.Commands;
 /// <summary>Writes a model's adapter as a directory that <c>from_pretrained</c> in the PEFT library can load.</summary>
 internal static class PeftExport
 {
-    /// <param name="source">The model's origin, for error messages.</param>
+    /// <param name="source">A description of where the model came from, for error messages.</param>
     /// <returns>The path of the file with the adapter's tensors.</returns>
     /// <exception cref="MalformedInputException">
     /// The model has no adapter, or the run also trained tensors outside the adapter.

@@ -114,7 +114,9 @@ internal static class PlannedCircumstances
         };
     }
 
-    /// <summary>Rejects options that have no effect, because the user would assume that they apply.</summary>
+    /// <summary>
+    /// Rejects options that would have no effect, because the user would otherwise assume that they had been applied.
+    /// </summary>
     private static void Refuse(ParseResult parsed, params Option[] idle)
     {
         if (idle.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)

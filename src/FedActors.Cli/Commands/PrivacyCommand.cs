@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors privacy</c>: computes the cost of differential privacy before a run.</summary>
+/// <summary><c>fedactors privacy</c>: estimates the cost of differential privacy before a run starts.</summary>
 internal static class PrivacyCommand
 {
     private const string PlanExample = "fedactors privacy plan --rounds 200 --cohort 100 --population 1000 --epsilon 8 --delta 1e-5 --dimension 199210";
@@ -75,7 +75,7 @@ internal static class PrivacyCommand
     }
 }
 
-/// <summary>Plans differential privacy from the settings in a run file.</summary>
+/// <summary>Computes a differential privacy plan from the settings in a run file.</summary>
 internal static class PlannedFile
 {
     private static readonly Option<string?> File = Options.Text("--config", "FILE.conf", "Take the parameters from this run "

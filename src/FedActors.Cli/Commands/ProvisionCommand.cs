@@ -3,7 +3,8 @@ using System.Text.Json.Nodes;
 namespace FedActors.Cli.Commands;
 
 /// <summary>
-/// <c>fedactors provision</c>: manages a federation's certificate authority. <see cref="KitCommands"/> manages its members.
+/// <c>fedactors provision</c>: manages a federation's certificate authority. <see cref="KitCommands"/> manages the members'
+/// certificates.
 /// </summary>
 internal static class ProvisionCommand
 {
@@ -28,8 +29,8 @@ internal static class ProvisionCommand
     public static TimeSpan Days(int? days, TimeSpan usual) => days is { } number ? TimeSpan.FromDays(number) : usual;
 
     /// <summary>
-    /// The passphrase of the certificate authority's keys. It comes from the environment, because all users of a machine can
-    /// see a command line.
+    /// The passphrase for the certificate authority's keys. It is read from an environment variable, because command lines are
+    /// visible to every user of the machine.
     /// </summary>
     public static string? Passphrase() => Environment.GetEnvironmentVariable(CertificateAuthority.PassphraseVariable);
 

@@ -7,7 +7,8 @@ internal static class ReceiptCommand
 {
     private const string Example = "fedactors receipt verify kits/berlin/state/receipts/round-000012-0123456789ab.json --kit kits/berlin";
 
-    // The maximum size of a receipt. The round record of the largest possible cohort is a few tens of megabytes.
+    // The maximum size of a receipt, in bytes. Even with the largest possible cohort, a round record is only a few tens of
+    // megabytes.
     private const long ReceiptBytesMax = 64 << 20;
 
     private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "Any kit from the federation; only its root "

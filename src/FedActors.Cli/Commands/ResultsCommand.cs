@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace FedActors.Cli.Commands;
 
 /// <summary>
-/// <c>fedactors results</c>: prints the result of a cluster's run of analyses in the format of <c>fedactors run</c>.
+/// <c>fedactors results</c>: prints the result of an analysis run on a cluster, in the same format as <c>fedactors run</c>.
 /// </summary>
 internal static class ResultsCommand
 {

@@ -13,7 +13,7 @@ internal static class SettingsCommand
             "fedactors settings run", "fedactors settings data.csv.label") { path }.Does(parsed => Console.Out.WriteLine(string.Join(Environment.NewLine, Explain(parsed.GetValue(path)))));
     }
 
-    /// <exception cref="UsageException">No setting or section has that name.</exception>
+    /// <exception cref="UsageException">No setting or section has the given name.</exception>
     internal static IEnumerable<string> Explain(string? wanted)
     {
         (string Path, SettingEntry Entry)[] top =

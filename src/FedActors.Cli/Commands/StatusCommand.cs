@@ -70,15 +70,15 @@ internal static class StatusCommand
     }
 
     /// <summary>
-    /// Returns the round that produced the exported model if the run has ended, the seed node has test rows, and that round is
-    /// not the last one. Otherwise returns null.
+    /// Returns the round that produced the exported model. Returns null if the run is still in progress, the seed node has no
+    /// test rows, or the exported model is from the last round.
     /// </summary>
     internal static RoundRow? BestOf(ClusterConnection connection, RunStatus? run, CentresSummary? centres) =>
         run is { Phase: "ended", MeasuredOn: "test" } && centres?.ExportedRound is { } round && round != run.Committed
             && connection.Ask(client => client.RoundsAsync(run.RunId, round, 1)) is [var found] ? found : null;
 
     /// <summary>
-    /// Formats the script-defined metrics of the exported model, of any later model, and of the training in the last round.
+    /// Formats the script-defined metrics for the exported model, for any later model, and for the last round's training.
     /// </summary>
     private static IEnumerable<string> NamedLines(RunStatus run, CentresSummary? centres)
     {

@@ -18,7 +18,7 @@ internal sealed class DemoBoard
 
     public Action<string>? Said { get; set; }
 
-    /// <summary>The run in the seed node's configuration.</summary>
+    /// <summary>The run that is defined in the seed node's configuration.</summary>
     public DemoStudy First { get; } = new(DemoFederation.FirstRun);
 
     /// <summary>The concurrent run that the demo starts later.</summary>
@@ -40,7 +40,7 @@ internal sealed class DemoBoard
 
     public void Kill(string site) => Set(site, row => row with { State = "killed" });
 
-    /// <summary>Records each run's progress at the moment that the seed node is killed.</summary>
+    /// <summary>Records each run's progress at the moment when the seed node is killed.</summary>
     public void KillSeed()
     {
         lock (_gate)
@@ -124,7 +124,7 @@ internal sealed class DemoBoard
 
     public void HearNode(string site, JsonElement line)
     {
-        // A node's table row counts the node's updates in both runs, but shows its state in the first run only.
+        // A node's row in the table counts the node's updates in both runs, but shows the node's state in the first run only.
         switch (Text(line, "event"))
         {
             case "started" or "connected" or "disconnected" when StudyOf(line) == Second: break;

@@ -4,7 +4,10 @@ using Table = Spectre.Console.Table;
 
 namespace FedActors.Cli.Demo;
 
-/// <summary>Displays the demo: a live table on a terminal, plain lines in a pipe, and nothing with <c>--json</c>.</summary>
+/// <summary>
+/// Displays the demo's progress: a live table on a terminal, plain lines when the output is piped, and nothing with
+/// <c>--json</c>.
+/// </summary>
 internal sealed class DemoDisplay(Screen screen, DemoBoard board)
 {
     private const int NewsShown = 8, BarColumns = 40;

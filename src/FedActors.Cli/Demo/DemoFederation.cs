@@ -35,7 +35,9 @@ internal sealed class DemoFederation : IDisposable
         OperatorKit = Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" });
     }
 
-    /// <summary>The same sites and model, with FedProx instead of FedAvg.</summary>
+    /// <summary>
+    /// The settings of the second run: the same sites and model as in the first run, but FedProx instead of FedAvg.
+    /// </summary>
     public static string SecondSettings { get; } = $"""
         {s_run}
         name = {SecondRun}

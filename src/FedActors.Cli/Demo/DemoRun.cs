@@ -158,7 +158,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         }
     }
 
-    /// <summary>Checks in the store that a run has lost no round and has resumed training.</summary>
+    /// <summary>Reads the store to verify that a run has not lost any rounds and has resumed training.</summary>
     private void RequireSurvived(DemoStudy study, SeedClient seeds, CancellationToken stop)
     {
         int round = Math.Max(1, study.BeforeKill?.Round ?? 1);

@@ -21,7 +21,9 @@ internal sealed class DemoStudy(string name)
     /// <summary>The time at which a round of this run was last shown, in seconds since the demo began.</summary>
     public double ShownAt { get; set; } = double.MinValue;
 
-    /// <summary>The last round and model that the seed node reported before it was killed, or null until then.</summary>
+    /// <summary>
+    /// The last round and model that the seed node reported before it was killed, or null if it has not been killed yet.
+    /// </summary>
     public (int Round, string? Model)? BeforeKill { get; set; }
 
     /// <summary>The last round that the restarted seed node found in the store, or null until it has resumed the run.</summary>
@@ -30,7 +32,7 @@ internal sealed class DemoStudy(string name)
     /// <summary>The number of rounds committed since the seed node restarted.</summary>
     public int RoundsAfterKill => BeforeKill is null ? 0 : Round - (ResumedAfter ?? Round);
 
-    /// <summary>A task that completes when the run ends. Its result is the reason for ending.</summary>
+    /// <summary>A task that completes when the run ends. The task's result is the reason why the run ended.</summary>
     public Task<string> Ended => _ended.Task;
 
     public bool HasFailed { get; private set; }

@@ -54,7 +54,7 @@ internal static class ErrorLine
 
 internal static class ExitCode
 {
-    /// <summary>Success, including a run that stopped at a target or a budget.</summary>
+    /// <summary>Success. This includes a run that stopped because it reached a target or used up a budget.</summary>
     public const int Done = 0;
 
     /// <summary>The run failed, or an invariant was violated.</summary>

@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Failures;
 
 /// <summary>
-/// Validates output paths before any work is done, so that an unwritable path cannot cause a result to be lost.
+/// Validates output paths before any work is done, so that a result is never lost because of an unwritable path.
 /// </summary>
 internal static class OutputPlace
 {
@@ -48,7 +48,8 @@ internal static class OutputPlace
     }
 
     /// <summary>
-    /// Rejects two directories that are the same or nested, because replacing one would delete files of the other.
+    /// Rejects two directories if they are identical or one contains the other, because replacing one would delete the other's
+    /// files.
     /// </summary>
     public static void RequireApart(string option, string directory, string otherOption, string other)
     {

@@ -1,7 +1,8 @@
 namespace FedActors.Cli.Help;
 
 /// <summary>
-/// Generates the completion script for bash. It needs neither the bash-completion package nor this program at run time.
+/// Generates the completion script for bash. At run time, the script needs neither the bash-completion package nor this
+/// program.
 /// </summary>
 internal static class BashCompletion
 {

@@ -3,7 +3,7 @@ using System.CommandLine.Help;
 
 namespace FedActors.Cli.Help;
 
-/// <summary>The kind of path that a shell offers for a value.</summary>
+/// <summary>The kind of path that shell completion suggests for a value.</summary>
 internal enum PathKind
 {
     None,

@@ -1,6 +1,8 @@
 namespace FedActors.Cli.Help;
 
-/// <summary><c>fedactors completion</c>: prints a shell completion script that is generated from the commands.</summary>
+/// <summary>
+/// <c>fedactors completion</c>: prints a shell completion script that is generated from the command definitions.
+/// </summary>
 internal static class CompletionCommand
 {
     public static Command Build()

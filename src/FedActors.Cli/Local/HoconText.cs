@@ -5,11 +5,13 @@ namespace FedActors.Cli.Local;
 /// <summary>Formats the text of generated configuration files.</summary>
 internal static class HoconText
 {
-    /// <summary>Returns a JSON string, which HOCON reads literally.</summary>
+    /// <summary>Quotes text as a JSON string, so that HOCON reads it literally.</summary>
     public static string Quoted(string text) =>
         $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
-    /// <summary>Returns the quoted path of a file, relative to the directory of the configuration that names it.</summary>
+    /// <summary>
+    /// Returns a file's path, quoted and relative to the directory of the configuration file that refers to it.
+    /// </summary>
     public static string PathFrom(string directory, string file) =>
         Quoted(Path.GetRelativePath(directory, file).Replace(Path.DirectorySeparatorChar, '/'));
 

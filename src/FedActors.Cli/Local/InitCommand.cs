@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Local;
 
-/// <summary><c>fedactors init</c>: creates a federation for this machine from the names of its sites and their tables.</summary>
+/// <summary><c>fedactors init</c>: creates a federation on this machine from the given site names and tables.</summary>
 internal static class InitCommand
 {
     public static Command Build()

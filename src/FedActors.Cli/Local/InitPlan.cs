@@ -1,9 +1,12 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>The run and the nodes' settings that <c>fedactors init</c> will write, validated in memory.</summary>
+/// <summary>The run and node settings that <c>fedactors init</c> will write, validated in memory.</summary>
 internal sealed class InitPlan
 {
-    /// <summary>The name of the table file in a site's kit. The site reads this file if no table is given for it.</summary>
+    /// <summary>
+    /// The name of the table file in a site's kit. The site reads this file if the command line does not specify a table for
+    /// the site.
+    /// </summary>
     public const string DefaultTable = "data.csv";
 
     private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
@@ -124,9 +127,7 @@ internal sealed class InitPlan
         }
     }
 
-    /// <summary>
-    /// Rejects a run that would wait indefinitely for additional sites, or would leave some data partitions unused.
-    /// </summary>
+    /// <summary>Rejects a run that would wait indefinitely for more sites or leave some data partitions unused.</summary>
     private void RequireSites()
     {
         string count = Figures.Count(Sites.Count, "site");

@@ -31,7 +31,10 @@ internal static class InitTables
         }
     }
 
-    /// <summary>Rejects a run that every site would decline. Only the user may grant a permission.</summary>
+    /// <summary>
+    /// Rejects a run that every site would decline for lack of a permission. Permissions are never granted automatically; the
+    /// user must grant them.
+    /// </summary>
     private static void RequirePermissions(InitPlan plan, AnalysisNeeds needs, DataSetRules rules)
     {
         int count = plan.Sites.Count;

@@ -57,7 +57,7 @@ internal sealed record LocalFederation(string Root)
         var address = new Regex($"""(?<=(127\.0\.0\.1|localhost):){from}(?=")""", RegexOptions.None, TimeSpan.FromSeconds(1));
         string operatorFile = Path.Combine(OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator));
 
-        // Rewrite the seed node's file last, so that an interrupted change can be repeated.
+        // Rewrite the seed node's file last, so that the user can repeat the port change if it is interrupted.
         foreach (string file in (string[])[.. Sites.Select(NodeFileOf), operatorFile, SeedFile])
         {
             DurableFile.Write(file, address.Replace(File.ReadAllText(file), $"{to}"));

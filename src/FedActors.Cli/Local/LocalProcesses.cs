@@ -28,7 +28,7 @@ internal sealed class LocalProcesses(LocalFederation federation, UpProgress prog
     {
         progress.Close();
 
-        // The nodes stop first, so that they can leave the cluster cleanly.
+        // Stop the nodes first, so that they can leave the cluster cleanly.
         Stop(_nodes);
         Stop(_seeds);
     }

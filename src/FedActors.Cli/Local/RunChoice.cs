@@ -36,12 +36,12 @@ internal static class RunChoice
 
     public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Regression, Analysis, Formula, Family, RunFile];
 
-    /// <summary>Returns the user's own run file, or null.</summary>
+    /// <summary>Returns the run file that the user specified, or null if there is none.</summary>
     public static string? FileOf(ParseResult parsed) =>
         parsed.GetValue(RunFile) is { } file ? ConfigurationFile.Require(file) : null;
 
     /// <summary>
-    /// Returns the run's settings as <c>path=value</c>. The list is empty if the options choose neither a label nor an
+    /// Returns the run's settings as <c>path=value</c>. The list is empty if the options specify neither a label nor an
     /// analysis.
     /// </summary>
     /// <exception cref="UsageException">The options contradict each other or are incomplete.</exception>

@@ -8,7 +8,7 @@ namespace FedActors.Cli.Local;
 internal sealed class UpMonitor(
     LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
 {
-    // The key used to track a wait for the seed node instead of for a run. No run can have this name.
+    // The key under which waiting for the seed node is tracked. The other keys are run names, which are never empty.
     private const string Seed = "";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -86,8 +86,8 @@ internal sealed class UpMonitor(
         RunRow[] stored = [.. connection.Ask(client => client.RunsAsync()).Where(row => row.State is not null)];
         foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
         {
-            // A short queued run can start and end between two polls, so also check unseen runs, except those that an earlier
-            // invocation has already handled.
+            // A short queued run can start and end between two polls, so also check runs that no poll has seen. Skip runs that
+            // an earlier invocation of this command has already handled.
             bool isOld =
                 !_seen.Contains(row.RunId) && (row.State == "failed" || Directory.Exists(federation.ResultsOf(row.RunId)));
             if (!isOld && !_finished.Contains(row.RunId))
@@ -119,7 +119,8 @@ internal sealed class UpMonitor(
     }
 
     /// <summary>
-    /// Prints why a run is waiting, once and only if the wait persists. A null reason means that the run is not waiting.
+    /// Prints why a run is waiting. The reason is printed only once, and only if the wait persists. A null reason means that
+    /// the run is not waiting.
     /// </summary>
     private void ShowWait(string run, string? reason)
     {

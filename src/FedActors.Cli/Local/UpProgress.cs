@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Cli.Local;
 
-/// <summary>Prints the seed node's progress and every process's warnings from their JSON log entries. Thread-safe.</summary>
+/// <summary>Reads the processes' JSON log entries, and prints the seed node's progress and all warnings. Thread-safe.</summary>
 internal sealed partial class UpProgress(TextWriter output, TimeProvider time, CancellationToken stop)
 {
     private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);

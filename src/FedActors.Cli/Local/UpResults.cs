@@ -2,11 +2,11 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Local;
 
-/// <summary>Prints how a run of a local federation has ended, and saves its model, result and report.</summary>
+/// <summary>Prints the outcome of a run in a local federation, and saves the run's model, result and report.</summary>
 internal sealed class UpResults(LocalFederation federation, ClusterConnection connection, CancellationToken stop)
 {
-    // Sites evaluate the final model after the run has ended. A site's policy may withhold its scores permanently, so the wait
-    // has a timeout.
+    // Sites evaluate the final model after the run has ended. A site's policy may prevent the site from ever reporting scores,
+    // so the wait has a timeout.
     private static readonly TimeSpan ScoresMax = TimeSpan.FromSeconds(5), Interval = TimeSpan.FromMilliseconds(250);
 
     /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
@@ -65,7 +65,7 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         }
     }
 
-    /// <summary>Runs the command that a user would run, so that the files and messages are the same.</summary>
+    /// <summary>Runs a command as a user would, so that it produces the same files and messages as a manual invocation.</summary>
     private static void Execute(Command command, string[] arguments) =>
         command.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null })
             .Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });

@@ -8,9 +8,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace FedActors.Cli.Page;
 
 /// <summary>
-/// Serves the seed node's dashboard on loopback. A browser has neither the federation's root certificates nor the operator's
-/// key, so this process makes the requests for it. Only the first browser to open the link gets access. With a node's kit, the
-/// link opens the site's page, which works without a seed node.
+/// Serves the seed node's dashboard on the loopback interface. A browser has neither the federation's root certificates nor the
+/// operator's key, so this process makes requests on the browser's behalf. Only the first browser to open the link gets access.
+/// With a node's kit, the link opens the site's dashboard, which works without a seed node.
 /// </summary>
 internal sealed class PageRelay : IDisposable
 {

@@ -29,8 +29,8 @@ internal static class ClusterCard
     }
 
     /// <summary>
-    /// Whether the column scales were computed from the sites' pooled sums. Some columns may still have the default mean 0 and
-    /// standard deviation 1, because a column that is almost always 0 keeps those values.
+    /// Whether the column scales were computed from the sites' pooled sums. Even then, a column that is almost always 0 keeps
+    /// the default mean of 0 and standard deviation of 1.
     /// </summary>
     private static bool IsAgreed(Schema schema) => schema.Columns.All(column => column.HasCategories || column.Limit is not null)
         && schema.Columns.Any(column => column is { HasCategories: false } and not { Mean: 0, Deviation: 1 });

@@ -3,7 +3,7 @@ using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Cli.Predictions;
 
-/// <summary>Opens the model named by <c>--model</c>, with the schema from <c>--schema</c> if that is given.</summary>
+/// <summary>Opens the model named by <c>--model</c>. If <c>--schema</c> is given, that schema is used.</summary>
 internal static class ModelSource
 {
     private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, or the --out "
@@ -29,7 +29,9 @@ internal static class ModelSource
     /// <exception cref="MalformedInputException">The file is not a usable model.</exception>
     public static TrainedModel Open(ParseResult parsed) => TrainedModel.Open(PathOf(parsed), Other(parsed));
 
-    /// <summary>Opens the fitted model of an analysis, or returns null if the file holds a trained model.</summary>
+    /// <summary>
+    /// Opens a model that was fitted by an analysis, or returns null if the file holds a model from a training run.
+    /// </summary>
     public static FittedModel? OpenFitted(ParseResult parsed) => FittedModelFile.Open(PathOf(parsed)) is not { } fitted ? null
         : parsed.GetValue(Given) is null ? fitted
         : throw new UsageException("--schema does not apply to a model produced by an analysis, because the model file "

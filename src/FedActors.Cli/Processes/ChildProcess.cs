@@ -105,7 +105,7 @@ internal sealed class ChildProcess : IDisposable
         }
         catch (JsonException)
         {
-            // A killed process may leave an incomplete line. The log file keeps it.
+            // A killed process may leave an incomplete line. Write it to the log file anyway.
             Record(line);
             Record($"(the line above from {Name} is incomplete)");
         }

@@ -4,8 +4,7 @@ using System.Diagnostics;
 namespace FedActors.Cli.Processes;
 
 /// <summary>
-/// Finds and starts the executables of the seed node and the node. They are in this program's directory or in sibling build
-/// directories.
+/// Finds and starts the seed node and node executables, which are in this program's directory or in sibling build directories.
 /// </summary>
 internal static partial class HostProgram
 {

@@ -6,12 +6,12 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250), QuietMax = TimeSpan.FromSeconds(3), AwayMax = TimeSpan.FromMinutes(2);
 
-    // The maximum number of polls for the sites' scores of the final model. Some sites never report scores, so later trials
-    // wait only for as many sites as reported in an earlier trial.
+    // The maximum number of times to poll for the sites' scores on the final model. Some sites never report scores, so later
+    // trials wait only for the number of sites that reported in an earlier trial.
     private const int JudgedLooksMax = 80;
 
-    // If a model diverges, every attempt fails and is retried with exponential backoff. This limit prevents such a trial from
-    // delaying the next trial.
+    // The maximum number of attempts per round. If a model diverges, every attempt fails and is retried with
+    // exponential backoff, which would otherwise delay the next trial.
     private const int AttemptsMax = 5;
 
     // Run names include a timestamp, so that they do not collide with the runs of an earlier sweep.

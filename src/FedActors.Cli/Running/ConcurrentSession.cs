@@ -61,7 +61,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
     });
 
     /// <summary>
-    /// Opens a metrics export for each run from the given index onwards, and runs the simulation while all exports are open.
+    /// Opens a metrics export for each run, starting at the given index, and then runs the simulation with all the exports
+    /// open.
     /// </summary>
     private static SimulationResult[] Exported(
         IReadOnlyList<Scenario> runs, RunLog[] logs, int index, Func<SimulationResult[]> simulate)

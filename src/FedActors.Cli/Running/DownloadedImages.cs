@@ -1,9 +1,9 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>Downloads Fashion-MNIST for runs that need it.</summary>
+/// <summary>Downloads the Fashion-MNIST data set for runs that need it.</summary>
 internal static class DownloadedImages
 {
-    /// <summary>Downloads the images into <c>data/</c> if the run needs them and they are not found.</summary>
+    /// <summary>Downloads the images into <c>data/</c> if the run needs them and they are not already present.</summary>
     /// <param name="given">The directory given with <c>--data</c>, or null.</param>
     /// <exception cref="MalformedInputException">The download failed.</exception>
     public static void Require(DataOptions data, string? given)

@@ -9,7 +9,8 @@ internal static class FederationJob
         RunDirectory directory = RunDirectory.Prepare(request, options.Name);
         if (directory.EpochsBefore is { } epochs && epochs != options.Run.Local.Epochs && !root.Section("training").HasValue("epochs"))
         {
-            // The run was started by a release with a different default number of epochs. Keep the run's original value.
+            // The run was started by a release with a different default number of epochs. Keep the number that the run started
+            // with.
             root = ConfigurationLoader.Load(request.File, [.. request.Settings, $"training.epochs={epochs}"]);
             options = FederationReader.ReadAlone(root);
         }

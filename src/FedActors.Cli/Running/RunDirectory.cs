@@ -165,7 +165,8 @@ internal sealed class RunDirectory
 }
 
 /// <summary>
-/// Chooses a run's default folder below <c>runs</c>. It is derived from the run's name and never shared with another run.
+/// Chooses a run's default folder under <c>runs</c>. The folder's name is derived from the run's name, and no two runs share a
+/// folder.
 /// </summary>
 internal static class RunFolder
 {

@@ -3,8 +3,8 @@ namespace FedActors.Cli.Running;
 /// <summary>The base class of commands that train. They print text or one JSON object, and optionally write a report.</summary>
 internal abstract class Session
 {
-    // The time allowed for the work to stop after a signal. The process must exit within two seconds, and the remainder is
-    // reserved for printing and shutdown.
+    // The time allowed for the work to stop after a signal. The process must exit within two seconds, and the rest of that time
+    // is reserved for printing and shutdown.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.4);
 
     /// <exception cref="UsageException">The report directory is not writable. This is checked before the work starts.</exception>

@@ -1,7 +1,8 @@
 namespace FedActors.Cli.Running;
 
 /// <summary>
-/// Runs the trials of a sweep in virtual time. A trial reuses the previous trial's data if its data settings are the same.
+/// Runs the trials of a sweep in virtual time. A trial reuses the previous trial's data if both trials have the same data
+/// settings.
 /// </summary>
 internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, RunExport export)
 {

@@ -1,8 +1,8 @@
 namespace FedActors.Cli.Running;
 
 /// <summary>
-/// The journal of a single-process run, in a store that this process holds exclusively. It uses the same format as seed nodes,
-/// so <c>fedactors verify</c> can read it.
+/// The journal of a single-process run, in a store that this process holds exclusively. The journal has the same format as a
+/// seed node's journal, so <c>fedactors verify</c> can read it.
 /// </summary>
 internal sealed class StoredRun : ILocalJournal, IDisposable
 {

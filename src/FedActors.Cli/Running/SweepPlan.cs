@@ -13,10 +13,10 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 
     public bool IsOfTrees => Options.Study is not null;
 
-    /// <summary>The unit of a trial's length: trees or rounds.</summary>
+    /// <summary>The unit in which a trial's length is measured: "tree" or "round".</summary>
     public string Unit => IsOfTrees ? "tree" : "round";
 
-    /// <exception cref="UsageException">A setting cannot be swept, or the metric does not apply.</exception>
+    /// <exception cref="UsageException">A setting cannot be swept, or the ranking metric does not apply to this run.</exception>
     public static SweepPlan Of(
         string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by,
         bool isOnCluster = false)
@@ -72,7 +72,9 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         return options;
     }
 
-    /// <summary>Makes a range with integer bounds, such as 0..1, continuous if its setting accepts fractions.</summary>
+    /// <summary>
+    /// Treats a range with integer bounds, such as 0..1, as continuous if the swept setting accepts fractional values.
+    /// </summary>
     private static SweptSetting WithFractions(SweptSetting setting, Func<IReadOnlyList<string>, FederationOptions> read)
     {
         if (setting.Range is not { IsWhole: true } range)
@@ -109,8 +111,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     }
 
     /// <summary>
-    /// Returns why the metric does not apply to the kind of label, or null if it applies. The check is skipped if only the
-    /// sites have the data.
+    /// Returns the reason why the metric does not apply to the data's label type, or null if it does apply. The check is
+    /// skipped if only the sites have the data.
     /// </summary>
     private static string? Unmeasurable(ModelMeasure? by, DataOptions data) =>
         by is { } measure && data.Source != DataSource.Declared && Contradictions.OfOtherKind(measure, data) is { } why ? $"--by is {measure.Name()}, but {why}" : null;

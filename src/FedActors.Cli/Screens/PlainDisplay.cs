@@ -7,7 +7,7 @@ namespace FedActors.Cli.Screens;
 /// </summary>
 internal sealed class PlainDisplay
 {
-    /// <summary>The approximate maximum number of lines printed for rounds, and for failed attempts.</summary>
+    /// <summary>The approximate limits on the number of lines printed for rounds and for failed attempts.</summary>
     public const int LinesMax = 60, FailureLinesMax = 20;
 
     private readonly IAnsiConsole _console;

@@ -126,7 +126,7 @@ internal static class RunEnding
         table.Write(console);
     }
 
-    /// <summary>Returns the table of site contributions, largest first, or null if they were not measured.</summary>
+    /// <summary>Returns the table of site contributions, largest first, or null if contributions were not measured.</summary>
     public static FittedTable? ContributionsTable(CentresSummary? centres)
     {
         CentreRow[] rows = [.. (centres?.Rows ?? []).Where(row => row.LossGain is not null).OrderByDescending(row => row.LossGain)];

@@ -6,7 +6,7 @@ namespace FedActors.Cli.Screens;
 /// <summary>Chooses the output streams and the progress display for a terminal, a pipe or <c>--json</c>.</summary>
 internal sealed class Screen
 {
-    // The table width in a pipe, instead of the default of 80 columns.
+    // The table width to use when the output is piped, instead of the default of 80 columns.
     private const int PipeColumns = 160;
     private static readonly TimeSpan Redraw = TimeSpan.FromMilliseconds(120);
 
@@ -94,7 +94,7 @@ internal sealed class Screen
 
 internal enum ProgressKind
 {
-    /// <summary>No progress is shown, because a program reads the output.</summary>
+    /// <summary>No progress is shown, because the output is intended for another program.</summary>
     None,
 
     /// <summary>Progress is printed as occasional lines, for logs and pipes.</summary>

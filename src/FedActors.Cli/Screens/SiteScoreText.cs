@@ -26,7 +26,7 @@ internal static class SiteScoreText
             return Headline(centres.PersonalAccuracy?.Mean, centres.PersonalLoss?.Mean, isOfCentres: true);
         }
 
-        // For an ended run, the exported model's test score is more informative than the last round's training score.
+        // Once a run has ended, the exported model's test score is more informative than the last round's training score.
         if (centres?.Metrics is { } metrics && (run.Accuracy is null || run is { Phase: "ended", MeasuredOn: not "test" }))
         {
             return $"{(metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}" : MetricText.Line(metrics))} on {JudgedOn(centres, metrics)}";
@@ -57,8 +57,8 @@ internal static class SiteScoreText
     }
 
     /// <summary>
-    /// Names the rounds whose models the sites scored. Returns null for a single-process run, in which all sites score the same
-    /// model.
+    /// Lists the rounds whose models the sites evaluated. Returns null for a single-process run, in which all sites evaluate
+    /// the same model.
     /// </summary>
     private static string? Models(CentresSummary centres) => centres.Rows.Select(row => row.Round).OfType<int>().Distinct().Order().ToArray() switch
     {

@@ -1,7 +1,8 @@
 namespace FedActors.Cli.Site;
 
 /// <summary>
-/// <c>fedactors site approve</c>, <c>reject</c> and <c>withdraw</c>. They do not prompt, so that scripts can call them.
+/// <c>fedactors site approve</c>, <c>reject</c> and <c>withdraw</c>. These commands never prompt for input, so they can be used
+/// in scripts.
 /// </summary>
 internal static class DecisionCommands
 {

@@ -1,7 +1,8 @@
 namespace FedActors.Cli.Site;
 
 /// <summary>
-/// <c>fedactors site</c>: commands for a site's staff. They use the node's files, so no node or seed node has to be running.
+/// <c>fedactors site</c>: commands for a site's staff. The commands read the node's files directly, so no node or seed node has
+/// to be running.
 /// </summary>
 internal static class SiteCommand
 {
@@ -41,7 +42,9 @@ internal static class SiteCommand
         });
     }
 
-    /// <summary>Returns the command line that records a decision on a request at the selected node.</summary>
+    /// <summary>
+    /// Returns the command line that a user would run to record a decision about a request on the selected node.
+    /// </summary>
     public static string LineFor(ParseResult parsed, string verb, RequestStatus request) => CommandText.Of(
     [
         "site", verb, request.ShortDigest,

@@ -65,7 +65,7 @@ internal static class SiteLogCommand
         });
     }
 
-    /// <summary>Parses an age or a time. A time without an offset is in UTC.</summary>
+    /// <summary>Parses an age or a timestamp. A timestamp without an offset is interpreted as UTC.</summary>
     public static DateTimeOffset TimeOf(string text, DateTimeOffset now)
     {
         if (text is [.. var digits, var unit and ('s' or 'm' or 'h' or 'd')] && uint.TryParse(digits, out uint age))

@@ -26,7 +26,9 @@ internal static class SiteResultsCommand
         });
     }
 
-    /// <summary>Omits the scalar statistics if there are tables, because they repeat the tables' values.</summary>
+    /// <summary>
+    /// Formats a result. If it has tables, the scalar statistics are omitted, because they repeat values from the tables.
+    /// </summary>
     private static IEnumerable<string> Lines(SiteResult kept) =>
     [
         "", $"Run {kept.Run}, {SiteText.Time(kept.Time!.Value)}. This result has not left the site.", "",

@@ -58,8 +58,8 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
     });
 
     /// <summary>
-    /// Returns an unused directory for a run without --out. Each run gets its own, because users typically try several formulas
-    /// in a row.
+    /// Returns an unused output directory for a run that was started without --out. Each run gets a new directory, because
+    /// users typically try several formulas in a row.
     /// </summary>
     private static string Unused(string name) =>
         Enumerable.Range(1, int.MaxValue).Select(number => RunFolder.Of(number == 1 ? name : $"{name}-{number}"))

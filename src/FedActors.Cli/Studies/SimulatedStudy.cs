@@ -5,7 +5,9 @@ namespace FedActors.Cli.Studies;
 /// <summary>Runs a study with the simulated network and faults that its run file describes.</summary>
 internal static class SimulatedStudy
 {
-    /// <param name="path">The path of the run file. Files named in the simulation settings are relative to it.</param>
+    /// <param name="path">
+    /// The path of the run file. File names in the simulation settings are resolved relative to the run file.
+    /// </param>
     /// <param name="say">Receives progress messages while boosted trees are trained.</param>
     public static (LocalStudy Study, SimulatedOutcome Simulated) Run(StudyFile file, string path, Action<string> say,
         CancellationToken stop)

@@ -4,8 +4,7 @@ using FedActors.Computations.InProcess;
 namespace FedActors.Cli.Studies;
 
 /// <summary>
-/// A single-process run of analyses with its tables loaded. Errors found in the tables are attributed to a line of the run
-/// file.
+/// A single-process analysis run with its tables loaded. Errors found in the tables are attributed to a line of the run file.
 /// </summary>
 internal sealed class StudyFile
 {
@@ -91,7 +90,8 @@ internal sealed class StudyFile
         : StudyReader.Place(StudyReader.SectionOf(Root, analysis), error);
 
     /// <summary>
-    /// Returns the number of sites that a single table is divided among, or null to create one site for each key value.
+    /// Returns the number of sites to divide a single table among, or null to create one site for each distinct value of the
+    /// key column.
     /// </summary>
     private int? CountOf(FederationOptions options)
     {

@@ -3,10 +3,10 @@ using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>Writes the output of a run of analyses: the result as JSON, the fitted models and the report.</summary>
+/// <summary>Writes the output of an analysis run: the result as JSON, the fitted models and the report.</summary>
 internal static class StudyFiles
 {
-    /// <param name="report">The report's directory, or null for a subfolder of the output directory.</param>
+    /// <param name="report">The report's directory, or null to use a subfolder of the output directory.</param>
     /// <param name="missingWords">The strings that denote missing values in the tables, which <c>predict</c> needs.</param>
     /// <returns>The paths of the files to show to the user.</returns>
     public static IReadOnlyList<string> Write(

@@ -15,7 +15,7 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<s
     private int _iteration;
 
     /// <summary>Starts reporting a study's progress. Returns null if the study does not train trees.</summary>
-    /// <param name="say">Receives at most one line every few seconds.</param>
+    /// <param name="say">Receives progress messages, at most one every few seconds.</param>
     public static TreeProgress? Follow(LocalStudy study, ExportedRun run, string? progressPath, Action<string> say)
     {
         TreeProgress? progress = run.Options.Study!.TrainsTrees

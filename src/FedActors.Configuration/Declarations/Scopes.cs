@@ -8,27 +8,27 @@ internal static class Scopes
 {
     public static SettingScope Everywhere { get; } = SettingScope.Of(SettingPlace.AnyFile);
 
-    /// <summary>Settings that the run's leader decides and sends to nodes and regions.</summary>
+    /// <summary>The scope of settings that the run's leader determines and sends to nodes and regions.</summary>
     public static SettingScope TheRun { get; } = SettingScope.Of(SettingPlace.RunFile);
 
-    /// <summary>Settings that a region decides for its own rounds.</summary>
+    /// <summary>The scope of settings that a region chooses for its own rounds.</summary>
     public static SettingScope RunOrRegion { get; } = SettingScope.Of(SettingPlace.RunFile | SettingPlace.Region);
 
-    /// <summary>Settings for timeouts and lost connections. They do not apply to a single-process run.</summary>
+    /// <summary>The scope of settings for timeouts and lost connections, which do not apply to a single-process run.</summary>
     public static SettingScope OverNetwork { get; } =
         SettingScope.Of(SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region);
 
-    /// <summary>Settings of the processes that train models.</summary>
+    /// <summary>The scope of settings that apply to the processes that train models.</summary>
     public static SettingScope Trainers { get; } = SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Node);
 
     public static SettingScope Nodes { get; } = SettingScope.Of(SettingPlace.Node);
 
     public static SettingScope Stored { get; } = SettingScope.Of(SettingPlace.Store);
 
-    /// <summary>Settings that a run file sends to the sites when the sites hold the data.</summary>
+    /// <summary>The scope of run file settings that are sent to the sites when the sites hold the data.</summary>
     public static SettingScope SentToSites => SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & Source(DataSource.Declared);
 
-    /// <summary>Settings of a process that reads a table itself.</summary>
+    /// <summary>The scope of settings that apply when a process reads a table itself.</summary>
     public static SettingScope OwnTable => Source(DataSource.Csv, DataSource.Sql);
 
     public static SettingScope When(string words, Func<FederationOptions, bool> holds) => SettingScope.When(words, use => holds(use.Options));

@@ -22,8 +22,8 @@ internal enum SettingPlace
 }
 
 /// <summary>
-/// A parsed configuration and the kind of file that it is used as, such as a run file or a node's file. Several kinds mean that
-/// it may be used as any of them.
+/// A parsed configuration and the kind of file that it represents, such as a run file or a node's configuration file. If
+/// several kinds are given, the configuration may be used as any of them.
 /// </summary>
 internal sealed record SettingUse(SettingPlace Place, FederationOptions Options, ConfigSection Root);
 
@@ -48,12 +48,15 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
     ];
 
     /// <summary>
-    /// Whether using the setting outside its scope is an error. If earlier releases accepted such use, it causes only a
-    /// warning.
+    /// Whether using the setting outside its scope is an error instead of a warning. False for settings that earlier releases
+    /// accepted outside their scope.
     /// </summary>
     public bool IsStrict { get; init; }
 
-    /// <summary>Returns a sentence that suggests an alternative, or null if stating the scope is sufficient.</summary>
+    /// <summary>
+    /// Returns a sentence that suggests an alternative to the setting, or null if the message only needs to state the setting's
+    /// scope.
+    /// </summary>
     public Func<SettingUse, string?>? Advice { get; init; }
 
     public SettingScope Strictly => this with { IsStrict = true };

@@ -21,7 +21,7 @@ internal sealed class SettingSection<TOptions>
 {
     private readonly List<Step> _steps = [];
 
-    // The index, in the list of steps, at which the most recently declared setting begins.
+    // The index of the first step that belongs to the most recently declared setting.
     private int _latest;
 
     /// <param name="type">The type and range; see <see cref="SettingType"/>.</param>
@@ -75,7 +75,7 @@ internal sealed class SettingSection<TOptions>
 
     /// <summary>Adds the settings of a part of the options that does not map directly to one property.</summary>
     /// <param name="set">Returns a copy of the options with the new part.</param>
-    /// <param name="when">Selects the runs whose identity includes the part; null for all runs.</param>
+    /// <param name="when">A predicate that selects the runs whose identity includes these settings; null for all runs.</param>
     public SettingSection<TOptions> With<TPart>(
         SettingSection<TPart> part, Func<TOptions, TPart> get, Func<TOptions, TPart, TOptions> set, Func<TOptions, bool>? when = null)
     {
@@ -95,15 +95,15 @@ internal sealed class SettingSection<TOptions>
     public SettingSection<TOptions> Then(Func<ConfigSection, TOptions, TOptions> complete) => Add(new Step(null, complete, (_, _, _) => new JsonObject(), null));
 
     /// <summary>Declares settings whose names are known only at read time, such as those of strategies.</summary>
-    /// <param name="write">Writes all of the settings, or only those that are part of the run identity.</param>
+    /// <param name="write">Writes either all of the settings or only those that are part of the run identity.</param>
     /// <param name="describe">Describes the settings that are known in advance.</param>
     public SettingSection<TOptions> Several(
         Func<ConfigSection, TOptions, TOptions> read, Func<TOptions, bool, JsonObject> write, Func<IReadOnlyList<SettingEntry>> describe) => Add(new Step(
         null, read, (options, _, isIdentity) => write(options, isIdentity), _ => new SettingEntry("", "", "", "", describe())));
 
     /// <summary>
-    /// Includes a value in the run identity although it is not a setting. Use it for values that the identities of existing
-    /// runs already include.
+    /// Includes a value in the run identity even though the value is not a setting. Use this method for values that are already
+    /// part of the identities of existing runs.
     /// </summary>
     public SettingSection<TOptions> OnlyIdentity(string name, Func<TOptions, JsonNode?> write) =>
         Add(new Step(name, (_, options) => options, (options, _, _) => write(options), null) { Counts = _ => true });
@@ -208,7 +208,8 @@ internal sealed class SettingSection<TOptions>
         Func<TOptions, SettingEntry>? Describe)
     {
         /// <summary>
-        /// Whether the step is part of the run identity; null means only if its value differs from the default.
+        /// Returns whether the step is part of the run identity. If the result is null, the step is included only if its value
+        /// differs from the default.
         /// </summary>
         public Func<TOptions, bool?> Counts { get; init; } = _ => null;
     }

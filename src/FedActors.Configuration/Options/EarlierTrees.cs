@@ -9,12 +9,12 @@ namespace FedActors.Configuration.Options;
 internal static class EarlierTrees
 {
     /// <summary>Reads the model file to obtain the digest of the blob that stores it.</summary>
-    /// <exception cref="MalformedInputException">The file is missing or has another kind of model.</exception>
+    /// <exception cref="MalformedInputException">The file is missing or does not contain boosted trees.</exception>
     public static StartingModel Identify(StartingModel from) => from.Digest is null ? from.With(BlobOf(from).Digest()) : from;
 
     /// <summary>
-    /// Returns the name under which sites know the model. It differs from the blob's digest, because sites could use that
-    /// digest to download the statistics of the tree nodes.
+    /// Returns the name by which sites identify the model. The name differs from the blob's digest, because sites could use
+    /// that digest to download the statistics of the tree nodes.
     /// </summary>
     public static string PublicNameOf(StartingModel from) => Sha256Digest.Of(Encoding.UTF8.GetBytes($"{from}")).Short;
 
@@ -22,11 +22,11 @@ internal static class EarlierTrees
     public static TensorFile BlobOf(StartingModel from) => TensorFile.Of(QueryBlob.Pack(JsonOf(from)));
 
     /// <summary>
-    /// Creates the seed node's part of a study (a run of analyses), including any previously trained trees that training
+    /// Creates the seed node's part of a study (an analysis run), including any previously trained trees that training
     /// continues from.
     /// </summary>
     /// <exception cref="MalformedInputException">
-    /// The earlier model is unreadable, or the settings do not fit the columns.
+    /// The previously trained model cannot be read, or the settings do not match the columns.
     /// </exception>
     public static StudySource SourceFor(this FederationOptions options, Study study)
     {

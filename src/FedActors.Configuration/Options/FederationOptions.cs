@@ -4,8 +4,8 @@ namespace FedActors.Configuration.Options;
 internal sealed record FederationOptions
 {
     /// <summary>
-    /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>. This excludes
-    /// nodes of earlier releases, which would ignore those settings.
+    /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>, which
+    /// excludes nodes from earlier releases because they would ignore those settings.
     /// </summary>
     public const string ProcessKind = "process", ScriptKind = "script-with-settings";
 
@@ -22,7 +22,8 @@ internal sealed record FederationOptions
     public bool SyntheticTraining { get; init; }
 
     /// <summary>
-    /// The settings that provisionally use the defaults for tables, until the sites report what kind of data they have.
+    /// The settings that provisionally use the default values for tabular data, until the sites report what kind of data they
+    /// have.
     /// </summary>
     public IReadOnlyList<string> TableDefaults { get; init; } = [];
 
@@ -43,8 +44,8 @@ internal sealed record FederationOptions
     public bool MasksByDefault { get; init; }
 
     /// <summary>
-    /// Returns the options for a study with the given number of sites. Unless the file sets it, secure aggregation is enabled
-    /// for three or more sites.
+    /// Returns the options for a study with the given number of sites. Secure aggregation is enabled for three or more sites,
+    /// unless the file configures it explicitly.
     /// </summary>
     public FederationOptions ForStudyOf(int sites) => !MasksByDefault || sites < SecAggSetting.CohortMin ? this
         : this with { MasksByDefault = false, Run = Run with { Encryption = new SecAggOptions { Kind = SecAggKind.Secagg } } };
@@ -58,8 +59,8 @@ internal sealed record FederationOptions
     public LocalSite? Site { get; init; }
 
     /// <summary>
-    /// The training settings that the file sets explicitly, even if to their default values. They are named as in a training
-    /// task.
+    /// The training settings that the file sets explicitly, even if it sets them to their default values. The names are those
+    /// used in a training task.
     /// </summary>
     public IReadOnlyList<string> StatedTraining { get; init; } = [];
 

@@ -66,7 +66,7 @@ internal sealed record ModelOptions
     public bool IsBuiltInNetwork => Kind is ModelKind.Cnn or ModelKind.Resnet18 or ModelKind.Lstm;
 
     /// <summary>
-    /// Whether the model is defined only by a file at the sites, so that seed nodes must take its tensors from
+    /// Whether the model is defined only by a file at the sites, in which case seed nodes must get the model's tensors from
     /// <see cref="From"/>.
     /// </summary>
     public bool IsKnownToSites => IsOfScript || Kind is ModelKind.Module or ModelKind.Torchscript;
@@ -99,7 +99,9 @@ internal enum ModelKind
 
 internal enum InitialisationKind
 {
-    /// <summary>Zeros for models without hidden layers, whose loss is convex; <see cref="Pytorch"/> for all others.</summary>
+    /// <summary>
+    /// Zeros for models without hidden layers, because their loss is convex; <see cref="Pytorch"/> for all other models.
+    /// </summary>
     Auto,
 
     /// <summary>Uniform in ±1/sqrt(inputs), as in PyTorch's Linear.</summary>
@@ -120,7 +122,9 @@ internal sealed record TrainerOptions
 {
     public string Python { get; init; } = "python3";
 
-    /// <summary>This site's own settings for the script, as a JSON object. They override the run's script settings.</summary>
+    /// <summary>
+    /// The script settings that are specific to this site, as a JSON object. They override the run's script settings.
+    /// </summary>
     public string Settings { get; init; } = ModelOptions.NoSettings;
 
     public IReadOnlyList<string> Arguments { get; init; } = [];

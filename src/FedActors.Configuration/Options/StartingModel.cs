@@ -1,7 +1,8 @@
 namespace FedActors.Configuration.Options;
 
 /// <summary>
-/// The weights that a run starts from instead of random ones. The run identity includes their digest, not their path.
+/// The weights that a run starts from instead of random weights. The run identity includes the digest of the weights, not the
+/// file's path.
 /// </summary>
 /// <param name="Name">
 /// The file name from the configuration, or <c>sha256:</c> followed by the digest of weights that are already in the store.
@@ -18,7 +19,7 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
 
     public string Path => Stored ?? System.IO.Path.GetFullPath(System.IO.Path.Combine(BaseDirectory, Name));
 
-    /// <summary>Whether the name is a digest, so that only a store has the weights.</summary>
+    /// <summary>Whether the name is a digest, in which case the weights are available only from a store.</summary>
     public bool IsStored => Name.StartsWith(DigestMark, StringComparison.Ordinal);
 
     public StartingModel With(Sha256Digest digest) => this with { Digest = digest };

@@ -17,7 +17,7 @@ internal sealed record StrategyOptions
 
     public StrategyCatalogue Catalogue { get; init; } = StrategyCatalogue.BuiltIn;
 
-    /// <summary>The settings of all strategies that have settings, including strategies that are not selected.</summary>
+    /// <summary>The settings of every configurable strategy, including strategies that are not selected.</summary>
     public IReadOnlyList<StrategyTerms> Settings { get; init; } = [];
 
     public bool IsFedSgd => Name == FedSgdName;

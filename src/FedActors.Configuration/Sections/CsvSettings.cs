@@ -14,7 +14,7 @@ internal static class CsvSettings
                 $"found {o.Values.Count} {(o.Values.Count == 1 ? "value" : "values")}; expected 2 or more distinct values, for "
                 + "example values = [no, yes]."));
 
-    /// <summary>Maps a name or value in a site's file to the run's spelling.</summary>
+    /// <summary>The settings that map a column name or value in a site's file to the spelling that the run uses.</summary>
     public static SettingSection<Spelling> Spellings { get; } = new SettingSection<Spelling>()
         .Set("column", TextOrNull, o => o.Column,
             "The column whose values are mapped. null maps column names and the values of all columns.")
@@ -141,11 +141,12 @@ internal static class CsvSettings
 }
 
 /// <summary>
-/// Reads the shorthand form of the spellings setting, which maps each name or value in the site's file to the run's spelling.
+/// Reads the shorthand form of the spellings setting, which maps column names and values in the site's file to the spellings
+/// that the run uses.
 /// </summary>
 internal static class SpellingsSetting
 {
-    /// <summary>Reads <c>{ died = dead, outcome { "2" = "1" } }</c>.</summary>
+    /// <summary>Reads the shorthand form, for example <c>{ died = dead, outcome { "2" = "1" } }</c>.</summary>
     public static IReadOnlyList<Spelling> Read(ConfigSection section, string name)
     {
         using var json = JsonDocument.Parse(section.Json(name)!);

@@ -31,7 +31,7 @@ internal static class ModelSettings
     };
 
     /// <summary>
-    /// A section with any keys, as JSON. Numbers keep their original form, because Python distinguishes 2 from 2.0.
+    /// A section with arbitrary keys, as JSON. Numbers keep their original form, because Python distinguishes 2 from 2.0.
     /// </summary>
     public static SettingType<string> FreeSection { get; } = new(
         "section with any keys",
@@ -48,7 +48,8 @@ internal static class ModelSettings
 
     private static readonly SettingType<IReadOnlyList<string>> Layers = Texts.Unless(FlawOf);
 
-    // The scope of the settings that determine the initial model. A node needs that model only for its frozen tensors.
+    // The scope of the settings that determine the initial model. A node needs the initial model only to obtain the frozen
+    // tensors.
     private static readonly SettingScope Drawing =
         RunOrRegion | (Nodes & When(
             "training.parameters, a script, or the node's own table or images", o => o.Model.Trained.Count > 0 || o.Model.IsOfScript || FollowsRun(o)));

@@ -8,7 +8,7 @@ namespace FedActors.Configuration.Sections;
 /// </summary>
 internal static class RuleSettings
 {
-    // By default, one in five sites of the cohort is assumed to be malicious, as in most of the literature.
+    // By default, one in five sites in the cohort is assumed to be malicious, as in most of the literature.
     private const int UsualShare = 5;
 
     private static readonly SettingType<int> Attackers = Whole(1, 1_000_000);

@@ -146,7 +146,8 @@ internal static class RunSettings
             "The minimum number of available sites needed to start a round. Raise it to make the first rounds of a cluster "
             + "wait for all sites.")
             .CountsAlways().In(RunOrRegion)
-        // These settings are written only if set, so that earlier releases can read the settings of training runs.
+        // The following settings are written only if they are set, so that earlier releases can still read the settings of
+        // training runs.
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),

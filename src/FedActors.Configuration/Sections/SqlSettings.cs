@@ -42,8 +42,8 @@ internal static class SqlSettings
         .With(CsvSettings.OfQuery, o => o.Table);
 
     /// <summary>
-    /// The settings of <c>data.csv</c> also apply to a query's result unless <c>data.sql</c> overrides them. This keeps the
-    /// error messages about tables valid, which refer to the <c>data.csv</c> settings.
+    /// The settings of <c>data.csv</c> also apply to a query's result unless <c>data.sql</c> overrides them. Error messages
+    /// about tables refer to the <c>data.csv</c> settings, so their advice remains correct for queries.
     /// </summary>
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Section("sql", Query, o => o.Source == DataSource.Sql ? o.Sql with { Table = o.Csv } : o.Sql, WithSql,

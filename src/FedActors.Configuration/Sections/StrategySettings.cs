@@ -4,7 +4,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>The <c>strategy</c> section. Each strategy declares its own settings where it reads them.</summary>
+/// <summary>The <c>strategy</c> section. Each strategy declares its settings in the code that reads them.</summary>
 internal static class StrategySettings
 {
     private static readonly SettingScope Curve = When(

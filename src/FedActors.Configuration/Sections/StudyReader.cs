@@ -3,7 +3,8 @@ using static FedActors.Configuration.Sections.StudySettings;
 namespace FedActors.Configuration.Sections;
 
 /// <summary>
-/// Reads the analyses of a run. The settings of a method that is not installed locally are kept for the seed nodes to validate.
+/// Reads the analyses of a run. If an analysis method is not installed locally, its settings are kept for the seed nodes to
+/// validate.
 /// </summary>
 internal static class StudyReader
 {
@@ -67,7 +68,7 @@ internal static class StudyReader
     public static ConfigSection SectionOf(ConfigSection root, string analysis) =>
         root.Section(Several).HasValue(PathOf(analysis)) ? root.Section(Several).Section(PathOf(analysis)) : root.Section(One);
 
-    /// <summary>Converts a method's error into a configuration error at the location of its setting.</summary>
+    /// <summary>Converts an analysis method's error into a configuration error that points to the offending setting.</summary>
     public static HoconException Place(ConfigSection section, AnalysisException error) =>
         section.Error(PathOf(error.Setting ?? Kind), error.Message);
 

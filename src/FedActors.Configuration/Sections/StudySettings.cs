@@ -14,9 +14,7 @@ internal static class StudySettings
     public static SettingSection<FederationOptions> Section { get; } =
         new SettingSection<FederationOptions>().Several(StudyReader.Read, Write, Describe).In(TheRun);
 
-    /// <summary>
-    /// Whether the file describes an analysis run. A file that only lists the default values does not count as one.
-    /// </summary>
+    /// <summary>Whether the file describes an analysis run. A file that only lists the default values does not.</summary>
     public static bool AreIn(ConfigSection root) =>
         root.Section(One).Value.Fields.Values.Any(field => field.Value.Kind != HoconKind.Null)
             || root.Section(Several).Value.Fields.Count > 0;

@@ -62,7 +62,7 @@ internal static class TreeSettings
     public static bool AreIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;
 
     /// <summary>
-    /// Returns the tree settings in the form that the analysis method reads, including settings at their default values.
+    /// Returns the tree settings in the form that the analysis method reads, including settings that have their default values.
     /// </summary>
     public static IEnumerable<(string Name, IReadOnlyList<string> Values)> ValuesOf(TreeOptions trees) =>
         Growth.Write(trees, Usual.Trees, isIdentity: false).SelectMany(setting => setting.Value is JsonObject byColumn

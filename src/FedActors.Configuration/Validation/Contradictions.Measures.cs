@@ -4,7 +4,8 @@ namespace FedActors.Configuration.Validation;
 internal static partial class Contradictions
 {
     /// <summary>
-    /// Explains why a metric does not apply to the kind of label, and lists those that do. Returns null if it applies.
+    /// Explains why a metric does not apply to the data's label type, and lists the metrics that do. Returns null if the metric
+    /// applies.
     /// </summary>
     public static string? OfOtherKind(ModelMeasure measure, DataOptions data) => measure.IsOfClasses() != PredictsNumbers(data) ? null
         : PredictsNumbers(data) ? "the model predicts numbers; use loss, mean-absolute-error or r2." :

@@ -6,7 +6,7 @@ namespace FedActors.Configuration.Validation;
 /// </summary>
 internal static partial class Contradictions
 {
-    // An arbitrary number of examples, used to test whether a strategy weights updates by examples.
+    // An arbitrary example count, used to test whether a strategy weights updates by their example counts.
     private const long LateWeight = 1000;
 
     /// <param name="isNode">
@@ -306,7 +306,7 @@ internal static partial class Contradictions
     }
 
     /// <summary>
-    /// Validates the layers that stay at the sites. They are selected by name, so no data has to be read first.
+    /// Validates the layers that are kept local to each site. The layers are selected by name, so no data has to be read first.
     /// </summary>
     private static void RefuseLocalLayers(ConfigSection root, FederationOptions options)
     {
@@ -350,8 +350,8 @@ internal static partial class Contradictions
     }
 
     /// <summary>
-    /// Rejects targets if some layers stay at the sites. The global model then keeps those layers' initial values and is not
-    /// evaluated.
+    /// Rejects quality targets if some layers are kept local to each site. The global model then keeps those layers' initial
+    /// values and is not evaluated.
     /// </summary>
     private static void RefuseTargetsOfLayers(ConfigSection root, FederationOptions options)
     {
@@ -365,7 +365,7 @@ internal static partial class Contradictions
     }
 
     /// <summary>
-    /// Rejects targets that a seed node cannot measure because it has no examples. Such targets could never be reached.
+    /// Rejects quality targets if the seed node has no examples to measure them on. Such targets could never be reached.
     /// </summary>
     private static void RefuseUnmeasured(ConfigSection root, FederationOptions options)
     {

@@ -13,11 +13,12 @@ internal static class EvaluationRun
     private static readonly string[] StillUsed = ["training.batch-size", "training.clip-norm", "training.device", "training.parameters"];
 
     /// <summary>
-    /// Converts the run into one round of <see cref="EvaluationOnly"/>, so that the file that trained a model can also evaluate
-    /// it.
+    /// Converts the run into one round of <see cref="EvaluationOnly"/>, so that the run file used to train a model can also be
+    /// used to evaluate it.
     /// </summary>
     /// <param name="isNode">
-    /// Whether the file is a node's. It may include the run file, but a node always receives its tasks from the seed nodes.
+    /// Whether the configuration belongs to a node. A node's configuration may include the run file, but the node always
+    /// receives its tasks from the seed nodes.
     /// </param>
     public static FederationOptions Of(ConfigSection root, FederationOptions options, bool isNode)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Configuration.Validation;
 
 /// <summary>
-/// The configuration rules for a run of analyses or trees: the defaults, the rejected settings, and the settings that have no
-/// effect.
+/// The configuration rules for an analysis or boosted-tree run: the defaults, the rejected settings, and the settings that have
+/// no effect.
 /// </summary>
 internal static class StudyRun
 {
@@ -24,7 +24,8 @@ internal static class StudyRun
     public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TreeSettings.AreIn(root);
 
     /// <summary>
-    /// Returns the defaults. The sites hold the data, unless a single-process run names its tables in the file.
+    /// Returns the defaults. The sites are assumed to hold the data, unless the run is a single-process run whose file names
+    /// the tables.
     /// </summary>
     public static FederationOptions Usual(ConfigSection root, bool isLocal)
     {
@@ -35,8 +36,8 @@ internal static class StudyRun
         {
             Name = TreeSettings.AreIn(root) ? StudyPlan.TreesKind : "study",
 
-            // Receipts are off by default for boosted trees, because they take hundreds of rounds and a site stores each
-            // receipt as a file.
+            // Receipts are off by default for boosted trees, because training takes hundreds of rounds and a site stores each
+            // receipt as a separate file.
             Run = TreeSettings.AreIn(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
             Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
             Data = usual.Data with

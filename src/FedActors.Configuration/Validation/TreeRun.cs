@@ -19,7 +19,7 @@ internal static class TreeRun
     ];
 
     /// <summary>Restores the settings that trees use after <see cref="StudyRun"/> has reset the training options.</summary>
-    /// <param name="stated">The options as the file states them.</param>
+    /// <param name="stated">The options as specified in the file.</param>
     /// <exception cref="HoconException">A setting is not supported for trees.</exception>
     public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
     {
@@ -46,7 +46,7 @@ internal static class TreeRun
         }
     }
 
-    /// <summary>Returns the path in the run file that corresponds to a setting of the boosted-tree method.</summary>
+    /// <summary>Returns the setting path in the run file that corresponds to a setting of the boosted-tree method.</summary>
     public static string PathOf(ConfigSection root, string? setting) => setting switch
     {
         null => "model.kind",

@@ -19,7 +19,7 @@ internal sealed class ScalarNode(HoconScalar value) : Node(value.Origin)
 }
 
 /// <summary>
-/// A value that must be computed. The node is flagged during its computation, so that self-references can be detected.
+/// A value that must be computed. The node is flagged while it is being computed, so that self-references can be detected.
 /// </summary>
 internal abstract class ComputedNode(HoconOrigin origin) : Node(origin)
 {
@@ -42,7 +42,9 @@ internal sealed class ReferenceNode(KeyPath target, HoconOrigin origin) : Comput
 {
     public KeyPath Target { get; } = target;
 
-    /// <summary>The path at which the file was included. The target is first looked up under this prefix.</summary>
+    /// <summary>
+    /// The key path under which the containing file was included. The target is first looked up with this prefix.
+    /// </summary>
     public required KeyPath Prefix { get; init; }
 
     /// <summary>The path of the setting that contains the substitution, for error messages.</summary>
@@ -66,7 +68,9 @@ internal sealed class ConcatenationNode(IReadOnlyList<Piece> pieces, KeyPath pla
 
     public KeyPath Place { get; } = place;
 
-    /// <summary>For <c>a += x</c>, which means <c>a = ${?a} [x]</c>: the list that a later <c>+=</c> can extend.</summary>
+    /// <summary>
+    /// The list that a later <c>+=</c> can extend, if this node represents <c>a += x</c> (shorthand for <c>a = ${?a} [x]</c>).
+    /// </summary>
     public ArrayNode? Appended { get; init; }
 }
 

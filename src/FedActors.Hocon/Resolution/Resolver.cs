@@ -107,8 +107,8 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
     }
 
     /// <summary>
-    /// Counts the assignments that precede the oldest assignment still being computed. A self-reference can refer only to
-    /// those.
+    /// Counts the assignments that precede the oldest assignment that is still being computed. A self-reference can refer only
+    /// to these earlier assignments.
     /// </summary>
     private int UsableLayers(IReadOnlyList<Node> layers)
     {

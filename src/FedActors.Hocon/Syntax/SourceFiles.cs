@@ -164,7 +164,7 @@ internal sealed record Source(string Name, string Text, string? Directory, bool 
 /// <summary>Decodes a file as UTF-8, or as the UTF-16 or UTF-32 that Windows editors may save.</summary>
 internal static class FileText
 {
-    // Check UTF-32 first, because its little-endian byte-order mark starts with that of UTF-16.
+    // Check for UTF-32 first, because its little-endian byte-order mark starts with the UTF-16 little-endian mark.
     private static readonly Encoding[] Marked =
     [
         new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),

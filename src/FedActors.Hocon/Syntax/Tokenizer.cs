@@ -89,8 +89,8 @@ internal sealed class Tokenizer(Source source)
     }
 
     /// <summary>
-    /// White space as the specification defines it: Unicode separators, the byte-order mark and these control characters, but
-    /// not newline.
+    /// Whether a character is white space as the HOCON specification defines it: a Unicode separator, the byte-order mark, or
+    /// one of the control characters below. A newline does not count.
     /// </summary>
     private static bool IsSpacing(char c) => c switch
     {

@@ -118,5 +118,7 @@ internal sealed class HoconObject : HoconValue
     internal override double Weight { get; }
 }
 
-/// <param name="KeyOrigin">Where the key was last written, which may differ from the location of its value.</param>
+/// <param name="KeyOrigin">
+/// The location where the key was last written, which may differ from the location of the key's value.
+/// </param>
 internal readonly record struct HoconField(HoconValue Value, HoconOrigin KeyOrigin);

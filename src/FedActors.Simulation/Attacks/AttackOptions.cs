@@ -32,7 +32,9 @@ internal enum AttackKind
     /// <summary>An update trained on wrong labels.</summary>
     LabelFlip,
 
-    /// <summary>An update trained on wrong labels, scaled so that the overall mean becomes the attackers' model.</summary>
+    /// <summary>
+    /// An update trained on wrong labels, scaled so that averaging replaces the global model with the attackers' model.
+    /// </summary>
     ModelReplacement,
 
     /// <summary>A copy of one honest site's update, which then counts several times.</summary>

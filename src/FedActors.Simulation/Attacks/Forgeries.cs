@@ -44,9 +44,9 @@ internal static class Forgeries
     }
 
     /// <summary>
-    /// Returns the largest shift z, in standard deviations, that keeps the attackers' updates closer to the mean than s of the
-    /// honest updates. With n updates and m attackers, s = floor(n / 2 + 1) - m and Phi(z) = (n - m - s) / (n - m), where Phi
-    /// is the standard normal distribution function.
+    /// Returns the largest shift z, in standard deviations, for which the attackers' updates are closer to the mean than s
+    /// honest updates are. With n updates and m attackers, s = floor(n / 2 + 1) - m and Phi(z) = (n - m - s) / (n - m), where
+    /// Phi is the standard normal distribution function.
     /// </summary>
     public static double AlieDistance(int updates, int attackers)
     {

@@ -28,8 +28,8 @@ internal sealed class MaliciousCentres
     public bool Has(ClientId client) => _centres.Contains(client.Value);
 
     /// <summary>
-    /// Returns a site's work for a task, honest or malicious. Call it on the event loop's thread; the work may run on any
-    /// thread.
+    /// Returns a function that computes a site's update for a task, whether the site is honest or malicious. Call this method
+    /// on the event loop's thread; the returned function may run on any thread.
     /// </summary>
     /// <param name="plan">The open round's plan, from which the attackers learn the cohort; null if the round has ended.</param>
     public Func<CancellationToken, LocalUpdate> WorkOf(LocalCentre centre, TrainingTask asked, ModelVector model, RoundPlan? plan)

@@ -60,8 +60,8 @@ internal sealed class ChaosRun
     }
 
     /// <summary>
-    /// Clears all faults and requires every run to make progress. Active runs are checked first, then paused runs after they
-    /// are resumed, and finally runs that were waiting for another run with the same privacy budget.
+    /// Clears all faults and requires every run to make progress. Active runs are checked first. Paused runs are then resumed
+    /// and checked. Runs that were waiting for another run with the same privacy budget are checked last.
     /// </summary>
     private void Heal()
     {

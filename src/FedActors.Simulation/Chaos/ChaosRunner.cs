@@ -4,8 +4,8 @@ namespace FedActors.Simulation.Chaos;
 internal static class ChaosRunner
 {
     /// <summary>
-    /// The interval between determinism checks. One in this many simulated worlds is run twice and must behave identically both
-    /// times.
+    /// The interval between determinism checks, in simulated worlds. Each checked world is run twice and must behave
+    /// identically both times.
     /// </summary>
     public const int RepeatEvery = 20;
 
@@ -105,7 +105,7 @@ internal static class ChaosRunner
 }
 
 /// <summary>The statistics and failures of a chaos run.</summary>
-/// <param name="Repeated">The number of worlds that were run twice and gave the same state hash.</param>
+/// <param name="Repeated">The number of simulated worlds that were run twice and produced the same state hash both times.</param>
 /// <param name="VirtualSeconds">The total simulated time.</param>
 /// <param name="FaultCounts">The number of injected faults of each kind.</param>
 internal sealed record ChaosSummary(

@@ -33,8 +33,8 @@ internal sealed record ChaosWorld
     /// <summary>The computation that the single run performs instead of training; see <see cref="ComputingWorlds"/>.</summary>
     public SimulatedComputation? Computation { get; init; }
 
-    // An attempt uses two key pairs per site. Most simulated worlds reuse cached keys, because generating fresh keys makes the
-    // simulation ten times slower.
+    // A round attempt uses two key pairs per site. Most simulated worlds reuse cached keys, because generating fresh keys makes
+    // the simulation ten times slower.
     private const int KeysPerCentre = 8, FreshKeysEvery = 8;
 
     private static readonly KnownAgreements Reused = new(KeysPerCentre);
@@ -108,7 +108,9 @@ internal sealed record ChaosWorld
     /// <summary>Describes the world as text: its options, then one line per fault.</summary>
     public string Describe() => ChaosText.Of(this);
 
-    /// <summary>Generates lease timings: the defaults, or all of them scaled by a factor of up to three.</summary>
+    /// <summary>
+    /// Generates lease timings: either the default timings, or the defaults scaled by a common factor of up to three.
+    /// </summary>
     private static LeadershipOptions DrawLeadership(SeededRandom random)
     {
         double scale = random.NextBool(0.5) ? 1 : 0.5 + (2.5 * random.NextDouble());
@@ -140,7 +142,7 @@ internal sealed record ChaosWorld
 
     /// <summary>
     /// Generates machine speeds that allow the deadline to be met. The slowest machine needs at most a third of the deadline.
-    /// If the speed distribution has a tail of slow machines, this holds for the median machine instead.
+    /// If the speed distribution has a tail of slow machines, the limit applies to the median machine instead.
     /// </summary>
     private static DeviceOptions DrawDevices(SeededRandom random, bool hasTail, int centres, ulong seed, TimeSpan deadline)
     {

@@ -9,8 +9,8 @@ internal static class ComputingWorlds
         new(CentresMax: 6, CentresMaxRarely: 12, SpanSeconds: 15, SpanSecondsMore: 75, FaultsMax: 15);
 
     /// <summary>
-    /// Generates the world for a random seed in <c>fedactors chaos</c>. A quarter of the single-run worlds run a computation
-    /// instead of training.
+    /// Generates the simulated world that <c>fedactors chaos</c> uses for a random seed. A quarter of the single-run worlds run
+    /// a computation instead of training.
     /// </summary>
     public static ChaosWorld DrawAny(ulong seed) => ConcurrentWorlds.Draw(seed) is var world
         && (world.Concurrent.Count > 0 || !new SeededRandom(seed, 0, 20, RandomPurpose.World).NextBool(0.25)) ? world

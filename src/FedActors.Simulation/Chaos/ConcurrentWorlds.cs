@@ -17,7 +17,7 @@ internal static class ConcurrentWorlds
     private static readonly WorldSize Small =
         new(CentresMax: 6, CentresMaxRarely: 6, SpanSeconds: 15, SpanSecondsMore: 45, FaultsMax: 10);
 
-    /// <summary>Generates the world for a random seed.</summary>
+    /// <summary>Generates the simulated world for a random seed.</summary>
     /// <param name="runs">
     /// The number of runs. If null, the number is derived from the random seed, and half of the worlds have more than one run.
     /// </param>

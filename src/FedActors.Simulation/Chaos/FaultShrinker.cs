@@ -14,7 +14,7 @@ internal static class FaultShrinker
     /// Returns a failing subset from which no single item can be removed, unless the limit on tries was reached. Items keep
     /// their order.
     /// </summary>
-    /// <param name="stillFails">A pure function that returns whether a subset fails in the same way.</param>
+    /// <param name="stillFails">A pure function that returns whether a subset causes the same failure as the full list.</param>
     public static IReadOnlyList<T> Shrink<T>(IReadOnlyList<T> items, Func<IReadOnlyList<T>, bool> stillFails)
     {
         List<T> rest = [.. items];

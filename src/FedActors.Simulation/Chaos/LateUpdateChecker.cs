@@ -21,8 +21,8 @@ internal sealed class LateUpdateChecker : WorldChecker
             _committed = happened is RunEvent.RoundCommitted committed ? committed.Record.Round.Value : _committed;
 
             // Track each late update that was counted, with two exceptions. Updates for the open round are skipped, because
-            // sites resend them whenever that round is requested. An update is also skipped if a newer leader had already
-            // refused it, and a stale leader counted it after resuming from a pause.
+            // sites resend them whenever that round is requested. An update is also skipped if a stale leader, resuming from a
+            // pause, counted it after a newer leader had refused it.
             if (happened is RunEvent.UpdateLate { Counted: true } late && late.Key.Round.Value <= _committed
                 && !(_refused.TryGetValue(late.Key, out Epoch refused) && refused.CompareTo(aggregator.Epoch) > 0) && ProcessOf(late) is { } centre)
             {

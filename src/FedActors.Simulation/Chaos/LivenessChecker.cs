@@ -12,8 +12,8 @@ internal sealed class LivenessChecker : WorldChecker
     private int _from;
     private int _goal;
 
-    // Whether training has diverged, which can happen over the many rounds of a world with concurrent runs. The run then keeps
-    // refusing the same update, which is correct behaviour.
+    // Whether training has diverged, which can happen because simulations with concurrent runs last many rounds. The run then
+    // keeps refusing the same update, which is correct behaviour.
     private bool _hasDiverged;
 
     public LivenessChecker(SimulatedRun run, Action<Violation> report)
@@ -39,7 +39,7 @@ internal sealed class LivenessChecker : WorldChecker
     public int Committed { get; private set; }
 
     /// <summary>
-    /// Whether the run stalled permanently because the sites reached the limit on how often they help to unmask the same round.
+    /// Whether the run has stalled permanently because the sites have reached their limit on unmasking attempts for one round.
     /// </summary>
     public bool IsSpent { get; private set; }
 
@@ -75,8 +75,8 @@ internal sealed class LivenessChecker : WorldChecker
     };
 
     /// <summary>
-    /// Whether too few sites are still willing to help unmask the open round's sum. Each site helps to unmask a round only a
-    /// limited number of times. Repeated leader crashes between unmasking and commit can exhaust this limit.
+    /// Whether too few sites can still help to unmask the open round's sum. Each site helps to unmask a round only a limited
+    /// number of times. Repeated leader crashes between unmasking and commit can exhaust this limit.
     /// </summary>
     private bool HasReachedRevealLimit()
     {

@@ -1,7 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Generates the options of one run. Each feature has its own random stream, so adding a feature does not change the others.
+/// Generates the options of one run. Each optional feature has its own random stream, so adding a feature does not affect the
+/// values generated for the others.
 /// </summary>
 internal static class RunDraws
 {
@@ -50,7 +51,7 @@ internal static class RunDraws
         };
     }
 
-    /// <summary>Enables client-level privacy in some worlds.</summary>
+    /// <summary>Enables client-level privacy in some simulated worlds.</summary>
     private static RunOptions Private(RunOptions run, ulong seed, int centres)
     {
         var random = new SeededRandom(seed, 0, 2, RandomPurpose.World);
@@ -77,8 +78,8 @@ internal static class RunDraws
         };
 
     /// <summary>
-    /// Enables secure aggregation in some worlds. Only worlds with few sites qualify, because key agreement takes significant
-    /// wall-clock time.
+    /// Enables secure aggregation in some simulated worlds. Only worlds with few sites qualify, because key agreement takes
+    /// significant wall-clock time.
     /// </summary>
     private static RunOptions Masked(RunOptions run, ulong seed, int centres)
     {
@@ -158,7 +159,7 @@ internal static class RunDraws
     }
 
     /// <summary>
-    /// Replaces FedAvg with a randomly chosen strategy in half of the worlds that are compatible with that strategy.
+    /// Replaces FedAvg with a randomly chosen strategy in half of the simulated worlds that are compatible with that strategy.
     /// </summary>
     private static (RunOptions Run, Strategy Strategy) WithStrategy(RunOptions run, ulong seed, int centres)
     {
@@ -175,7 +176,7 @@ internal static class RunDraws
         }, strategy);
     }
 
-    /// <summary>Enables compression of updates and models in some of the worlds that allow it.</summary>
+    /// <summary>Enables compression of updates and models in some of the simulated worlds that allow compression.</summary>
     private static RunOptions Compressed(RunOptions run, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 7, RandomPurpose.World);

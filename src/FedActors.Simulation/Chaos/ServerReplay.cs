@@ -11,7 +11,9 @@ internal sealed class ServerReplay(SimulatedRun run)
     private readonly RunOptions _options = run.Options;
     private readonly ModelVector? _own = SharedLayout.InitialServer(SharedLayout.ModelLength(run.Task.InitialModel.Dimension, run.Task.Strategy), run.Task.Strategy);
 
-    /// <summary>The digest of the expected server state after the last record; null if the strategy has none.</summary>
+    /// <summary>
+    /// The digest of the expected server state after the last record; null if the strategy has no server state.
+    /// </summary>
     public Sha256Digest? Own => _own is null ? null : ModelFile.Digest(_own);
 
     /// <param name="whole">The divisor of the sum; null to use the total weight of the updates.</param>

@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that a site never runs more tasks at once than it has training slots, and that no run starves. While one run's task
-/// is waiting, another run may overtake it only until the overtaking tasks have taken as long as the waiting run's previous
-/// task. A slot may stay idle for at most a second.
+/// Checks that a site never runs more tasks at once than it has training slots, and that no run starves. While a run's task is
+/// queued, another run's tasks may overtake it only until their total duration reaches the duration of the waiting run's
+/// previous task. A slot may stay idle for at most a second.
 /// </summary>
 internal sealed class SlotChecker : WorldChecker
 {

@@ -7,7 +7,8 @@ namespace FedActors.Simulation.Chaos;
 /// </summary>
 internal sealed class SumChecker : WorldChecker
 {
-    // The bound on the noise, in standard deviations. In practice, chance never exceeds it, however many worlds are simulated.
+    // The bound on the noise, in standard deviations. In practice, random noise never exceeds this bound, no matter how many
+    // worlds are simulated.
     private const double DeviationsMax = 12;
 
     private readonly Dictionary<Sha256Digest, float[]> _bodies = [];
@@ -72,7 +73,8 @@ internal sealed class SumChecker : WorldChecker
     }
 
     /// <summary>
-    /// Recomputes the record's next model. Returns null if it differs from the committed one or cannot be compared.
+    /// Recomputes the model that the recorded round should have produced. Returns null if the result differs from the committed
+    /// model or cannot be compared with it.
     /// </summary>
     private ModelVector? Next(RoundRecord record, ModelVector model, ModelVector before)
     {

@@ -17,7 +17,7 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
             .. cluster.Runs.SelectMany(run => OfRun(run, found => report(found with { Detail = $"run {run.Name}: {found.Detail}" }))),
         ];
 
-    /// <summary>Runs the final checks after the world has ended.</summary>
+    /// <summary>Runs the final checks after the simulation has ended.</summary>
     public virtual void Finish()
     {
     }
@@ -102,8 +102,8 @@ internal sealed class ModelChecker : WorldChecker
 
 /// <summary>
 /// Checks that no model is released without its privacy cost being recorded. Every committed round with differential privacy
-/// must refer to its own ledger entry, and that entry must follow the entries of earlier rounds. The round's record must also
-/// state the correct total cost up to that entry.
+/// must refer to a separate ledger entry, and that entry must follow the entries of earlier rounds. The round's record must
+/// also state the correct total cost up to that entry.
 /// </summary>
 internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {

@@ -70,8 +70,8 @@ internal sealed class AggregatorProcess : IClientLinks
     public void Resume() => _process.Resume();
 
     /// <summary>
-    /// Forwards an operator's change of the run's desired state. Nothing needs to be forwarded before the run is opened,
-    /// because opening reads the state from the store.
+    /// Forwards an operator's change to the run's desired state. Nothing needs to be forwarded before the run is opened,
+    /// because the aggregator reads the state from the store when it opens the run.
     /// </summary>
     public void Request(RunWish state)
     {

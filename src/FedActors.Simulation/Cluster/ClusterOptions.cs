@@ -12,7 +12,7 @@ internal sealed record ClusterOptions
 
     public DeviceOptions Devices { get; init; } = new();
 
-    /// <summary>The joins and departures of sites; null if all sites are present from the start.</summary>
+    /// <summary>The schedule on which sites join and leave; null if all sites are present from the start.</summary>
     public MembershipOptions? Membership { get; init; }
 
     public VanishOptions Vanish { get; init; } = new();
@@ -31,7 +31,7 @@ internal sealed record ClusterOptions
     public bool ShuffleTies { get; init; }
 
     /// <summary>
-    /// The number of regions between the sites and the run, each with its own seed nodes and store; 0 for none.
+    /// The number of regions that the sites are grouped into, each with its own seed nodes and store; 0 for no regions.
     /// </summary>
     public int Regions { get; init; }
 
@@ -58,7 +58,7 @@ internal sealed record ClusterOptions
     public TimeSpan WorkTime { get; init; } = TimeSpan.FromMicroseconds(100);
 
     /// <summary>
-    /// Whether the next model overwrites the current one, as it does for models that are too large to hold twice.
+    /// Whether the next model overwrites the current one in memory, as happens when a model is too large to keep two copies.
     /// </summary>
     public bool ClosesInPlace { get; init; }
 

@@ -51,7 +51,7 @@ internal static class RegionSplit
         };
     }
 
-    /// <summary>Returns the exclusive end index of the given part when a total is divided into equal parts.</summary>
+    /// <summary>Returns the exclusive end index of the given part when a range is divided into equal parts.</summary>
     public static int End(int total, int part, int parts) => (int)((long)total * (part + 1) / parts);
 
     /// <summary>Returns the number of the region that contains the given site.</summary>
@@ -73,8 +73,8 @@ internal sealed record RegionPlace(SimulatedCluster Above, int Number, int First
     public bool Has(ClientId centre) => centre.Value >= First && centre.Value < End;
 
     /// <summary>
-    /// Called when a new process becomes the region's leader. The parent run treats this as a new incarnation of the site that
-    /// represents the region.
+    /// Called when a new process becomes the region's leader. The parent run treats the new leader as a new incarnation of the
+    /// site that represents the region.
     /// </summary>
     public void Lead()
     {

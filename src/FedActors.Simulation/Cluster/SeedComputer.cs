@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A seed node's machine. Its name, clock and disk outlive its processes.</summary>
+/// <summary>A seed node's machine. The machine's name, clock and disk persist across process restarts.</summary>
 internal sealed class SeedComputer
 {
     private readonly SimulatedCluster _cluster;
@@ -28,7 +28,8 @@ internal sealed class SeedComputer
     public SeededRandom Random { get; }
 
     /// <summary>
-    /// The update bodies that this machine has received, by run. They are on disk, so they outlive a killed process.
+    /// The update bodies that this machine has received, by run. They are stored on disk, so they survive if the process is
+    /// killed.
     /// </summary>
     public UpdateStore[] UpdateStores { get; }
 

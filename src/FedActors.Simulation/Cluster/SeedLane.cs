@@ -7,7 +7,7 @@ namespace FedActors.Simulation.Cluster;
 internal sealed class SeedLane
 {
     /// <summary>
-    /// The number of recent aggregators that are tracked, because they may still have work in progress. Older aggregators have
+    /// The number of recent aggregators to keep track of, because they may still have work in progress. Older aggregators have
     /// finished all their work.
     /// </summary>
     private const int AggregatorsMax = 3;

@@ -40,7 +40,7 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
 
     public Sha256Digest Put(ModelVector model)
     {
-        // Copy the model now, because a delayed write must store its current values.
+        // Copy the model now, so that a delayed write stores the values that the model had at the time of the call.
         ModelVector sent = _copies ? CopyOf(model) : model;
         return Write("a model", () => run.Models.Put(sent), isCarriedOutLate: false);
     }

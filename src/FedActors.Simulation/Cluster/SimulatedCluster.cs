@@ -163,8 +163,8 @@ internal sealed class SimulatedCluster : IDisposable
     public bool MayHave(ClientId client) => Regions.Count == 0 ? Place?.Has(client) != false : Regions[client.Value].LeadingSeed is not null;
 
     /// <summary>
-    /// Registers a site that is present from the start, before the run begins. The site's own first message is then treated as
-    /// an ordinary heartbeat.
+    /// Before the run begins, registers a site that is present from the start. The site's first message is then treated as an
+    /// ordinary heartbeat.
     /// </summary>
     private void Greet(ClientId client)
     {
@@ -187,7 +187,7 @@ internal sealed class SimulatedCluster : IDisposable
     /// </summary>
     public int Storms { get; set; }
 
-    /// <summary>The number of active faults that leave the outcome of journal appends unknown.</summary>
+    /// <summary>The number of active faults that make the outcome of journal appends uncertain.</summary>
     public int Doubts { get; set; }
 
     public IReadOnlyDictionary<FaultKind, long> FaultCounts => _faultCounts;

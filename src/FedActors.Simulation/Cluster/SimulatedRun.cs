@@ -82,8 +82,8 @@ internal sealed class SimulatedRun
     public RunEnd? End { get; private set; }
 
     /// <summary>
-    /// Whether seed nodes refuse new sessions for this run. This is the case once the run has ended, if the cluster has
-    /// concurrent runs.
+    /// Whether seed nodes refuse new sessions for this run. In a cluster with concurrent runs, they do so once the run has
+    /// ended.
     /// </summary>
     public bool IsClosed => End is not null && Cluster.HasConcurrentRuns;
 

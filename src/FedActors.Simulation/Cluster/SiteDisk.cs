@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A site's disk, on which finished updates outlive the site's processes.</summary>
+/// <summary>A site's disk, which keeps finished updates across restarts of the site's process.</summary>
 internal sealed class SiteDisk : IFinishedUpdates
 {
     private FinishedUpdate? _kept;

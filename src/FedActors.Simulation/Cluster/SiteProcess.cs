@@ -6,8 +6,8 @@ namespace FedActors.Simulation.Cluster;
 internal sealed class SiteProcess
 {
     /// <summary>
-    /// The delay after which an operator restarts a node that stopped itself, unless another process of the site is running by
-    /// then.
+    /// The delay before an operator restarts a node that has stopped itself. The restart is skipped if the site has another
+    /// running process by then.
     /// </summary>
     private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(5);
 

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One run's connection between a site's process and a seed node's process. One side may close it without the other noticing: a
-/// cut link produces no notification, so only the keep-alive timeout detects the closure.
+/// One run's connection between a site's process and a seed node's process. Either side may close the connection without the
+/// other side noticing: a cut link produces no notification, so only the keep-alive timeout detects the closure.
 /// </summary>
 internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, SeedLane lane)
 {
@@ -78,8 +78,8 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
     }
 
     /// <summary>
-    /// Called before each send. Closes the session if a cut link or a paused seed node has blocked it for longer than the
-    /// keep-alive timeout.
+    /// Called before each send. Closes the session if it has been blocked for longer than the keep-alive timeout by a cut link
+    /// or a paused seed node.
     /// </summary>
     private void KeepAlive()
     {
@@ -144,8 +144,8 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
 
             session.Greet();
 
-            // Drop messages that were in flight when the site closed the session, so that its next session never receives
-            // another aggregator's answers.
+            // Drop messages that were in flight when the site closed the session, so that the site's next session never
+            // receives responses from a different aggregator.
             if (session.IsOpenAtCentre)
             {
                 session.Centre.Receive(message);

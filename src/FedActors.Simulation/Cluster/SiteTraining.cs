@@ -145,8 +145,8 @@ internal sealed class SiteTraining(
         }
         else if (Run.Malicious is not null)
         {
-            // A forged update depends on the round that is open now, so the work must be created now if there are attackers.
-            // Otherwise, synthetic work is created only when its result is due.
+            // A forged update depends on which round is currently open, so the work must be created immediately if there are
+            // attackers. Otherwise, synthetic work is created only when its result is due.
             _work = WorkOf(asked);
         }
     }

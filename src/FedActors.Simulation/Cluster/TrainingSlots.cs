@@ -29,7 +29,7 @@ internal sealed class TrainingSlots(SiteProcess process, EventLoop loop, int slo
         StartNext();
     }
 
-    /// <summary>A slot's reservation has expired.</summary>
+    /// <summary>Called when a slot's reservation expires.</summary>
     protected override void Ring() => StartNext();
 
     private void StartNext()

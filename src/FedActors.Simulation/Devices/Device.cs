@@ -58,7 +58,9 @@ internal sealed record SpeedOptions
 {
     public DistributionKind Distribution { get; init; } = DistributionKind.Constant;
 
-    /// <summary>The median speed (for Pareto, the maximum), in units per second; positive.</summary>
+    /// <summary>
+    /// The median speed, in units per second; must be positive. For a Pareto distribution, this is the maximum speed instead.
+    /// </summary>
     public required double Median { get; init; }
 
     /// <summary>The standard deviation of the logarithm, for a log-normal distribution.</summary>

@@ -2,7 +2,8 @@ namespace FedActors.Simulation.Engine;
 
 /// <summary>
 /// A one-shot timer on one machine's clock. The timer is reset far more often than it fires, so a reset does not remove the old
-/// event from the event queue. Instead, when that event occurs, the timer checks whether it is really due.
+/// event from the event queue. Instead, when the old event occurs, the timer checks whether its due time has actually been
+/// reached.
 /// </summary>
 internal abstract class ClockTimer(DriftingTime time) : LoopEvent
 {

@@ -72,7 +72,7 @@ internal sealed class EventLoop
     public void Mix(ulong value) => Trace = (Trace ^ value) * 1099511628211UL;
 
     /// <summary>Runs events until none are pending, the time limit is reached, or the stop condition is true.</summary>
-    /// <param name="limitMicroseconds">Events after this moment stay pending.</param>
+    /// <param name="limitMicroseconds">The time limit. Events scheduled after this time stay pending.</param>
     /// <param name="until">A stop condition, checked after every event; null for none.</param>
     public void Run(long limitMicroseconds, Func<bool>? until)
     {

@@ -43,8 +43,8 @@ internal sealed class ParallelJobs : IDisposable
     {
         foreach (Job job in _waiting.GetConsumingEnumerable())
         {
-            // Publish the job before checking the flag, so that either this thread sees the shutdown or Dispose cancels the
-            // job.
+            // Publish the job before checking the shutdown flag, so that either this thread sees the shutdown or Dispose
+            // cancels the job.
             Interlocked.Exchange(ref _running[place], job);
             if (_isOver)
             {
@@ -61,7 +61,7 @@ internal sealed class ParallelJobs : IDisposable
 
         protected CancellationToken Cancellation => _cancellation.Token;
 
-        /// <summary>Cancels the job, whose result is no longer needed.</summary>
+        /// <summary>Cancels the job when its result is no longer needed.</summary>
         public void Cancel() => _cancellation.Cancel();
 
         internal abstract void Run();
@@ -88,7 +88,7 @@ internal sealed class ParallelJobs : IDisposable
         /// Returns the job's result. The job runs on the calling thread unless another thread has already started it.
         /// </summary>
         /// <exception cref="InvariantBrokenException">
-        /// The work threw an exception. Trainers must return a failure instead.
+        /// The job threw an exception. Trainers must return a failure instead of throwing.
         /// </exception>
         public TResult Wait() => _outcome.Value is { Error: { } error }
             ? throw new InvariantBrokenException($"A job threw {error.GetType().Name}: {error.Message}\n{error.StackTrace}")

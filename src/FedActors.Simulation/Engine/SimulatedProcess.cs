@@ -5,7 +5,7 @@ namespace FedActors.Simulation.Engine;
 /// simulates the duration of work in virtual time. A paused process handles no inputs until it resumes. A killed process
 /// handles no further inputs, and its pending work is lost without any clean-up.
 /// </summary>
-/// <param name="failed">Receives any exception from the executor, which then stops.</param>
+/// <param name="failed">Receives any exception that the executor throws. The executor stops after an exception.</param>
 internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput, IExecutorHost<TInput>> take, Action<Exception> failed)
     : LoopEvent, IExecutorHost<TInput>, IInbox<TInput>
     where TInput : class
@@ -41,7 +41,7 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
     /// <summary>Suspends the process, like SIGSTOP or a long garbage collection.</summary>
     public void Pause() => _isPaused = true;
 
-    /// <summary>Resumes the process, which is not notified that time has passed.</summary>
+    /// <summary>Resumes the process without notifying it that time has passed.</summary>
     public void Resume()
     {
         _isPaused = false;

@@ -15,8 +15,8 @@ internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan D
     public int? Region { get; init; }
 
     /// <summary>
-    /// Whether the duration is an even number of milliseconds. Faults that have two variants use this flag to choose a variant.
-    /// For generated faults, both variants are equally likely.
+    /// Whether the duration is an even number of milliseconds. Faults that have two variants use this flag to choose between
+    /// them. For generated faults, both variants are equally likely.
     /// </summary>
     internal bool IsEven => (long)Duration.TotalMilliseconds % 2 == 0;
 

@@ -52,7 +52,7 @@ internal sealed class SimulatedNetwork
 
     public void Mend(int centre, LinkDirection direction, int? seed = null) => Count(centre, direction, seed, -1);
 
-    /// <summary>Restores all cut links. Later calls that remove the same cuts individually have no effect.</summary>
+    /// <summary>Restores all cut links. Any later call that removes one of these cuts has no effect.</summary>
     public void MendAll()
     {
         Array.Clear(_cuts);
@@ -140,7 +140,7 @@ internal sealed class SimulatedNetwork
 /// <summary>The options of the virtual network between the aggregator and the sites.</summary>
 internal sealed record NetworkOptions
 {
-    /// <summary>A network without faults, used once a chaos test has ended its faults.</summary>
+    /// <summary>A network without faults, used once a chaos test has cleared all faults.</summary>
     public static NetworkOptions Perfect { get; } = new() { Latency = TimeSpan.FromMilliseconds(5), LatencySigma = 0.1 };
 
     public TimeSpan Latency { get; init; } = TimeSpan.FromMilliseconds(20);

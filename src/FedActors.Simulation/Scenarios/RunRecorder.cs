@@ -68,8 +68,8 @@ internal sealed class RunRecorder
     }
 
     /// <summary>
-    /// A lock is needed because sites are evaluated in parallel, and this call lazily creates the simulated disk of a site that
-    /// was never selected.
+    /// A lock is needed because sites are evaluated in parallel, and this call lazily creates the simulated disk for any site
+    /// that was never selected.
     /// </summary>
     private ICentreMemory MemoryOf(ClientId site)
     {

@@ -60,8 +60,8 @@ internal sealed class Scenario
     public IReadOnlyList<Scenario> Runs => field ??= [this, .. Concurrent];
 
     /// <summary>
-    /// Seeded randomness with one stream per task, so that results do not depend on threads or training order. It provides no
-    /// security.
+    /// A seeded source of randomness with one stream per task, so that results do not depend on the number of threads or the
+    /// training order. It is not cryptographically secure.
     /// </summary>
     private static TrainingSecrets Seeded { get; } = new(
         task => new SeededSecrets(task.RunSeed, task.Round.Value, task.Client.Value));
@@ -87,7 +87,7 @@ internal sealed class Scenario
         return Create(0, [.. Enumerable.Range(1, runs.Count - 1).Select(index => Create(index))]);
     }
 
-    /// <summary>Returns the same scenario with another task.</summary>
+    /// <summary>Returns a copy of this scenario with a different task.</summary>
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
 
     /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>

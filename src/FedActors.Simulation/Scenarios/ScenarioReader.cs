@@ -2,7 +2,9 @@ using FedActors.Hocon;
 
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>Reads the simulator's own sections of a scenario file: devices, network, membership, faults, concurrent runs.</summary>
+/// <summary>
+/// Reads the simulator's sections of a scenario file: devices, network, membership, faults and concurrent runs.
+/// </summary>
 internal static class ScenarioReader
 {
     private const int ModelsKeptOfRounds = 4, ModelsKeptOfVersions = 64;
@@ -71,7 +73,9 @@ internal static class ScenarioReader
         return [own, .. runs.OrderBy(run => run.At).Select(run => run.Name)];
     }
 
-    /// <summary>Makes the first round wait for a whole cohort, unless run.members-min is set.</summary>
+    /// <summary>
+    /// Makes the first round wait until there are enough sites for a full cohort, unless run.members-min is set.
+    /// </summary>
     private static Core.Rounds.RunOptions WithMembersMin(ConfigSection root, FederationOptions options, int initial, bool onDemand)
     {
         Core.Rounds.RunOptions run = root.Section("run").HasValue("members-min")

@@ -3,8 +3,8 @@ namespace FedActors.Simulation.Scenarios;
 internal static class ScenarioRun
 {
     /// <summary>
-    /// A cluster is considered stuck if no round has committed or failed for this long, or for fifty round deadlines if that is
-    /// longer.
+    /// A cluster is considered stuck if no round has been committed or has failed for this long, or for fifty times the round
+    /// deadline if that is longer.
     /// </summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromHours(48);
 

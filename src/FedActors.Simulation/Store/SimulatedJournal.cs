@@ -34,7 +34,10 @@ internal sealed class SimulatedJournal
     /// <summary>The number of unacknowledged writes that a crash left torn (partly written).</summary>
     public long Torn { get; private set; }
 
-    /// <summary>The number of appends refused because another seed node held the lease or a different record existed.</summary>
+    /// <summary>
+    /// The number of appends that were refused because another seed node held the lease or the journal already had a
+    /// conflicting record.
+    /// </summary>
     public long Fenced { get; private set; }
 
     public int LastRound => _records.Count;
@@ -237,7 +240,7 @@ internal sealed class SimulatedJournal
 }
 
 /// <summary>
-/// The fault rates of the virtual journal. Acknowledged writes are always durable, but any other write may be lost or torn.
+/// The fault rates of the simulated journal. Acknowledged writes are always durable, but any other write may be lost or torn.
 /// </summary>
 internal sealed record JournalFaultOptions
 {

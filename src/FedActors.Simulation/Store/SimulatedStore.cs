@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Store;
 
 /// <summary>
-/// The virtual store: the lease, the ledger and the runs' journals, with simulated outages, delays and a full disk.
+/// The simulated store: the lease, the ledger and the runs' journals. It can simulate outages, delays and a full disk.
 /// </summary>
 internal sealed class SimulatedStore
 {
@@ -98,7 +98,7 @@ internal sealed class SimulatedStore
     public void Crash() => Journals.ForEach(journal => journal.Crash());
 }
 
-/// <summary>The options of the virtual store that all seed nodes share.</summary>
+/// <summary>The options of the simulated store that all seed nodes share.</summary>
 internal sealed record SimulatedStoreOptions
 {
     /// <summary>The median one-way delay between a seed node and the store.</summary>

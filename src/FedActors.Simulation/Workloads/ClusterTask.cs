@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Workloads;
 
-/// <summary>What one run trains: the sites' examples and trainers, the model and the strategy.</summary>
+/// <summary>The inputs to one run's training: the sites' examples and trainers, the model and the strategy.</summary>
 internal sealed record ClusterTask
 {
     public required int Centres { get; init; }
@@ -8,8 +8,8 @@ internal sealed record ClusterTask
     public required Func<ClientId, long> ExamplesOf { get; init; }
 
     /// <summary>
-    /// Returns the example count from which a site's task duration is computed. It differs from the count that the site reports
-    /// if that count is only an upper bound.
+    /// Returns the example count that is used to compute the duration of a site's task. This count differs from the site's
+    /// reported count if the reported count is only an upper bound.
     /// </summary>
     internal Func<ClientId, long> ExpectedExamplesOf { get => field ?? ExamplesOf; init; }
 

@@ -9,7 +9,7 @@ internal static class TorchLibrary
     private const string Wrapper = "libLibTorchSharp.so";
 
     /// <summary>Loads the native libraries. TorchSharp later finds them by name, because they are already loaded.</summary>
-    /// <returns>Why libtorch cannot be loaded; null on success.</returns>
+    /// <returns>The reason why libtorch cannot be loaded, or null on success.</returns>
     public static string? Load()
     {
         string directory = Path.Combine(AppContext.BaseDirectory, "runtimes", "linux-x64", "native");

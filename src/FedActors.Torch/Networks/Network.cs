@@ -3,7 +3,7 @@ using static TorchSharp.torch;
 namespace FedActors.Torch.Networks;
 
 /// <summary>
-/// A common wrapper for modules loaded from TorchScript files and modules created from classes, which have different types.
+/// A common wrapper for two different module types: modules loaded from TorchScript files and modules created from classes.
 /// </summary>
 /// <param name="Module">The module, which holds the tensors and the training mode.</param>
 /// <param name="Answer">

@@ -32,7 +32,7 @@ internal sealed class NetworkTensors
         (_module, _all, Trained) = (module, all, [.. all.Where(place => place.IsTrained).Select(place => (place.Tensor, place.Start))]);
     }
 
-    /// <summary>The length of the vector, d.</summary>
+    /// <summary>The length of the model vector.</summary>
     public int Length { get; }
 
     /// <summary>The trained parameters, each with its offset in the vector.</summary>

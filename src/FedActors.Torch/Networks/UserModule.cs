@@ -8,8 +8,8 @@ namespace FedActors.Torch.Networks;
 internal static class UserModule
 {
     /// <summary>
-    /// Creates the module. It uses the constructor that takes the numbers of features and outputs if there is one, and the
-    /// parameterless constructor otherwise.
+    /// Creates the module. If the class has a constructor that takes the number of features and the number of outputs, that
+    /// constructor is used; otherwise the parameterless constructor is used.
     /// </summary>
     /// <exception cref="ArgumentException">The class does not exist, is not a module, or cannot be constructed.</exception>
     public static nn.Module<Tensor, Tensor> Create(string path, string name, TrainerMessage.Start start)

@@ -6,8 +6,8 @@ using Tensor = TorchSharp.torch.Tensor;
 namespace FedActors.Torch.Training;
 
 /// <summary>
-/// Computes the sum of clipped per-example gradients with one backward pass. Each example's gradient follows from a layer's
-/// input and the gradient at its output.
+/// Computes the sum of clipped per-example gradients with one backward pass. Each example's gradient is computed from a layer's
+/// input and the gradient at the layer's output.
 /// </summary>
 internal sealed class ClippedGradients : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class ClippedGradients : IDisposable
     private readonly List<(Layer Layer, Tensor Input, Tensor Output)> _calls = [];
 
     /// <param name="network">A network for which <see cref="FlawOf"/> returns null.</param>
-    /// <param name="tensors">The offset of each parameter in the vector.</param>
+    /// <param name="tensors">The network's tensors, which give each parameter's offset in the model vector.</param>
     public ClippedGradients(Network network, NetworkTensors tensors)
     {
         foreach ((string name, nn.Module module) in ModulesOf(network))
@@ -39,7 +39,8 @@ internal sealed class ClippedGradients : IDisposable
     }
 
     /// <summary>
-    /// Returns null if per-example gradients can be computed for a network, or otherwise the reason without a final full stop.
+    /// Returns the reason, without a final full stop, why per-example gradients cannot be computed for a network, or null if
+    /// they can.
     /// </summary>
     /// <param name="tryOut">Runs the network on one example.</param>
     public static string? FlawOf(Network network, NetworkTensors tensors, Action tryOut)
@@ -104,7 +105,9 @@ internal sealed class ClippedGradients : IDisposable
 
     public void Dispose() => _unhook.ForEach(remove => remove());
 
-    /// <summary>Reports a layer that did not run exactly once, in which case per-example gradients cannot be computed.</summary>
+    /// <summary>
+    /// Returns an error message if a layer did not run exactly once, in which case per-example gradients cannot be computed.
+    /// </summary>
     private string? Odd() => _layers.Select(layer => (layer.Name, Runs: _calls.Count(call => call.Layer == layer))).FirstOrDefault(layer => layer.Runs != 1) is { Name: { } name, Runs: var runs }
         ? $"{name} runs {runs} times per example instead of once; forward() must run each layer exactly once, through the "
             + "layer's call() method" : null;

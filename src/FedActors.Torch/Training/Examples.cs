@@ -3,14 +3,14 @@ using static TorchSharp.torch;
 namespace FedActors.Torch.Training;
 
 /// <summary>One set of examples, from which batches are copied.</summary>
-/// <param name="About">The set's number and dimensions.</param>
+/// <param name="About">The set's identifying number and its dimensions.</param>
 /// <param name="Features">The features, float32[rows x features].</param>
 /// <param name="Answers">One class per row, or the target values.</param>
 internal sealed record Examples(TrainerMessage.Examples About, float[] Features, float[] Answers)
 {
     /// <summary>
-    /// The number of rows that pass through a network together. Larger batches accumulate the gradients of several chunks,
-    /// which bounds memory use.
+    /// The number of rows that pass through a network at once. Larger batches are split into chunks whose gradients are
+    /// accumulated, which limits memory use.
     /// </summary>
     public const int PartRows = 256;
 

@@ -12,7 +12,7 @@ namespace FedActors.Torch.Training;
 /// </remarks>
 internal abstract class LayerGradient
 {
-    /// <summary>Creates the implementation that suits the layer.</summary>
+    /// <summary>Creates the appropriate implementation for the layer's type.</summary>
     /// <param name="layer">The layer, which must be a Linear or Conv2d module.</param>
     /// <param name="slope">The gradient at the layer's output.</param>
     public static LayerGradient Of(nn.Module<Tensor, Tensor> layer, Tensor input, Tensor slope, bool hasWeight, bool hasBias) => layer switch

@@ -61,7 +61,10 @@ internal static class Measurement
         }, answers);
     }
 
-    /// <summary>Returns the log probability of a class, even if the probability itself would underflow to zero.</summary>
+    /// <summary>
+    /// Returns the log probability of a class. The result stays accurate even if the probability itself would underflow to
+    /// zero.
+    /// </summary>
     private static double LogOf(ReadOnlySpan<float> found, int label)
     {
         double most = TensorPrimitives.Max(found), sum = 0;

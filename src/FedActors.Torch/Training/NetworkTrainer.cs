@@ -81,8 +81,8 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
     }
 
     /// <summary>
-    /// Runs the network on one example, so that a size mismatch fails at startup instead of in every task. Images keep their
-    /// shape, unless the network accepts only flat rows.
+    /// Runs the network on one example, so that a size mismatch is reported at startup instead of in every task. Images keep
+    /// their shape, unless the network accepts only flat rows.
     /// </summary>
     private static Network Fitting(Network network, TrainerMessage.Start start)
     {
