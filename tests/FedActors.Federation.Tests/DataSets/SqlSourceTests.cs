@@ -232,7 +232,7 @@ public sealed class SqlSettingsTests
     }
 
     [Theory]
-    [InlineData("source = declared, sql.query = \"select 1\"", "a site's own file")]
+    [InlineData("source = declared, sql.query = \"select 1\"", "a site's configuration file")]
     [InlineData($"source = sql, sql {{ {Query} }}", "data.sql.driver")]
     [InlineData("source = sql, sql { driver = odbc, label = y }", "data.sql.query")]
     [InlineData("source = sql, sql { driver = odbc, query = q }", "data.sql.label")]
@@ -241,7 +241,7 @@ public sealed class SqlSettingsTests
         Assert.Contains(problem, Assert.Throws<HoconException>(() => Texts.Options($"data {{ {data} }}")).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_seed_runs_no_query() => Assert.Contains("a site's own file", Assert.Throws<HoconException>(
+    public void A_seed_runs_no_query() => Assert.Contains("a site's configuration file", Assert.Throws<HoconException>(
         () => SeedReader.Read(Texts.Section($"data {{ source = sql, sql {{ driver = sqlite, {Query} }} }}"))).Message, StringComparison.Ordinal);
 
     [Fact]
