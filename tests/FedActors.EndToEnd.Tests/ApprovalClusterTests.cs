@@ -112,7 +112,7 @@ public sealed class ApprovalClusterTests
         site.Until("task");
 
         OperatorCommand.Run("site", "withdraw", "hospitals", "--kit", approver, "--set", "node.policy.approval=manual");
-        AwaitDetail(kit, "node-1 has declined the run: a person there has withdrawn the approval");
+        AwaitDetail(kit, "node-1 has declined the run: the site's reviewer has withdrawn the approval");
         SiteLogEntry[] log = [.. SiteLog.Read(Path.Combine(approver, "state"))];
         Assert.DoesNotContain(log.SkipWhile(entry => entry is not { Kind: "run", Decision: "declined" }), entry => entry.Kind == "update");
         Assert.Contains(log, entry => entry is { Kind: "run", Decision: "declined" });

@@ -71,9 +71,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     public SiteDecision Decision() => (Refusal, Approval is null ? Verdict.Approved : Approval()) switch
     {
         ({ } refusal, _) => new() { Decision = Acceptance.Declined, Flaw = refusal.ForOperator },
-        (_, null) => new() { Decision = Acceptance.Waiting, Flaw = "a person there has to approve the run" },
-        (_, Verdict.Rejected) => new() { Decision = Acceptance.Declined, Flaw = "a person there has rejected it" },
-        (_, Verdict.Withdrawn) => new() { Decision = Acceptance.Declined, Flaw = "a person there has withdrawn the approval" },
+        (_, null) => new() { Decision = Acceptance.Waiting, Flaw = "the run requires manual approval at the site" },
+        (_, Verdict.Rejected) => new() { Decision = Acceptance.Declined, Flaw = "the site's reviewer has rejected it" },
+        (_, Verdict.Withdrawn) => new() { Decision = Acceptance.Declined, Flaw = "the site's reviewer has withdrawn the approval" },
         _ => new() { Decision = IsReady ? Acceptance.Accepted : Acceptance.Considering },
     };
 
