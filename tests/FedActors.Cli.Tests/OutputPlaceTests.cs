@@ -40,7 +40,7 @@ public sealed class OutputPlaceTests : IDisposable
         CliOutcome run = CliProcess.Run(_directory.Path, "run", _directory.Configuration(2), "--out", "out", "--report", report);
         RunCommandTests.AssertOneError(run, 2);
         Assert.Contains($"--report is {(report.Length == 0 ? "''" : report)}", run.Errors, StringComparison.Ordinal);
-        Assert.Contains("name", run.Errors, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains(report.Length == 0 ? "expected the name" : "specify", run.Errors, StringComparison.OrdinalIgnoreCase);
         Assert.Empty(run.Output);
         Assert.Equal(["try.conf"], Directory.EnumerateFileSystemEntries(_directory.Path).Select(path => Path.GetFileName(path)));
     }
@@ -54,7 +54,7 @@ public sealed class OutputPlaceTests : IDisposable
         CliOutcome run = CliProcess.Run(_directory.Path, command, _directory.Configuration(2), option, "/proc/nowhere");
         RunCommandTests.AssertOneError(run, 2);
         Assert.Contains($"{option} is /proc/nowhere", run.Errors, StringComparison.Ordinal);
-        Assert.Contains("Name a writable location", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("Specify a writable location", run.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("partial", run.Errors, StringComparison.Ordinal);
         Assert.Empty(run.Output);
     }

@@ -284,7 +284,7 @@ public sealed class RunCommandTests : IDisposable
     {
         CliOutcome show = CliProcess.Run(_directory.Path, "model", "show", _directory.Configuration(1));
         AssertOneError(show, 3);
-        Assert.Contains("Name a .safetensors file", show.Errors, StringComparison.Ordinal);
+        Assert.Contains("Specify a .safetensors file", show.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

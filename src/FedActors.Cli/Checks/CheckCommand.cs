@@ -33,8 +33,8 @@ internal static class CheckCommand
             {
                 Option[] ofTraining = [centre, seconds, data];
                 return ofTraining.FirstOrDefault(each => parsed.GetResult(each) is not null) is { } unused
-                    ? throw new UsageException($"{unused.Name} applies only to training runs, and this run has analyses. Remove "
-                        + "the option.")
+                    ? throw new UsageException($"{unused.Name} applies only to training runs, but this is an analysis run. "
+                        + "Remove the option.")
                     : StudyCheck.Run(study.Node, study.Run, parsed);
             }
 

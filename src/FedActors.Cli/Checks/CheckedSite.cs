@@ -27,7 +27,7 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
 
         if (runFile is not null || dataSet is not null)
         {
-            throw new UsageException($"--run and --data-set require a node's configuration, and {file} has no node section. "
+            throw new UsageException($"--run and --data-set require a node's configuration, but {file} has no node section. "
                 + "Remove these options.");
         }
 

@@ -111,7 +111,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         else if (site.Node is not null && tested.Examples > 0 && tested.Examples < _rules.CellMin)
         {
             _warnings.Enqueue("test metrics will be withheld: the site has only "
-                + $"{Figures.Count(tested.Examples, "test example")}, and node.policy.cell-min is {_rules.CellMin}.");
+                + $"{Figures.Count(tested.Examples, "test example")}, but node.policy.cell-min is {_rules.CellMin}.");
         }
 
         return tested;
@@ -195,7 +195,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         string found = $"a round takes {(seconds is null ? "more than" : "about")} {Figures.Seconds(least)} here";
         if (least > deadline && !_run.TaskSizing.Enabled)
         {
-            _problems.Add($"{found}, and run.deadline is {Figures.Seconds(deadline)}. {Fix}");
+            _problems.Add($"{found}, but run.deadline is {Figures.Seconds(deadline)}. {Fix}");
         }
         else if (seconds is null)
         {

@@ -37,13 +37,13 @@ internal static class ChaosCommand
 
             if (parsed.GetValue(runs) > ConcurrentWorlds.RunsMax)
             {
-                throw new UsageException($"--runs is {parsed.GetValue(runs)}; a simulation has 1 to {ConcurrentWorlds.RunsMax} "
-                    + "runs.");
+                throw new UsageException($"--runs is {parsed.GetValue(runs)}, but a simulation must have 1 to "
+                    + $"{ConcurrentWorlds.RunsMax} runs.");
             }
 
             if (parsed.GetValue(analyses) && parsed.GetValue(runs) is not null)
             {
-                throw new UsageException("--runs applies only to training runs, and simulations with --analyses have none; "
+                throw new UsageException("--runs applies only to training runs, but simulations with --analyses have none; "
                     + "remove one of the two options.");
             }
 

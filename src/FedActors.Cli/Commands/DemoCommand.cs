@@ -41,7 +41,7 @@ internal static class DemoCommand
         if (entries.FirstOrDefault(entry => Directory.Exists(entry) || !(entry.EndsWith(".log", StringComparison.Ordinal) || Path.GetFileName(entry) == DemoRun.ModelFile)) is { } foreign)
         {
             throw new UsageException($"--out is {output}, which contains {Path.GetFileName(foreign)}, but the demo replaces "
-                + "only its own files. Name a new or empty directory.");
+                + "only its own files. Specify a new or empty directory.");
         }
 
         foreach (string entry in entries)

@@ -113,8 +113,8 @@ internal static class KitCommands
             };
             if (order.WantsNewKey && order.SigningRequest is not null)
             {
-                throw new UsageException("--new-key generates the key here and --csr uses a key generated at the site. Specify "
-                    + "only one of them.");
+                throw new UsageException("--new-key generates the key here, but --csr uses a key generated at the site. "
+                    + "Specify only one of them.");
             }
 
             Renew(parsed, parsed.GetValue(to)!, order);

@@ -6,7 +6,7 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors model show</c>: prints the contents of a model file.</summary>
 internal static class ModelCommand
 {
-    private const string Fix = "Name a .safetensors file, for example the model.safetensors that `fedactors demo` or "
+    private const string Fix = "Specify a .safetensors file, for example the model.safetensors that `fedactors demo` or "
         + "`fedactors run` writes to its --out directory.";
 
     public static Command Build()

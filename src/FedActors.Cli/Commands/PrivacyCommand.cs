@@ -48,7 +48,8 @@ internal static class PrivacyCommand
                 OutputPlace.RequireReport("--report", directory);
                 if (PrivacyPlanReport.ObstacleAt(directory) is { } obstacle)
                 {
-                    throw new UsageException($"--report is {directory}, and {obstacle}. Name a new or empty directory.");
+                    throw new UsageException($"cannot use {directory} for --report: {obstacle}. Specify a new or empty "
+                        + "directory.");
                 }
             }
 

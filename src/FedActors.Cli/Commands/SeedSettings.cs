@@ -32,12 +32,13 @@ internal static class SeedSettings
 
         string host = uri.IdnHost.Trim('[', ']');
         return order.Hosts.Contains(host, StringComparer.OrdinalIgnoreCase) ? uri.GetLeftPart(UriPartial.Authority)
-            : throw new UsageException($"--advertise is {url}, and {host} is not one of the --host values "
+            : throw new UsageException($"--advertise is {url}, but {host} is not one of the --host values "
                 + $"({string.Join(", ", order.Hosts)}), so nodes would reject the seed node's certificate. Add --host {host}.");
     }
 
     public static (int Part, int Parts)? Partition(string? text, PeerRole role) => text is null ? null
-        : role != PeerRole.Node ? throw new UsageException($"--partition is {text}; only nodes train, and --role is {JsonAnswer.Word(role)}.")
+        : role != PeerRole.Node ? throw new UsageException($"--partition {text} cannot be used with --role "
+            + $"{JsonAnswer.Word(role)}, because only nodes train.")
         : text.Split('/') is [var first, var second] && int.TryParse(first, out int part) && int.TryParse(second, out int parts) && part >= 1 && part <= parts ? (part, parts)
         : throw new UsageException($"--partition is '{text}'; expected I/N with I from 1 to N, for example 2/5.");
 
@@ -53,6 +54,6 @@ internal static class SeedSettings
     }
 
     private static string? Given(string option, string? text, PeerRole role) =>
-        text is null || role == PeerRole.Seed ? text : throw new UsageException($"{option} is {text}; it applies only to seed "
-            + $"nodes, and --role is {JsonAnswer.Word(role)}.");
+        text is null || role == PeerRole.Seed ? text : throw new UsageException($"{option} {text} applies only to seed nodes, "
+            + $"but --role is {JsonAnswer.Word(role)}.");
 }

@@ -23,7 +23,7 @@ internal static class StartCommand
             if (parsed.GetValue(wait) && run.Study is null)
             {
                 throw new UsageException(
-                    "--wait applies only to an analysis run, and this run trains a model. Remove --wait, and follow the run "
+                    "--wait applies only to an analysis run, but this run trains a model. Remove --wait, and follow the run "
                     + "with fedactors status.");
             }
 

@@ -11,8 +11,8 @@ internal static class OutputPlace
         RequireDirectory(option, directory);
         if (ReportWriter.ObstacleAt(directory) is { } obstacle)
         {
-            throw new UsageException($"{option} is {directory}, and {obstacle}. A report can replace only another report: name "
-                + "a new or empty directory.");
+            throw new UsageException($"{option} is {directory}, but {obstacle}. A report can replace only another report: "
+                + "specify a new or empty directory.");
         }
     }
 
@@ -22,7 +22,7 @@ internal static class OutputPlace
         RequireName(option, directory, "a directory");
         if (File.Exists(directory))
         {
-            throw new UsageException($"{option} is {directory}, which is a file; name a directory.");
+            throw new UsageException($"{option} is {directory}, which is a file; specify a directory.");
         }
 
         RequireWritable(option, directory, NearestThere(directory));
@@ -34,7 +34,7 @@ internal static class OutputPlace
         RequireName(option, file, "a file");
         if (Directory.Exists(file))
         {
-            throw new UsageException($"{option} is {file}, which is a directory; name a file.");
+            throw new UsageException($"{option} is {file}, which is a directory; specify a file.");
         }
 
         string directory = Path.GetDirectoryName(Path.GetFullPath(file))!;
@@ -57,7 +57,7 @@ internal static class OutputPlace
         if (ours.StartsWith(theirs, StringComparison.Ordinal) || theirs.StartsWith(ours, StringComparison.Ordinal))
         {
             string place = ours == theirs ? "the same directory as" : ours.Length > theirs.Length ? "inside" : "a parent of";
-            throw new UsageException($"{option} is {directory}, {place} {otherOption} ({other}); name a separate directory.");
+            throw new UsageException($"{option} is {directory}, {place} {otherOption} ({other}); specify a separate directory.");
         }
     }
 
@@ -102,7 +102,7 @@ internal static class OutputPlace
 
         if (reason is not null)
         {
-            throw new UsageException($"{option} is {asked}, but {reason}. Name a writable location.");
+            throw new UsageException($"{option} is {asked}, but {reason}. Specify a writable location.");
         }
     }
 }

@@ -47,8 +47,8 @@ internal static class InitCommand
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Order().FirstOrDefault() is { } entry)
         {
             throw new UsageException(
-                $"--to is {directory}, which contains {Path.GetFileName(entry)}, but init never overwrites files. Name a new or "
-                + "empty directory.");
+                $"--to is {directory}, which contains {Path.GetFileName(entry)}, but init never overwrites files. Specify a new "
+                + "or empty directory.");
         }
     }
 
@@ -72,7 +72,8 @@ internal static class InitCommand
         yield return $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}.";
         if (plan.Run.Study is not null && plan.Sites.Count < SecAggSetting.CohortMin)
         {
-            yield return $"Secure aggregation needs at least {SecAggSetting.CohortMin} sites, so the seed node sees each site's sums.";
+            yield return $"Secure aggregation is off because it needs at least {SecAggSetting.CohortMin} sites. The seed node "
+                + "will therefore see each site's sums.";
         }
 
         yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";

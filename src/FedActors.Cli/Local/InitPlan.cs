@@ -140,8 +140,8 @@ internal sealed class InitPlan
         if (!UsesTables && Run.Data.Centres != Sites.Count)
         {
             throw new UsageException(
-                $"the run divides its data among {Run.Data.Centres} sites (data.centres), but the federation has {count}. Name "
-                + $"{Run.Data.Centres} sites, or add --set data.centres={Sites.Count}.");
+                $"the run divides its data among {Run.Data.Centres} sites (data.centres), but the federation has {count}. "
+                + $"Specify {Run.Data.Centres} sites, or add --set data.centres={Sites.Count}.");
         }
 
         if (Math.Max(Run.Run.MembersMin, Run.Run.UploadsMin) is var needed && needed > Sites.Count)

@@ -44,7 +44,7 @@ internal static class InitTables
         {
             string names = string.Join(',', PermissionNames.Of(required | rules.Permissions));
             string instead = lacking.HasFlag(SitePermissions.UnmaskedHistograms) && count < SecAggSetting.CohortMin
-                ? $", or name at least {SecAggSetting.CohortMin} sites for secure aggregation" : "";
+                ? $", or specify at least {SecAggSetting.CohortMin} sites so that secure aggregation can be used" : "";
             throw new UsageException(
                 $"the sites would decline this run without the permission {PermissionNames.Explain(lacking)}. "
                 + $"Grant it with --set 'node.policy.permissions=[{names}]'{instead}.");

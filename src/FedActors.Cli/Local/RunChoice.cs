@@ -66,7 +66,7 @@ internal static class RunChoice
         string model = parsed.GetValue(Model) ?? (isRegression ? Linear : "softmax");
         return isRegression && model == "softmax"
             ? throw new UsageException(
-                "--model softmax predicts classes, and --regression predicts a number. Remove one of them.")
+                "--model softmax predicts classes, but --regression predicts a number. Remove one of them.")
             : [$"model.kind={model}", $"data.label={HoconText.Quoted(label)}", .. isRegression
                 ? ["data.regression=true"] : (string[])[]];
     }

@@ -84,8 +84,8 @@ internal static class UpCommand
     {
         if (!File.Exists(federation.SeedFile))
         {
-            throw new UsageException($"there is no federation in {federation.Root}: {federation.SeedFile} is missing. Name the "
-                + "directory that fedactors init created, or create one: fedactors init --help");
+            throw new UsageException($"there is no federation in {federation.Root}: {federation.SeedFile} is missing. Specify "
+                + "the directory that fedactors init created, or create one: fedactors init --help");
         }
 
         Directory.CreateDirectory(federation.Logs);

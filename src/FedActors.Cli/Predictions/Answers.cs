@@ -14,7 +14,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         OutputPlace.RequireFile("--to", To);
         if (Path.GetFullPath(To) == Path.GetFullPath(Data))
         {
-            throw new UsageException($"--to is {To}, which is the input file; name another file.");
+            throw new UsageException($"--to is {To}, which is the input file; specify another file.");
         }
     }
 

@@ -58,5 +58,5 @@ internal static class ModelSource
 
     public static string Require(string option, string path) => File.Exists(path) ? path
         : throw new UsageException($"{option} is {path}, "
-            + $"{(Directory.Exists(path) ? "which is a directory; name a file." : "which does not exist.")}");
+            + $"{(Directory.Exists(path) ? "which is a directory; specify a file." : "which does not exist.")}");
 }

@@ -25,8 +25,8 @@ internal static class DownloadedImages
         catch (MalformedInputException error)
         {
             throw new MalformedInputException(manifest.Name, "the images are not on this machine and could not be downloaded. "
-                + "Connect to the internet once, or use --data DIR to name a folder that contains these images or another data "
-                + $"set in MNIST format. {error.Message}");
+                + "Connect to the internet once, or use --data DIR to specify a folder that contains these images or another "
+                + $"data set in MNIST format. {error.Message}");
         }
     }
 

@@ -52,8 +52,8 @@ internal sealed class RunDirectory
         int? committed = File.Exists(store.DatabasePath) ? RoundsIn(store, name) : null;
         if (committed > 0 && !request.IsResumed)
         {
-            string remedy = request.Store is null ? "name another directory with --out, or rename the run in its file (name = "
-                + "NAME)" : "give this run another name with --set name=NAME";
+            string remedy = request.Store is null ? "specify another directory with --out, or rename the run in its file (name "
+                + "= NAME)" : "give this run another name with --set name=NAME";
             throw new UsageException($"{store.Directory} contains the rounds of an earlier run {name}. Add --resume to continue "
                 + $"it, or {remedy}.");
         }
@@ -66,7 +66,7 @@ internal sealed class RunDirectory
 
         if (committed == 0 && request.Store is null && RunFolder.RunsIn(store) is [var other, ..])
         {
-            throw new UsageException($"{path} contains the rounds of run {other}, whose model this run would replace. Name "
+            throw new UsageException($"{path} contains the rounds of run {other}, whose model this run would replace. Specify "
                 + "another directory with --out.");
         }
 
@@ -158,8 +158,8 @@ internal sealed class RunDirectory
             .Select(entry => System.IO.Path.GetFileName(entry)).Where(entry => entry is not (LockName or ColumnsName)).Order(StringComparer.Ordinal).FirstOrDefault();
         if (foreign is not null)
         {
-            throw new UsageException($"--out is {path}, which contains {foreign} and is not this run's directory. Name a new or "
-                + "empty directory.");
+            throw new UsageException($"--out is {path}, which contains {foreign} and is not this run's directory. Specify a new "
+                + "or empty directory.");
         }
     }
 }

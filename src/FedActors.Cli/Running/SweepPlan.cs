@@ -103,10 +103,10 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
                 + "or halving."
             : Tries(rounds) && search == Halving ? $"halving determines how long each trial trains: remove --try {rounds}, or "
                 + "use --search grid or random."
-            : Tries(rounds) && overrides.Rounds is not null ? $"--rounds applies to all trials, and --try names {rounds}; "
+            : Tries(rounds) && overrides.Rounds is not null ? $"--rounds applies to all trials, but --try varies {rounds}; "
                 + "remove one of them."
-            : Tries("seed") && overrides.Seed is not null ? "--seed applies to all trials, and --try names seed; remove one of "
-                + "them."
+            : Tries("seed") && overrides.Seed is not null ? "--seed applies to all trials, but --try varies the random seed; "
+                + "remove one of them."
             : null;
     }
 

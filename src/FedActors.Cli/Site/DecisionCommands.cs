@@ -43,11 +43,11 @@ internal static class DecisionCommands
                 throw Refusal($"'{name}' is both a run name and a digest prefix; give more of the digest.", [.. ofRun, one]),
             [{ } one] => one.Allows(verdict) ? one
                 : throw Refusal("only an approved request can be withdrawn; use reject for any other request.", meant),
-            [_, ..] => throw Refusal($"'{name}' matches {meant.Length} requests; name one by its digest.", meant),
+            [_, ..] => throw Refusal($"'{name}' matches {meant.Length} requests; specify one by its digest.", meant),
             _ when ofRun.Length == 0 => throw Refusal(
                 $"no run is named '{name}', and no digest starts with it ({PrefixDigitsMin} or more digits are needed).", all),
             _ when verdict == Verdict.Withdrawn => throw Refusal($"run '{name}' has no approved request to withdraw.", ofRun),
-            _ => throw Refusal($"run '{name}' has no current request; name an earlier one by its digest.", ofRun),
+            _ => throw Refusal($"run '{name}' has no current request; specify an earlier one by its digest.", ofRun),
         };
     }
 

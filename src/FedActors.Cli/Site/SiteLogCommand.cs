@@ -45,7 +45,7 @@ internal static class SiteLogCommand
             {
                 case "-" when parsed.WantsJson:
                     throw new UsageException(
-                        "--csv - and --json both write to standard output; name a file for --csv, or remove one of them.");
+                        "--csv - and --json both write to standard output; specify a file for --csv, or remove one of them.");
                 case "-":
                     Write(Console.OpenStandardOutput(), SiteLogCsv.Lines(entries));
                     break;
@@ -104,7 +104,7 @@ internal static class SiteLogCommand
         string state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(site.State)) + Path.DirectorySeparatorChar;
         return File.Exists(file) && Path.GetFullPath(file).StartsWith(state, StringComparison.Ordinal)
             && !file.EndsWith(".csv", StringComparison.Ordinal)
-            ? throw new UsageException($"--csv is {file}, which is one of the node's own records; name another file.")
+            ? throw new UsageException($"--csv is {file}, which is one of the node's own records; specify another file.")
             : File.Create(file);
     }
 

@@ -104,7 +104,7 @@ internal sealed class StudyFile
                     + $"assigns a separate file to each of {csv.Files.Count} sites. Remove one of the two settings.")
             : csv.Table.Key is null && kind is PartitionKind.Natural or PartitionKind.Continuous
                 ? throw Root.Error("partition.kind", $"found {SettingType.Kebab(kind)}, which divides the rows by the values of "
-                    + "a column; name that column in data.csv.key.")
+                    + "a column; specify that column in data.csv.key.")
             : isStated ? options.Data.Centres
             : kind == PartitionKind.Natural ? null
             : Root.HasValue("partition.kind") ? options.Data.Centres : 1;

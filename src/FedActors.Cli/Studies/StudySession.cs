@@ -13,7 +13,7 @@ internal abstract class StudySession : Session
         if (parsed.GetValue(Options.Contributions))
         {
             throw new UsageException(
-                "--contributions measures model updates, and an analysis or tree run has none. Use validation.folds to compare "
+                "--contributions measures model updates, but an analysis or tree run has none. Use validation.folds to compare "
                 + "the sites.");
         }
     }
