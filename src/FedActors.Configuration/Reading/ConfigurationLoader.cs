@@ -35,7 +35,8 @@ internal static class ConfigurationLoader
     /// <summary>Checks that a value read after <see cref="LoadPart"/> has no unresolved substitution.</summary>
     /// <exception cref="HoconException">The value depends on an environment variable that is not set.</exception>
     public static string Resolved(ConfigSection section, string name, string text) => text.IndexOf("${", StringComparison.Ordinal) is >= 0 and var at
-        ? throw section.Error(name, $"found {text[at..]}, but no setting or environment variable has that name; set the variable.")
+        ? throw section.Error(name, $"found {text[at..]}, but no setting or environment variable has that name; set the "
+            + "environment variable.")
         : text;
 
     /// <summary>

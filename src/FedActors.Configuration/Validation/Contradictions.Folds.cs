@@ -24,11 +24,12 @@ internal static partial class Contradictions
                 $"FedActors cannot score individual rows for model.kind = {SettingType.Kebab(options.Model.Kind)}, only for "
                 + "logistic, softmax, linear and mlp",
             { Data: { IsTable: false, Source: not DataSource.Declared } or { Schema.Picture: not null } } =>
-                $"folds require a table, and data.source is {SettingType.Kebab(options.Data.Source)}",
+                $"folds require a table, which data.source = {SettingType.Kebab(options.Data.Source)} does not provide",
             { Model.Trained.Count: > 0 } =>
                 "training.parameters trains only part of the model, which cross-validation does not support",
             _ when !options.Strategy.Create(options.Run.Local).HasGlobalModel =>
-                $"strategy.name = {options.Strategy.Name} has no global model to score, because layers stay at the sites",
+                $"with strategy.name = {options.Strategy.Name} there is no global model to score, because some layers stay at "
+                + $"the sites",
             _ => null,
         };
         Refuse(root, obstacle is not null, Name,

@@ -55,7 +55,7 @@ internal static partial class Contradictions
         Refuse(root, run is { Target: not null, BestBy: null }, "run.target",
             $"found {run.Target}, but no metric is selected; set run.best-by, for example best-by = loss.");
         Refuse(root, run is { BestDirection: not null, BestBy: null }, "run.best-direction",
-            "found a direction, but no metric; set run.best-by, or remove this setting.");
+            "found a direction, but no metric is selected; set run.best-by, or remove this setting.");
     }
 
     private static void RefuseWeights(ConfigSection root, FederationOptions options)

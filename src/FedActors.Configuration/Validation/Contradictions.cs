@@ -118,8 +118,8 @@ internal static partial class Contradictions
             + "without noise; set mechanism = distributed.");
         Refuse(root, run.Privacy is null && run.Local.ClipNorm is null, "training.clip-norm",
             $"found no clipping norm, but {With} the aggregator cannot check the range of values, so updates must be clipped; "
-            + "set a norm. For linear models on scaled columns, start with training.clip-norm = 10 and raise it if learning is "
-            + "too slow.");
+            + "set a clipping norm. For linear models on scaled columns, start with training.clip-norm = 10 and raise it if "
+            + "learning is too slow.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
             $"found carry, but {With} masks are valid for only one round; set late = refuse.");
         RefuseMaskedCompression(root, run.Local.Compression, With);
@@ -220,7 +220,7 @@ internal static partial class Contradictions
             + $"which would distort the rule; set rule = mean, or {Plain}");
         Refuse(root, beside.Length > 0 && options.Run.Local.ClipNorm is not null, "training.clip-norm",
             $"found {options.Run.Local.ClipNorm}, but updates of {options.Strategy.Name} include {beside} in addition to the "
-            + $"model, which clipping would corrupt; remove it, or {Plain}");
+            + $"model, and clipping would corrupt that extra data; remove this setting, or {Plain}");
     }
 
     private static void RefuseModel(ConfigSection root, FederationOptions options, bool isNode)
@@ -359,7 +359,8 @@ internal static partial class Contradictions
         string found =
             $"found a target, but with strategy.name = {options.Strategy.Name} there is no global model to evaluate, because "
             + "some layers stay at the sites;";
-        Refuse(root, isPartial && options.Run.TargetAccuracy is not null, "run.target-accuracy", $"{found} remove it, and set run.rounds or run.time-budget.");
+        Refuse(root, isPartial && options.Run.TargetAccuracy is not null, "run.target-accuracy",
+            $"{found} remove this setting, and set run.rounds or run.time-budget.");
         Refuse(root, isPartial && options.Run.TargetLoss is not null && !options.Run.Local.EvaluateFirst, "run.target-loss",
             $"{found} set training.evaluate-first = true to use the median of the sites' losses.");
     }
@@ -387,11 +388,11 @@ internal static partial class Contradictions
         ConfigSection section = root.Section("training.example-privacy");
         bool isTree = section.Choice("mechanism", ExampleMechanism.Sgd) == ExampleMechanism.Ftrl;
         Refuse(root, isTree && !isPrivate, "training.example-privacy.mechanism",
-            "found ftrl, but no noise-multiplier, so nothing is protected; set training.example-privacy.noise-multiplier, or "
-            + "remove this setting.");
+            "found ftrl, but noise-multiplier is not set, so nothing is protected; set "
+            + "training.example-privacy.noise-multiplier, or remove this setting.");
         Refuse(root, !isTree && section.Int("restart-epochs", 1) != 1, "training.example-privacy.restart-epochs",
-            "this setting restarts the noise tree, which mechanism = sgd does not have; set training.example-privacy.mechanism "
-            + "= ftrl, or remove it.");
+            "this setting restarts the noise tree, which is not used with mechanism = sgd; set "
+            + "training.example-privacy.mechanism = ftrl, or remove this setting.");
         Refuse(root, isPrivate && options.Data.Source == DataSource.Declared && options.Run.TargetLoss is not null, "run.target-loss",
             "found a target that the sites would have to measure, but with training.example-privacy they do not report losses; "
             + "remove this setting.");
@@ -402,11 +403,11 @@ internal static partial class Contradictions
         PartitionKind kind = options.Partition.Kind;
         DataSource source = options.Data.Source;
         Refuse(root, kind != PartitionKind.Iid && !options.Data.IsDivided, "partition.kind",
-            $"found {Show(kind)}, but data.source = {Show(source)} is already partitioned by site; remove it, or use idx, csv, "
-            + "pictures, text or blobs.");
+            $"found {Show(kind)}, but data.source = {Show(source)} is already partitioned by site; remove this setting, or set "
+            + "data.source to idx, csv, pictures, text or blobs.");
         Refuse(root, kind is PartitionKind.Natural or PartitionKind.Continuous && (!options.Data.IsTable || options.Data.Csv.Table.Key is null) && source != DataSource.Text, "partition.kind",
-            $"found {Show(kind)}, which partitions by a key column; use data.source = csv and name the column in data.csv.key, "
-            + "use data.source = text, or choose another partition.");
+            $"found {Show(kind)}, which partitions by a key column; use data.source = csv and specify the column in "
+            + "data.csv.key, use data.source = text, or choose another partition.");
         Refuse(root, options.Partition.TestShare > 0 && !options.Data.IsDivided, "partition.test-share",
             $"found {options.Partition.TestShare}, but data.source = {Show(source)} already gives each site its own test "
             + "examples; remove this setting.");

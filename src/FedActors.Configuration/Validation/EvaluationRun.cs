@@ -32,7 +32,7 @@ internal static class EvaluationRun
             + "least 1"
             : run.Privacy is not null || run.Local.ExamplePrivacy is not null
                 ? "metrics would leave the sites without noise, which violates differential privacy. Remove privacy.mechanism "
-                    + "and training.example-privacy; aggregation.encryption hides each site's metrics"
+                    + "and training.example-privacy; to hide each site's metrics, set aggregation.encryption"
             : options.DrawsUpdates ? "updates are synthetic (model.kind = none or training.synthetic = true), so there is no "
                 + "model to evaluate. Remove whichever of these two settings is present"
             : null;

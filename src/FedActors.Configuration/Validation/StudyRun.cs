@@ -130,9 +130,9 @@ internal static class StudyRun
     private static (string Path, string Problem)? Contradiction(ConfigSection root, FederationOptions options)
     {
         bool isTrees = options.Study is null;
-        string noise = "differential privacy needs a bound on the influence of one row or site, and " + (isTrees
-            ? "trees choose their bins and splits from exact sums, which have no such bound. Remove it: trees"
-            : "no analysis method provides one. Remove it: analyses") + " are protected by secure aggregation and the sites' "
+        string noise = "differential privacy needs a bound on the influence of one row or site, but " + (isTrees
+            ? "trees choose their bins and splits from exact sums, which have no such bound. Remove this setting: trees"
+            : "no analysis method provides one. Remove this setting: analyses") + " are protected by secure aggregation and the sites' "
                 + "disclosure thresholds.";
         string needs = isTrees ? "trees need" : "an analysis needs", exact = $"{needs} the exact sum of all sites' answers to each query";
         RunOptions run = options.Run;
@@ -146,12 +146,12 @@ internal static class StudyRun
                 ("aggregation.encryption",
                     "found paillier, which supports only model updates. Use secagg, which also hides each site's answers to "
                     + "queries."),
-            { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {exact}. Remove this "
+            { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, but {exact}. Remove this "
                 + "setting."),
             { Run.Versions: not null } => ("run.mode",
-                $"an asynchronous mode does not wait for every site, and {exact}. Remove this setting."),
+                $"an asynchronous mode does not wait for every site, but {exact}. Remove this setting."),
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
-                ("compression", $"compression introduces rounding errors, and {exact}. Remove this section."),
+                ("compression", $"compression introduces rounding errors, but {exact}. Remove this section."),
             { Model.From: not null } when !isTrees =>
                 ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
@@ -161,10 +161,12 @@ internal static class StudyRun
                 ("data.schema",
                     "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels."),
             { Data.Schema: not null } =>
-                ("data.schema", "a schema describes the features of a trained model. Declare categories with analysis.levels."),
+                ("data.schema", "analyses do not use a schema, which describes the features of a trained model. Declare "
+                    + "categories with analysis.levels."),
             { Data.Request.Columns: [_, ..] } when !isTrees
                 && Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
-                ("data.columns", "the analyses name their own columns, and no formula contains a \".\". Remove this setting."),
+                ("data.columns", "this setting is not used, because the analyses name their own columns and no formula "
+                    + "contains \".\" (all other columns). Remove this setting."),
             { Validation: not null } when !isTrees && options.Study!.Analyses.All(
                 each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>
                 ("validation", "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this "
