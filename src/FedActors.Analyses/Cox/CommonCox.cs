@@ -39,7 +39,7 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
         if (!data.Permits(SitePermissions.EventTimes))
         {
             throw new DisclosureException(
-                "a common baseline needs sums for each event time, and event-times is not among the site's permissions");
+                "a common baseline needs sums for each event time, but event-times is not among the site's permissions");
         }
 
         if (query.Step == CoxStep.Census)

@@ -19,7 +19,7 @@ internal sealed class DescribeMethod : IAnalysisMethod
         string[] by = settings.Has("by") ? [settings.Text("by")] : [];
         if (settings.Has("columns") && columns.Count == 0)
         {
-            throw new AnalysisException("the list is empty. Name a column, or remove the setting.") { Setting = "columns" };
+            throw new AnalysisException("the list is empty. Specify a column, or remove the setting.") { Setting = "columns" };
         }
 
         string subject = columns.Count > 0 ? string.Join(", ", columns) : "the study's columns";

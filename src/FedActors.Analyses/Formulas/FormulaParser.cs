@@ -27,7 +27,8 @@ internal sealed class FormulaParser
         if (text.Length > LengthMax)
         {
             throw FormulaNode.ErrorAt(
-                LengthMax + 1, $"the formula is longer than {LengthMax} characters. Use . for all columns.");
+                LengthMax + 1, $"the formula is longer than {LengthMax} characters. Use a dot (.) to stand for all other "
+                    + "columns.");
         }
 
         var parser = new FormulaParser(text);

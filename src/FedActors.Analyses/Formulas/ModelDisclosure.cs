@@ -50,8 +50,8 @@ internal static class ModelDisclosure
         if (frame.Study.CellMin > 1 && coefficients * RowsPerCoefficientMin > rows)
         {
             throw new AnalysisException(
-                $"the model has {coefficients} coefficients for {rows} rows, and the sites' disclosure rules "
-                + $"require {RowsPerCoefficientMin} rows for each. Use fewer terms or levels.") { Setting = "formula" };
+                $"the model has {coefficients} coefficients for {rows} rows, but the sites' disclosure rules require "
+                + $"{RowsPerCoefficientMin} rows for each coefficient. Use fewer terms or levels.") { Setting = "formula" };
         }
 
         ReadOnlySpan<long> counts = total.Integers("cells");

@@ -20,7 +20,7 @@ internal sealed class TermList
         Terms = [.. Expand(right, Place.Added).Select(VariablesOf).OrderBy(term => term.Length)];
         if (Terms.Any(term => term.Length > DegreeMax))
         {
-            throw right.Error($"an interaction has more than {DegreeMax} variables. Use fewer.");
+            throw right.Error($"an interaction has more than {DegreeMax} variables. Use fewer variables.");
         }
     }
 
@@ -48,7 +48,8 @@ internal sealed class TermList
             NodeKind.Number => SetIntercept(node, place),
             _ => node.IsCall("offset", "strata") ? AddSpecial(node, place) : [BitOf(node)],
         }).Distinct().Take(TermsMax + 1)];
-        return terms.Count <= TermsMax ? terms : throw node.Error($"the formula has more than {TermsMax} terms. Use fewer.");
+        return terms.Count <= TermsMax ? terms : throw node.Error($"the formula has more than {TermsMax} terms. Use fewer "
+            + "terms.");
     }
 
     private IEnumerable<BigInteger> Combine(FormulaNode node, Place place)

@@ -79,7 +79,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
         long[] sites = total.Integers("sites");
         HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), (site, slot) =>
-            IsRegion(site) ? new HeldOutScores(site, null) { Note = "A region has no scores of its own." }
+            IsRegion(site) ? new HeldOutScores(site, null) { Note = "Separate scores are not available for a region." }
             : ScoresBySite.Read(site, slot))];
         return state with { Sites = new ScoringSites(sites[0], sites[1], sites[2], sites[3], sites[4], own) };
     }

@@ -24,7 +24,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
             [.. _offered.Where(column => !DataRequest.Names([.. named, Study.SiteColumn, key?.Name ?? ""], column.Name))];
         if (needs.UsesAllColumns && rest.FirstOrDefault(column => column.PassedOver is not null) is { } identifier)
         {
-            const string Fix = "Add it to data.ignored, or name it in the formula if it is a covariate.";
+            const string Fix = "Add it to data.ignored, or specify it explicitly in the formula if it is a covariate.";
             throw new DataRequestException(
                 table.Profile.Source,
                 $"\".\" in the formula would use the column \"{identifier.Name}\", but {identifier.PassedOver}. {Fix}",
@@ -62,10 +62,10 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         near = near.Length == 0 && whole is not null ? $" For the column \"{whole}\", write `{whole}` in backquotes." : near;
         string problem = table.Profile.Find(name) is not null
             ? "which is excluded by a data setting (ignored, columns, key or group). Change that setting to use the column."
-            : $"and there is no such column.{near} The table has {Cells.List(offered)}.";
+            : $"but there is no such column.{near} The table has {Cells.List(offered)}.";
         return new DataRequestException(
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",
-            $"the analysis names \"{name}\", and {DataRequestException.NoSuchColumn}.{near} Correct the name, or ask the site.")
+            $"the analysis names \"{name}\", but {DataRequestException.NoSuchColumn}.{near} Correct the name, or ask the site.")
         {
             Column = name,
         };

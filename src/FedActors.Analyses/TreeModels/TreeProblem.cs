@@ -83,7 +83,7 @@ internal sealed class TreeProblem
         int feature = Study.Find(name) is { } column ? Features.ToList().IndexOf(column) : -1;
         string? problem = feature < 0
             ? $"\"{name}\" is not a feature. The features are {Cells.List([.. Features.Select(each => each.Name)])}."
-            : Features[feature].Levels is not null ? $"\"{name}\" is a category, and this setting needs a numeric column." : null;
+            : Features[feature].Levels is not null ? $"\"{name}\" is a category, but this setting needs a numeric column." : null;
         return problem is null ? feature : throw new AnalysisException(problem) { Setting = setting };
     }
 

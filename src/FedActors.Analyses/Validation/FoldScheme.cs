@@ -45,8 +45,8 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
         ? new($"{DrawnName(levels.Count)} by the column {column.Name}", [.. levels.Select(level => $"fold {level}")],
             data => Array.ConvertAll(data[column.Name].ToArray(), fold => (int)fold))
         : throw new AnalysisException(
-        $"validation.fold-column: expected 2 to {GivenFoldsMax} different values in \"{column.Name}\", "
-            + $"found {column.Levels?.Count}. Name another column, or set validation.folds instead.");
+        $"validation.fold-column: expected 2 to {GivenFoldsMax} different values in \"{column.Name}\", found "
+        + $"{column.Levels?.Count}. Specify another column, or set validation.folds instead.");
 
     private static FoldScheme BySite(Study study) => study.Sites.Count < 2
         ? throw new AnalysisException("validation.leave-one-site-out needs two sites or more, found one. Use validation.folds.")

@@ -59,7 +59,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             }
             else if (levels.Count > LevelsMax)
             {
-                notes.Add($"column \"{column.Name}\" is skipped: the sites have {levels.Count} different values in it, and the "
+                notes.Add($"column \"{column.Name}\" is skipped: the sites have {levels.Count} different values in it, but the "
                     + $"limit is {LevelsMax}");
             }
             else

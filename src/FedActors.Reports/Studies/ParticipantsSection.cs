@@ -10,7 +10,7 @@ internal static class ParticipantsSection
         Participants rows = result.Participants;
         string source = $"Rows at {Figures.Count(result.Study.Sites.Count, "site")}"
             + (facts.Data?.Where is { } filter ? $" where {filter}" : "")
-            + (rows.Sites.Any(site => site.HoldsBack) ? ", excluding a few that sites withhold" : "");
+            + (rows.Sites.Any(site => site.HoldsBack) ? ", excluding a few rows that sites withhold" : "");
         string missing = string.Concat(rows.Missing.OrderByDescending(pair => pair.Value)
             .Select(pair => $"<li>{Text(pair.Key)} missing: {(pair.Value is null ? "withheld" : Count(pair.Value))}</li>"));
         string excluded = rows.Incomplete == 0 ? "" : $"<div class=\"box out\">Excluded as incomplete {Size(rows.Incomplete)}"
@@ -19,7 +19,8 @@ internal static class ParticipantsSection
         page.Warnings(StudyWarnings.Of(result.Study, rows));
         page.Figure(
             rows.Incomplete == 0 ? "Flow of participants. No row has a missing value in a required column."
-            : $"Flow of participants. All analyses use the same rows.{(rows.Missing.Count > 1 ? " A row can lack several values." : "")}",
+            : "Flow of participants. All analyses use the same "
+                + $"rows.{(rows.Missing.Count > 1 ? " A row can have more than one missing value." : "")}",
             $"<div class=\"flow\">\n<div class=\"box\">{Text(source)} {Size(rows.Analysed + rows.Incomplete)}</div>\n"
             + $"<div class=\"down\"></div>\n{excluded}<div class=\"box\">Analysed {Size(rows.Analysed)}</div>\n</div>\n");
     }

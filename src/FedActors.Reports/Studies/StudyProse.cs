@@ -29,7 +29,7 @@ internal static class StudyProse
     public static IEnumerable<(string Name, string Text)> Protections(Study study, StudyFacts facts)
     {
         bool isCluster = facts.Host == StudyHost.Cluster;
-        yield return ("Rows", isCluster ? "The rows stayed at their sites. Sites sent descriptions of their columns, and sums."
+        yield return ("Rows", isCluster ? "The rows stayed at their sites. Sites sent column descriptions and sums."
             : $"This run was {(facts.Host == StudyHost.Process ? "executed" : "simulated")} in one process, which read the rows "
                 + "of all sites. The sites' rows are kept separate only when the run uses a cluster.");
         yield return ("Masks", !study.IsMasked ? $"None.{(isCluster ? " The seed node saw each site's sums." : "")}"
@@ -59,7 +59,7 @@ internal static class StudyProse
 
         if (isCluster && study.Label is not null)
         {
-            yield return ("Histograms", (study.IsMasked ? "The seed node saw the histograms of all sites together"
+            yield return ("Histograms", (study.IsMasked ? "The seed node saw the histograms summed over all sites"
                 : "The sites permitted histograms without secure aggregation, so the seed node saw each site's histograms")
                 + ". A bin can hold a single row. The sites received only splits and leaf values.");
         }
