@@ -51,7 +51,7 @@ public sealed class RareEventTests : IDisposable
     {
         CliOutcome run = CliProcess.Run(_directory.Path, "run", "rare.conf", "--set", "training.class-weights=[1,2,3]");
         Assert.Equal(3, run.Code);
-        Assert.Contains("training.class-weights has 3 weights, but there are 2 classes. Give one weight per class.", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("training.class-weights has 3 weights, but there are 2 classes. Specify one weight per class.", run.Errors, StringComparison.Ordinal);
     }
 
     private JsonDocument Json(params string[] settings)

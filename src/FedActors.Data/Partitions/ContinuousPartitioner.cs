@@ -22,7 +22,7 @@ internal sealed class ContinuousPartitioner(double correlation) : IPartitioner
         {
             throw PartitionSteps.Refusal(
                 "The continuous partition needs a key that varies between examples, but the key column's standard deviation is "
-                + $"{deviation:R}. Name another column in data.csv.key.");
+                + $"{deviation:R}. Specify another column in data.csv.key.");
         }
 
         SeededRandom random = PartitionSteps.Stream(seed);
@@ -35,7 +35,7 @@ internal sealed class ContinuousPartitioner(double correlation) : IPartitioner
     private static double[] NumbersOf(PartitionInput input)
     {
         IReadOnlyList<string> keys = input.Keys ?? throw PartitionSteps.Refusal(
-            "The continuous partition needs a number for every example, and this data set has none. Set data.csv.key to a "
+            "The continuous partition needs a number for every example, but this data set has none. Set data.csv.key to a "
             + "numeric column in the CSV file.");
         return [.. keys.Select((key, row) => double.TryParse(key, NumberStyles.Float, NumberFormatInfo.InvariantInfo, out double number) && double.IsFinite(number)
             ? number

@@ -49,6 +49,6 @@ internal sealed class NaturalKeyPartitioner : IPartitioner
     }
 
     private static IReadOnlyList<string> RequireKeys(PartitionInput input) => input.Keys ?? throw PartitionSteps.Refusal(
-        "The natural-key partition needs a key for every example, and this data set has none. Name the key column of the CSV "
-        + "file.");
+        "The natural-key partition needs a key for every example, but this data set has none. Set data.csv.key to a column in "
+        + "the CSV file.");
 }

@@ -59,12 +59,12 @@ internal static class PartitionSteps
         {
             throw Refusal(
                 $"{centres} sites with at least {examplesMin} examples each need {needed} examples; the data set has "
-                + $"{input.Examples}. Use at most {input.Examples / examplesMin} sites, or a larger set.");
+                + $"{input.Examples}. Use at most {input.Examples / examplesMin} sites, or a larger data set.");
         }
     }
 
     public static IReadOnlyList<int> RequireLabels(PartitionInput input, string partitioner) => input.Labels ?? throw Refusal(
-        $"{partitioner} needs class labels, and this data set has none (regression). Use the iid, quantity, natural-key or "
+        $"{partitioner} needs class labels, but this data set has none (regression). Use the iid, quantity, natural-key or "
         + "continuous partition.");
 
     public static MalformedInputException Refusal(string message) => new("partition", message);

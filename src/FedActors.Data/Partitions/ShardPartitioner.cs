@@ -21,7 +21,7 @@ internal sealed class ShardPartitioner(int shardsPerCentre = 2) : IPartitioner
         {
             throw PartitionSteps.Refusal(
                 $"{centres} sites x {shardsPerCentre} shards need at least {shards} examples; the data set has "
-                + $"{input.Examples}. Use fewer sites, fewer shards per site, or a larger set.");
+                + $"{input.Examples}. Use fewer sites, fewer shards per site, or a larger data set.");
         }
 
         // OrderBy is stable, so examples with the same label keep their order.

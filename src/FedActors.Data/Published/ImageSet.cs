@@ -42,8 +42,8 @@ internal sealed class ImageSet
         if ((test.Dimensions[1], test.Dimensions[2]) != (rows, columns))
         {
             throw new MalformedInputException(directory,
-                $"train images are {rows} x {columns} pixels, test images {test.Dimensions[1]} x {test.Dimensions[2]}. The "
-                + "files belong to different sets; download all four again.");
+                $"training images are {rows} x {columns} pixels, but test images are {test.Dimensions[1]} x "
+                + $"{test.Dimensions[2]}. The files belong to different sets; download all four again.");
         }
 
         foreach (float[] pixels in (float[][])[train.Values, test.Values])

@@ -90,10 +90,10 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     {
         string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];
         string problem = table.Profile.Find(name) is not null ? "which the table's own settings exclude (ignored, key or group)."
-            : "and there is no such column; the table has "
+            : "but there is no such column; the table has "
                 + $"{Cells.List(offered)}.{(Wording.Nearest(name, offered) is { } near ? $" Did you mean \"{near}\"?" : "")}";
         return new DataRequestException(
             table.Profile.Source, $"data.{setting} names \"{name}\", {problem}",
-            $"data.{setting} names \"{name}\", and {DataRequestException.NoSuchColumn}. Correct the name, or ask the site.");
+            $"data.{setting} names \"{name}\", but {DataRequestException.NoSuchColumn}. Correct the name, or ask the site.");
     }
 }

@@ -23,7 +23,8 @@ internal sealed class RowSelector
     /// <see cref="Lines"/> has been called.
     /// </summary>
     public IEnumerable<string> Notes => _lists.Where(list => list.Matched.Count < list.Values.Distinct().Count()).Select(list =>
-        $"data.where names {Cells.List(list.Values.Except(list.Matched))}, not found in any row of column \"{list.Column}\"");
+        $"data.where names {Cells.List(list.Values.Except(list.Matched))}, which cannot be found in any row of column "
+        + $"\"{list.Column}\"");
 
     /// <summary>Returns the line numbers of the selected rows, in ascending order.</summary>
     public long[] Lines() => [.. _table.EachRow().Where(row => _test(row) == true).Select(row => row.Line)];

@@ -104,7 +104,7 @@ internal sealed class SiteRows : IDisposable
             throw new DataRequestException(
                 Table.Profile.Source, $"the run's schema uses \"{used}\", which is excluded by ignored, columns, key or group. "
                     + "Remove the column from the schema or from that setting.",
-                $"the run's schema uses \"{used}\", and the site offers no such column to this run.");
+                $"the run's schema uses \"{used}\", but the site offers no such column to this run.");
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class SiteRows : IDisposable
             if (needsLabel && table.Options.Label is null)
             {
                 const string Problem =
-                    "neither the run nor the data set names the column to predict. Set data.label in the run file.";
+                    "neither the run nor the data set specifies the column to predict. Set data.label in the run file.";
                 throw new DataRequestException(table.Profile.Source, Problem, Problem);
             }
 

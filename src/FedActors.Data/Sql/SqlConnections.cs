@@ -17,8 +17,8 @@ internal static class SqlConnections
         if (sql.Driver == SqlDriver.Host)
         {
             return sql.Hosted?.Invoke(sql.Service)?.CreateConnection() ?? throw new MalformedInputException("data.sql.driver", sql.Hosted is null
-                ? "driver = host works only in a program that hosts the node with AddFedActorsNode. Set postgresql, sqlite or "
-                    + "odbc."
+                ? "driver = host works only in a program that hosts the node with AddFedActorsNode. Set the driver to "
+                    + "postgresql, sqlite or odbc."
                 : $"the program has no DbDataSource {(sql.Service is null ? "without a key" : $"with the key \"{sql.Service}\"")} among its services. Register one.");
         }
 

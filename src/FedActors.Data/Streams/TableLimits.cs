@@ -30,7 +30,8 @@ internal static class TableLimits
         if (unpackedBytes > ExpansionFreeBytes && unpackedBytes / ExpansionMax > packedBytes)
         {
             throw new MalformedInputException(source, $"the file unpacks to more than {ExpansionFreeBytes / 1_000_000} MB, over "
-                + $"{ExpansionMax} times its compressed size. If it really is a table, unpack it and name the unpacked file.");
+                + $"{ExpansionMax} times its compressed size. If it really is a table, unpack it and specify the unpacked "
+                + "file.");
         }
     }
 }

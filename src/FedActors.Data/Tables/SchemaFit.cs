@@ -176,8 +176,8 @@ internal static class SchemaFit
         {
             string empty = label.Missing > 0 && Wording.YesOrNo(classes[0]) == true ? $"If an empty cell means no, set data.csv.spellings = {{ \"{label.Name}\" {{ \"\" = no }} }}. " : "";
             throw new MalformedInputException(profile.Source,
-                $"column \"{label.Name}\" has 1 class; two or more are needed. {empty}Name another column in data.csv.label, or "
-                + "set data.csv.regression = true if it is a number.");
+                $"column \"{label.Name}\" has 1 class; two or more are needed. {empty}Specify another column in data.csv.label, "
+                + "or set data.csv.regression = true if it is a number.");
         }
 
         return classes.Count > 0 ? new SchemaLabel(label.Name) { Classes = classes, IsYesNo = label.Kind == ColumnKind.YesNo && classes.Count == 2 }

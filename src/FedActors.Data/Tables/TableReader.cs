@@ -195,8 +195,9 @@ internal sealed class TableReader
         SchemaColumn schema = encoder.Column;
         if (gap == CellGap.OutOfRange)
         {
-            throw rows.Refuse($"column \"{schema.Name}\": \"{rows[encoder.Place]}\", minus {schema.Mean} and divided by "
-                + $"{schema.Deviation}, is outside the float32 range. Correct the value, or the schema's deviation.");
+            throw rows.Refuse($"column \"{schema.Name}\": \"{rows[encoder.Place]}\" is outside the float32 range after "
+                + $"subtracting {schema.Mean} and dividing by {schema.Deviation}. Correct the value, or the schema's "
+                + "deviation.");
         }
 
         if (gap == CellGap.Unknown)

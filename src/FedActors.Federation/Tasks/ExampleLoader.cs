@@ -23,7 +23,7 @@ internal static class ExampleLoader
             DataSource.Declared => throw new MalformedInputException(
                 "data.source = declared",
                 "this source describes the examples but contains none; it is meant for a seed node whose nodes have the data. "
-                + "Name a source with examples, or set training.synthetic = true to generate updates instead of training."),
+                + "Specify a source with examples, or set training.synthetic = true to generate updates instead of training."),
             _ => throw new InvariantBrokenException($"Data source {data.Source} has no examples."),
         };
     }
@@ -71,7 +71,7 @@ internal static class ExampleLoader
     {
         TextOptions said = options.Data.Text;
         TextExamples data = TextExamples.Read(given ?? said.File ?? throw new MalformedInputException("data.text.file",
-            "the setting is missing. Name a text file or a folder of text files, or pass it with --data."), said);
+            "the setting is missing. Specify a text file or a folder of text files, or pass it with --data."), said);
         return Drawn(options, data.Examples, options.Data.TestShare, data.Keys) with { ClassNames = data.Alphabet.Names, Notes = data.Notes };
     }
 
@@ -123,8 +123,8 @@ internal static class ImageLoader
 
     /// <exception cref="MalformedInputException">No directory is configured or passed as an argument.</exception>
     public static string DirectoryOf(DataOptions data, string? given = null) => given ?? data.Pictures.Directory
-        ?? throw new MalformedInputException("data.pictures.directory", "the setting is missing. Name the image folder, which "
-            + "has one subfolder per class, or pass it with --data.");
+        ?? throw new MalformedInputException("data.pictures.directory", "the setting is missing. Specify the image folder, "
+            + "which has one subfolder per class, or pass it with --data.");
 
     internal static SiteExamples Load(FederationOptions options, string? dataDirectory)
     {

@@ -193,8 +193,8 @@ internal static class FederatedTaskFactory
             isCsv ? options.Data.Csv.PathIn(dataDirectory) : $"data.source = {options.Data.Source.ToString().ToLowerInvariant()}",
             $"{(options.Data.IsTable ? $"column \"{options.Data.Label}\" has" : "the data have")} {examples.ClassCount} {(isOne ? "class" : "classes")}; "
             + (isOne
-                ? "classification needs two or more. Name another column in data.csv.label, or set data.csv.regression = true "
-                    + "if it is a number."
+                ? "classification needs two or more. Specify another column in data.csv.label, or set data.csv.regression = "
+                    + "true if it is a number."
                 : "model.kind = logistic supports only 2. Set model.kind = softmax or mlp."));
     }
 

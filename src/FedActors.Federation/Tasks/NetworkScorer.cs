@@ -17,7 +17,7 @@ internal sealed class NetworkScorer : IDisposable
     public static NetworkScorer Open(string file, ModelArchitecture? architecture, Schema schema, FederationOptions? run)
     {
         FederationOptions options = run ?? FederationReader.ReadText(architecture is null
-            ? throw new MalformedInputException(file, "this model needs your script or module, and the model file does not "
+            ? throw new MalformedInputException(file, "this model needs your script or module, but the model file does not "
                 + "identify it. Specify the configuration used for training with --config FILE.conf.")
             : $"model {{ kind = {architecture.Kind}{(architecture.Layers is null ? "" : $", layers = [{string.Join(", ", architecture.Layers.Select(layer => $"\"{layer}\""))}]")} }}, data {{ source = declared, declared {{ picture = [{string.Join(", ", schema.Picture!.ToArray())}], classes = {schema.OutputCount} }} }}", file);
         TrainerProcesses processes = ProcessTask.Start(options, schema.Picture, schema.FeatureCount, schema.OutputCount);

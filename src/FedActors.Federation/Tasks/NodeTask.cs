@@ -62,7 +62,7 @@ internal sealed record NodeTask(
             throw new MalformedInputException(
                 options.Centre is null ? $"node number {part}" : $"node.centre = {part}",
                 $"data.centres is {parts}, so only parts 0 to {parts - 1} exist. Set data.centres to the same number of parts "
-                + "on all nodes, or name a part in node.centre.");
+                + "on all nodes, or specify a part in node.centre.");
         }
 
         federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };

@@ -17,8 +17,8 @@ internal static class ProcessTask
     {
         DataSource.None => null,
         DataSource.Declared => throw new MalformedInputException("data.source = declared",
-            "this source is only for seed nodes, and a run needs data to train on. Name a source with examples, or set "
-            + "data.source = none if the script loads its own."),
+            "this source is only for seed nodes, but a run needs data to train on. Specify a source with examples, or set "
+            + "data.source = none if the script loads its own data."),
         _ => ExampleLoader.Load(options, dataDirectory),
     }, secrets);
 
@@ -122,7 +122,7 @@ internal static class ProcessTask
             $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
             "a seed node runs no script, so it needs a file with the initial model and its parameter names and shapes. Create "
             + "the file on the machine that has the script, with \"fedactors model first CONFIGURATION --to "
-            + "first.safetensors\", and name it in model.from.");
+            + "first.safetensors\", and specify it in model.from.");
         return SeedTask.Of(options, from.Open());
     }
 
@@ -168,7 +168,7 @@ internal static class ProcessTask
                 "a file written by torch.jit.script(model).save(...)")),
             ModelKind.Module => TorchProgram.CommandFor(
                 options, "module", FileOf("model.assembly", options.Model.Assembly, "the .dll that contains your module"),
-                options.Model.Class ?? throw new MalformedInputException("model.class", "the setting is missing. Name the "
+                options.Model.Class ?? throw new MalformedInputException("model.class", "the setting is missing. Specify the "
                     + "class of your module, for example class = MyNetworks.Small.")),
             ModelKind.Cnn => TorchProgram.CommandFor(options, ["cnn", .. options.Model.Layers]),
             _ => TorchProgram.CommandFor(options, SettingType.Kebab(options.Model.Kind)),
@@ -178,9 +178,9 @@ internal static class ProcessTask
     }
 
     private static string FileOf(string setting, string? file, string wanted) =>
-        file is null ? throw new MalformedInputException(setting, $"the setting is missing. Name {wanted}.")
+        file is null ? throw new MalformedInputException(setting, $"the setting is missing. Specify {wanted}.")
         : File.Exists(file) ? file
-        : throw new MalformedInputException(setting, $"{file} does not exist. Name {wanted}, relative to the configuration "
+        : throw new MalformedInputException(setting, $"{file} does not exist. Specify {wanted}, relative to the configuration "
             + "file.");
 
     private static TrainerCommand ScriptOf(FederationOptions options)

@@ -78,7 +78,8 @@ internal static class PropertiesText
                 var digits = text.AsSpan(i + 1, Math.Min(4, text.Length - i - 1));
                 if (digits.Length < 4
                     || !ushort.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code))
-                    throw new HoconException(origin, "", "found \\u without four hexadecimal digits; write for example \\u00e9.");
+                    throw new HoconException(origin, "", "found \\u without four hexadecimal digits; write an escape such as "
+                        + "\\u00e9.");
                 plain.Append((char)code);
                 i += 4;
                 continue;

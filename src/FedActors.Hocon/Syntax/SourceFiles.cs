@@ -21,7 +21,7 @@ internal sealed class SourceFiles(HoconParseOptions options)
     {
         var origin = new HoconOrigin(path, 0, 0);
         if (path.Length == 0 || path.Contains('\0'))
-            throw new HoconException(origin, "", "found an empty or invalid file name; give the path of a .conf file.");
+            throw new HoconException(origin, "", "found an empty or invalid file name; specify the path of a .conf file.");
         return Load(path, Path.GetFullPath(path), KeyPath.Root, origin)
             ?? throw new HoconException(origin, "",
                 "the file does not exist; check the path, which is relative to the current folder.");

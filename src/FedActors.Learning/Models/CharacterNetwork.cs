@@ -23,7 +23,7 @@ internal sealed class CharacterNetwork : BuiltInNetwork
     public static CharacterNetwork For(int characters) => characters >= 2 ? new CharacterNetwork(characters)
         : throw new ArgumentException(
             "the model predicts the next character and needs two or more classes, one per character, but the examples have no "
-            + "classes. Use text as data, or model.kind = mlp");
+            + "classes. Use a text data set, or model.kind = mlp");
 
     /// <summary>
     /// Returns null if all values are valid character codes; otherwise, an error message without a final full stop.
@@ -35,7 +35,7 @@ internal sealed class CharacterNetwork : BuiltInNetwork
             if (!(value >= 0 && value < Characters && value == MathF.Floor(value)))
             {
                 return $"the model reads character codes from 0 to {Characters - 1}, one per class, but the examples contain "
-                    + $"the value {value}. Use text as data, or model.kind = mlp";
+                    + $"the value {value}. Use a text data set, or model.kind = mlp";
             }
         }
 

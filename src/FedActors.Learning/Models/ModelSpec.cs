@@ -149,8 +149,11 @@ internal sealed class ModelSpec
         };
         if (!fits)
         {
-            string found = examples.IsClassification ? $"labels of {examples.ClassCount} classes" : $"{examples.TargetCount} regression targets";
-            throw new ArgumentException($"The model's loss is {Loss} and needs {needed}; the examples have {found}.", nameof(examples));
+            string found = examples.IsClassification
+                ? $"class labels for {examples.ClassCount} classes"
+                : $"{examples.TargetCount} regression targets";
+            throw new ArgumentException(
+                $"The model's loss function, {Loss}, needs {needed}; the examples have {found}.", nameof(examples));
         }
     }
 

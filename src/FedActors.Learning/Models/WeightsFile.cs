@@ -79,7 +79,7 @@ internal sealed class WeightsFile
         {
             throw new MalformedInputException(
                 Path,
-                    $"{(chosen.Length == 0 ? "it has no tensor to train" : "it was written for a different set of trained tensors")}. "
+                    $"{(chosen.Length == 0 ? "it has no trainable tensors" : "it was written for a different set of trained tensors")}. "
                     + "Write it with \"fedactors model first\" and the run's training.parameters.");
         }
 

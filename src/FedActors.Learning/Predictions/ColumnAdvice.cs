@@ -16,7 +16,8 @@ internal sealed class ColumnAdvice(Table table)
         string key = Wording.Key(name);
         return Missing(name, (table.Layout.Names.FirstOrDefault(known => Wording.Key(known).Split(' ').Contains(key)) ?? Wording.Nearest(name, table.Layout.Names)) is { } near
             ? $"Did you mean \"{near}\"? If so, use --keep "
-                + $"{(!ArePlain(near) ? "with this name" : near.Contains(' ', StringComparison.Ordinal) ? $"'{near}'" : near)}." : "Name one of these in --keep.");
+                + $"{(!ArePlain(near) ? "with this name" : near.Contains(' ', StringComparison.Ordinal) ? $"'{near}'" : near)}." :
+                    "Specify one of these columns in --keep.");
     }
 
     /// <summary>

@@ -70,7 +70,7 @@ internal sealed class RowEncoder
 
             if (_unknown.Count > 0)
             {
-                notes.Add($"{Count(_unknown.Values.Sum(), "value")} unknown to the model treated as missing: "
+                notes.Add($"{Count(_unknown.Values.Sum(), "value")} unknown to the model and treated as missing: "
                     + Named(_unknown.OrderByDescending(word => word.Value).Select(word => $"{word.Key.Column} \"{Cells.Shorten(word.Key.Value)}\" {word.Value}"))
                     + Spelling());
             }

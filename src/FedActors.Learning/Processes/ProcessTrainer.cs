@@ -76,7 +76,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         : local.ClassWeights is not { } weights ? null
         : examples is not null ? ClassWeighting.FlawOf(weights, examples, local)
         : weights.IsBalanced ? "training.class-weights = balanced needs the class counts, but the script loads its own "
-            + "examples. Give a weight for each class" : null;
+            + "examples. Specify a weight for each class" : null;
 
     private byte[] SecretFor(TrainingTask task)
     {

@@ -11,11 +11,11 @@ internal static class ClassWeighting
         : !examples.IsClassification ? "training.class-weights is set, but this site's examples have regression targets, not "
             + "classes. Remove the setting"
         : weights.IsBalanced && local.ExamplePrivacy is not null
-            ? "training.class-weights = balanced depends on the class counts, which example privacy hides. Give a weight for "
-                + "each class, or remove it"
+            ? "training.class-weights = balanced depends on the class counts, which example privacy hides. Specify a weight "
+                + "for each class, or remove the setting"
         : !weights.IsBalanced && weights.Numbers.Count != examples.ClassCount
-            ? $"training.class-weights has {weights.Numbers.Count} weights, but there are {examples.ClassCount} classes. Give "
-                + "one weight per class"
+            ? $"training.class-weights has {weights.Numbers.Count} weights, but there are {examples.ClassCount} classes. "
+                + "Specify one weight per class"
         : null;
 
     /// <summary>

@@ -198,7 +198,7 @@ public sealed class FederatedTaskFactoryTests
 
         Assert.StartsWith(directory["a.csv"], error.Message);
         Assert.Contains("column \"y\" has 1 class; two or more are needed", error.Message);
-        Assert.Contains("Name another column in data.csv.label", error.Message);
+        Assert.Contains("Specify another column in data.csv.label", error.Message);
     }
 
     [Fact]

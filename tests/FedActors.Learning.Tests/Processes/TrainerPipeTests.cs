@@ -32,7 +32,7 @@ public sealed class TrainerPipeTests
         using var input = new MemoryStream(head);
 
         IOException refused = Assert.Throws<IOException>(() => new TrainerPipe(input, Stream.Null).Read());
-        Assert.Contains("7000000000 values, and the limit is 2140000000", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("7000000000 values, but the limit is 2140000000", refused.Message, StringComparison.Ordinal);
     }
 
     private sealed class CountingStream : MemoryStream

@@ -92,7 +92,8 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
         if (!best.HasLabel && best.Wanted == 0 && sheets.Find(sheet => sheet.HasLabel).Name is { } hidden)
         {
             throw new MalformedInputException(source,
-                $"only the hidden sheet \"{hidden}\" has the column \"{options.Label}\". If it is the table, name it in data.csv.sheet.");
+                $"only the hidden sheet \"{hidden}\" has the column \"{options.Label}\". If it is the table, specify it in "
+                + "data.csv.sheet.");
         }
 
         Found = best.Name == first ? null : best.Name;

@@ -41,7 +41,7 @@ internal static partial class ParquetFolder
         if (!files[true].Any())
         {
             string found = files[false].Any() ? $"; it contains {Cells.List(files[false])}" : "";
-            throw new MalformedInputException(folder, $"the folder contains no Parquet files{found}. Name one table, or a "
+            throw new MalformedInputException(folder, $"the folder contains no Parquet files{found}. Specify one table, or a "
                 + "folder of Parquet parts.");
         }
 

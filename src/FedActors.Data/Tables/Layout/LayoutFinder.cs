@@ -42,7 +42,7 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         if (!isHeader && first > 0 && options.HasHeader is null)
         {
             throw new MalformedInputException(source,
-                $"line {rows[0].Line} has {rows[0].Length} fields and the rows below it have {_width}. Quote fields that "
+                $"line {rows[0].Line} has {rows[0].Length} fields, but the rows below it have {_width}. Quote fields that "
                 + "contain the delimiter, such as numbers with a decimal comma, or remove the lines above the header.");
         }
 
