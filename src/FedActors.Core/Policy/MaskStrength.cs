@@ -35,8 +35,8 @@ public sealed record MaskStrength
         if (setting.IsMasked && !new GraphParameters(setting.Degree, setting.Threshold).Withstands(setting.CohortMax, CollusionMin))
         {
             return ($"with {setting.Degree} neighbours per site, {colluders} colluders among {setting.CohortMax} sites could "
-                + $"hold {setting.Threshold} shares of a secret or surround this site",
-                $"this only with a probability below 2^-{GraphParameters.SigmaDefault}");
+                + $"hold {setting.Threshold} shares of a secret or be all of this site's neighbours",
+                $"that risk only if its probability is below 2^-{GraphParameters.SigmaDefault}");
         }
 
         if (setting.IsMasked && setting.Degree < Math.Min(NeighboursMin, setting.CohortMax - 1))

@@ -98,7 +98,8 @@ public sealed record SitePolicy
 
     internal PolicyRefusal? JudgeName(string run) =>
         Runs.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, run, ignoreCase: false)) ? null : new PolicyRefusal(
-            "runs", $"run {run}: its name is not listed; this site allows {(Runs.Count == 0 ? "no run at all: name some in policy.runs" : string.Join(", ", Runs))}");
+            "runs", $"run {run}: its name is not listed; this site allows "
+                + $"{(Runs.Count == 0 ? "no run at all: add the allowed runs to policy.runs" : string.Join(", ", Runs))}");
 
     private PolicyRefusal? JudgeTransport(RunTerms terms, bool isMasked, MaskPlan? masks) =>
         EncryptionRequired && !isMasked ? Refusal("encryption-required", terms, "its updates are not masked", "masked updates")

@@ -104,7 +104,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         if (!memory.Begin(run, task.TrainedFor, perDay, task.TrainedFrom, task.After is not null))
         {
             return new PolicyRefusal(
-                "rounds-per-day", $"run {run}: today's limit of {perDay} rounds is reached, or the round could not be recorded");
+                "rounds-per-day", $"run {run}: today's limit of {perDay} rounds has been reached, or the round could not be "
+                    + "recorded");
         }
 
         // Record the commit again, because the earlier call has no effect if the site has only just joined the run.

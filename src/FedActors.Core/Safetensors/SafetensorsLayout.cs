@@ -66,7 +66,8 @@ internal sealed class SafetensorsLayout : UpdateLayout
         if (header.Entries is not [{ Name: RingTensor, Dtype: SafetensorsDtype.U32 } only] || only.Shape is not [var elements] || elements < (ulong)least || elements > (ulong)most)
         {
             throw new SafetensorsException(SafetensorsFault.ShapeMismatch,
-                $"a masked update is one tensor '{RingTensor}' of {least} elements{(most > least ? " or more" : "")}, U32; this file has "
+                $"a masked update must be a single U32 tensor '{RingTensor}' of {least} "
+                + $"elements{(most > least ? " or more" : "")}; this file has "
                 + (header.Entries is [{ } other] ? $"'{other.Name}' with the shape [{string.Join(", ", other.Shape)}], {other.Dtype.Text()}." : $"{header.Entries.Count} tensors."));
         }
 
@@ -81,7 +82,8 @@ internal sealed class SafetensorsLayout : UpdateLayout
         if (header.Entries is not [{ Name: SumTensor, Dtype: SafetensorsDtype.I64, Shape: [var elements] } only] || elements != (ulong)length / RegionBody.PerElement || length > Array.MaxLength)
         {
             throw new SafetensorsException(
-                SafetensorsFault.ShapeMismatch, $"a region sends the model's tensors, or one tensor '{SumTensor}' of {length / RegionBody.PerElement} elements, I64; this file has neither.");
+                SafetensorsFault.ShapeMismatch, "a region must send either the model's tensors or a single I64 tensor "
+                    + $"'{SumTensor}' of {length / RegionBody.PerElement} elements; this file has neither.");
         }
 
         return new SafetensorsLayout([new Place(0, (int)length, header.DataOffset + (long)only.Begin, SafetensorsDtype.U32)], header.DataOffset, (int)length);

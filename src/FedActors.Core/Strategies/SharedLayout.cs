@@ -29,7 +29,8 @@ internal static class SharedLayout
     {
         int vectors = Math.Max(1 + strategy.SharedVectors.Count, strategy.ServerVectors.Count);
         int most = (ModelShape.DimensionMax - strategy.SharedNumbers.Count) / vectors;
-        return model.Dimension <= most ? null : $"the model has {model.Dimension} values, and the limit for this strategy is {most}";
+        return model.Dimension <= most ? null : $"the model has {model.Dimension} values, but the limit for this strategy is "
+            + $"{most}";
     }
 
     /// <summary>Returns a vector that contains the model, followed by zeros for the strategy's shared data.</summary>

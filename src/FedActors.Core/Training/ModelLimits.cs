@@ -18,7 +18,7 @@ internal static class ModelLimits
         {
             throw new MalformedInputException(
                 $"run {run.RunId}",
-                $"the model has {dimension} values, and a region can sum at most {RegionValuesMax}. Connect the region's sites "
+                $"the model has {dimension} values, but a region can sum at most {RegionValuesMax}. Connect the region's sites "
                 + $"directly to the parent run's seed nodes.");
         }
 

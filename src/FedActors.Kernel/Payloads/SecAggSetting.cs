@@ -250,7 +250,7 @@ public sealed record SecAggSetting
                 ? new(SecAggRule.Threshold, $"The threshold is {Threshold} of {Degree} neighbours; it must be from 2 to "
                     + $"{Degree}, because a single share must not reveal a secret.")
             : ColludersMax < 0 || ((Degree == CohortMax - 1 || !IsMasked) && Threshold <= ColludersMax)
-                ? new(SecAggRule.Threshold, $"The threshold is {Threshold} and {ColludersMax} clients may collude, so they "
+                ? new(SecAggRule.Threshold, $"The threshold is {Threshold}, but {ColludersMax} clients may collude, so they "
                     + "could reconstruct a secret. Raise the threshold above the number of colluders.")
             : ParticipantsMin > CohortMax || least > CohortMax || SurvivorsMin < ColludersMax + 2
                 ? new(SecAggRule.TooFew, $"A minimum of {SurvivorsMin} survivors with threshold {Threshold} and {ColludersMax} "

@@ -17,8 +17,8 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
         Cohort.Count == 0 || Cohort.Zip(Cohort.Skip(1)).Any(pair => pair.First.Value >= pair.Second.Value)
             ? "The cohort of a computation must list one or more sites, each once and in ascending order."
         : IsMasked && Cohort.Count < SecAggSetting.CohortMin
-            ? $"Secure aggregation needs {SecAggSetting.CohortMin} or more sites, and there are {Cohort.Count}: each site could "
-                + "derive the other's answer from the sum. Add a site, or set aggregation.encryption = none."
+            ? $"Secure aggregation needs {SecAggSetting.CohortMin} or more sites, but the computation has only {Cohort.Count}: "
+                + "each site could derive the other's answer from the sum. Add a site, or set aggregation.encryption = none."
         : null;
 
     /// <summary>Returns the metadata for the given query, as sent in tasks before the masking keys have been agreed.</summary>

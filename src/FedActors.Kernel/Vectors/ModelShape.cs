@@ -114,7 +114,8 @@ public sealed class ModelShape : IEquatable<ModelShape>
         if (dimension > DimensionMax)
         {
             throw new ArgumentException(
-                $"The model has {dimension} values or more, and the limit is {DimensionMax}. Train fewer tensors, such as LoRA adapters.");
+                $"The model has {dimension} values or more, but the limit is {DimensionMax}. Train fewer tensors, such as LoRA "
+                + "adapters.");
         }
     }
 }

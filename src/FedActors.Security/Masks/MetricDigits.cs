@@ -70,8 +70,8 @@ internal static class MetricDigits
             }
             else if (same.Count() < SitesMin)
             {
-                left ??= $"\"{same.Key.Name}\" is withheld: a masked total needs {SitesMin} sites, and {same.Count()} reported it. "
-                    + "Check the other sites' test data and node.policy.";
+                left ??= $"\"{same.Key.Name}\" is withheld: a masked total needs {SitesMin} sites, but only {same.Count()} "
+                    + "reported it. Check the other sites' test data and node.policy.";
             }
             else
             {

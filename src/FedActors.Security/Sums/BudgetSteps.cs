@@ -38,7 +38,7 @@ internal sealed class BudgetSteps(RoundMachine round, ClientPrivacy options)
         double epsilon = charged.Standing.Epsilon;
         if (epsilon > options.EpsilonMax)
         {
-            round.Fail($"the attempts at this round have spent the privacy budget: epsilon {epsilon:0.####} of "
+            round.Fail($"the attempts to complete this round have spent the privacy budget: epsilon {epsilon:0.####} of "
                 + $"{options.EpsilonMax:0.####}");
             return false;
         }

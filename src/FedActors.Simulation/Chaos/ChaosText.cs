@@ -56,7 +56,7 @@ internal static class ChaosText
         LeadershipEvent.SteppedDown down => $"stepped down in epoch {down.Epoch}: {down.Reason}",
         LeadershipEvent.Followed followed => $"follows {followed.Leader.Name} in epoch {followed.Epoch}",
         LeadershipEvent.LeaderLost lost => $"lost the leader of epoch {lost.Epoch}: {lost.Reason}",
-        LeadershipEvent.StoreLost lost => $"lost the store: {lost.Reason}",
+        LeadershipEvent.StoreLost lost => $"lost its connection to the store: {lost.Reason}",
         LeadershipEvent.StoreBack => "reconnected to the store",
         LeadershipEvent.Waits waits => $"will not claim the lease for {waits.Wait.TotalSeconds:0.#} s: {waits.Reason}",
         _ => happened.ToString(),
@@ -74,7 +74,7 @@ internal static class ChaosText
         RunEvent.MemberLeft left => $"{left.Client} {left.Incarnation} left: {left.Reason}; {left.Members} members",
         RunEvent.WaitingForMembers { Missing: { } missing } => $"waiting for {string.Join(", ", missing)}",
         RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} sites available, {waiting.Needed} needed",
-        RunEvent.ClientsInvited invited => $"version {invited.Plan.Round} has selected {invited.Plan.Slots.Count} sites",
+        RunEvent.ClientsInvited invited => $"{invited.Plan.Slots.Count} sites were selected for version {invited.Plan.Round}",
         RunEvent.UpdateLate late => $"late update of {late.Client} for {late.Key}: {(late.Counted ? "counted" : "refused")}",
         _ => happened.ToString(),
     };

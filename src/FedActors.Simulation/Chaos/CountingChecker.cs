@@ -20,7 +20,8 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
                 (int Round, int Client) work = (update.TrainedFor.Value, update.Client.Value);
                 Require(
                     "counted-once", counted.TryAdd(work, record.Round.Value),
-                    $"the work of {update.Client} for round {work.Round} counts in round {counted[work]} and in round {record.Round}");
+                    $"the work of {update.Client} for round {work.Round} was counted in both round {counted[work]} and round "
+                    + $"{record.Round}");
                 CheckBelongs(record, update);
             }
 

@@ -18,7 +18,8 @@ internal sealed class SharedBudgetChecker : WorldChecker
                 if (happened is RunEvent.RoundStarted)
                 {
                     SimulatedRun? holder = EarlierRunsOfPopulation(run).FirstOrDefault(other => other.End is null);
-                    Require("population-takes-turns", holder is null, $"run {run.Name} starts a round before run {holder!.Name} has ended");
+                    Require("population-takes-turns", holder is null, $"run {run.Name} started a round before run "
+                        + $"{holder!.Name} had ended");
                 }
             };
         }

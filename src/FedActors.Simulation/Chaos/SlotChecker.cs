@@ -57,13 +57,13 @@ internal sealed class SlotChecker : WorldChecker
         site.Running.Add(run, Now);
         Require(
             "slots-not-exceeded", site.Running.Count <= Cluster.Options.TrainingSlots,
-            $"{site.Id} trains {site.Running.Count} tasks at once; it has {Cluster.Options.TrainingSlots} slots");
+            $"{site.Id} is training {site.Running.Count} tasks at once, but it has only {Cluster.Options.TrainingSlots} slots");
         foreach (Wait wait in site.Waiting)
         {
             Require(
                 "no-run-starves", wait.Overtaken[run] <= site.LastTask[wait.Run] + ReservationMax,
-                $"{site.Id} starts another task of run {Cluster.Runs[run].Name}, which has trained for "
-                    + $"{wait.Overtaken[run].TotalSeconds} s while run {Cluster.Runs[wait.Run].Name} waited");
+                $"{site.Id} started another task of run {Cluster.Runs[run].Name}, which had already trained for "
+                + $"{wait.Overtaken[run].TotalSeconds} s while run {Cluster.Runs[wait.Run].Name} waited");
         }
     }
 

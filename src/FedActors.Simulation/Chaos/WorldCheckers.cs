@@ -97,7 +97,7 @@ internal sealed class ModelChecker : WorldChecker
 
     private void RequireModel(RoundRecord record) => Require(
         "committed-model-is-there", Run.Models.Find(record.NextModel) is not null,
-        $"round {record.Round} is committed; its model {record.NextModel.Short} is not in the store");
+        $"round {record.Round} is committed, but its model {record.NextModel.Short} is not in the store");
 }
 
 /// <summary>

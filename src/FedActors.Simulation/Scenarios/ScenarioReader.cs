@@ -110,8 +110,8 @@ internal static class ScenarioReader
     private static void RefuseRegions(ConfigSection section, ClusterOptions cluster, int centres)
     {
         string? flaw = cluster.Regions == 0 ? null
-            : cluster.OnDemand ? "with membership.on-demand = true no site state is kept between tasks, and a region needs "
-                + "that state; remove one of the two settings"
+            : cluster.OnDemand ? "with membership.on-demand = true no site state is kept between tasks, although a region "
+                + "needs that state; remove one of the two settings"
             : cluster.Regions > Math.Min(centres, cluster.Run.CohortSize) ? "each region needs at least one selected site, and "
                 + $"run.cohort selects {cluster.Run.CohortSize} of {centres} sites; use fewer regions or a larger cohort"
             : RegionOptions.ValidateSums(cluster.Run);

@@ -46,17 +46,17 @@ internal static class SimulatedQueries
     private static (string Setting, string Error)? Validate(ClusterOptions world, SimulatedComputation computation) =>
         world.OnDemand ? ("membership.on-demand", "an analysis needs the same sites in every round; remove the setting.")
         : world.Attack.Kind != AttackKind.None
-            ? ("faults.attack", "attacks change model updates, and an analysis has none; remove the setting.")
+            ? ("faults.attack", "attacks change model updates, which an analysis does not have; remove the setting.")
         : world.Faults.Any(fault => fault.Kind == FaultKind.CentrePoison)
             || world.Script.Any(fault => fault.Kind == FaultKind.CentrePoison)
-            ? ("faults.script", "centre-poison changes a model update, and an analysis has none; remove that fault.")
+            ? ("faults.script", "centre-poison changes a model update, which an analysis does not have; remove that fault.")
         : world.Regions > computation.Sites
             ? ("cluster.regions", $"found {world.Regions}, but there are only {computation.Sites} sites.")
         : computation.IsMasked && world.Regions > 0
             && Math.Min(world.Regions, computation.Sites / world.Regions) < SecAggSetting.CohortMin
             ? ("cluster.regions",
                 $"secure aggregation needs {SecAggSetting.CohortMin} or more regions with {SecAggSetting.CohortMin} or more "
-                + $"sites each, and there are {computation.Sites} sites in {world.Regions} regions. Change either number, or "
+                + $"sites each, but there are {computation.Sites} sites in {world.Regions} regions. Change either number, or "
                 + "set aggregation.encryption = none.")
         : null;
 
