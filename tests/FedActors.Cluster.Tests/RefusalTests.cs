@@ -119,7 +119,7 @@ public sealed class RefusalTests
         }
 
         Assert.Equal("quick", await remote.Ask<string>("quick", Patience, Cancellation));
-        const string reason = "node b exceeds the limit of 8 MB or 8000 messages per second that a seed node accepts from one cluster member: it is slowed down.";
+        const string reason = "node b exceeds the limit of 8 MB or 8000 messages per second that a seed node accepts from one cluster member: the sender is being throttled.";
         Assert.Contains(reason, seed.Refusals);
         Assert.Contains(Waiting(toFlooder), told => told.Kind == FrameKind.Refused && told.Reason == reason);
         Assert.Empty(honest.Refusals);
@@ -145,7 +145,7 @@ public sealed class RefusalTests
         }
 
         Assert.True(await heard.Task.WaitAsync(TimeSpan.FromMinutes(1), Cancellation));
-        Assert.All(centre.Refusals, refusal => Assert.Contains("it is slowed down", refusal, StringComparison.Ordinal));
+        Assert.All(centre.Refusals, refusal => Assert.Contains("the sender is being throttled", refusal, StringComparison.Ordinal));
     }
 
     [Fact]

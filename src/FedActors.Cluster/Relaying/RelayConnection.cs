@@ -44,7 +44,7 @@ internal sealed class RelayConnection : IChannelEnd
             _relay.Refuse(this, Reasons.RateLimited, $"{Peer} exceeds the limit of {InboundLimiter.BytesPerSecond / 1_000_000} "
                 + $"MB or {InboundLimiter.BytesPerSecond / InboundLimiter.FrameBytes} messages per second that a seed node "
                 + "accepts from one cluster member: "
-                + $"{(isKept ? "it is slowed down" : "excess messages are dropped while the sender ignores flow control")}.");
+                + $"{(isKept ? "the sender is being throttled" : "excess messages are dropped while the sender ignores flow control")}.");
         }
     }
 

@@ -23,7 +23,7 @@ internal static class SelectionGuard
             ReadOnlySpan<byte> name = ProtoField.TryRead(fields.Bytes, element) ? element[2].Of(fields.Bytes) : default;
             if (name.IsEmpty || name.IndexOfAny("*?"u8) >= 0)
             {
-                return "sent a message to a wildcard selection; name a single actor";
+                return "sent a message to a wildcard selection; specify a single actor";
             }
 
             path.Add((byte)'/');

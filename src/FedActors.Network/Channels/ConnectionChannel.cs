@@ -49,7 +49,7 @@ internal sealed record ConnectionChannel(ChannelQueue Outgoing, IChannelEnd End)
             (count, isWhole, empty) = (count + part.Count, part.EndOfMessage, part.Count == 0 ? empty + 1 : empty);
             if (dropped > DroppedBytesMax)
             {
-                throw new WireException(Reasons.TooLarge, $"a cluster channel frame has not ended after {DroppedBytesMax} "
+                throw new WireException(Reasons.TooLarge, $"a cluster channel frame is still incomplete after {DroppedBytesMax} "
                     + $"bytes; the limit is {FrameBytesMax}.");
             }
 

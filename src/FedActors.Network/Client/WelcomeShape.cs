@@ -50,9 +50,9 @@ internal static class WelcomeShape
                     + "model.from."
             : $"run '{terms.RunId}' trains a model with the tensors {Short(run)}; this node is set up for {Short(own)}. "
                 + (fit?.Advice(SharedLayout.ModelOf(run))
-                ?? "Give the node the same model section as the seed node. A seed node with declared data must declare the "
-                    + "same number of features (the last dimension of the first tensor) and classes (the length of the last "
-                    + "tensor) as the nodes' data.");
+                ?? "Give the node the same model section as the seed node. If the seed node's settings declare the data's "
+                    + "dimensions, they must specify the same number of features (the last dimension of the first tensor) and "
+                    + "classes (the length of the last tensor) as the nodes' data.");
     }
 
     /// <summary>

@@ -32,8 +32,8 @@ internal static class AuthorityKeys
         bool isEncrypted = text.Contains(Encrypted, StringComparison.Ordinal);
         if (isEncrypted && passphrase is null)
         {
-            throw new MalformedInputException(path, "the key is protected by a passphrase. Set it in the environment variable "
-                + $"{CertificateAuthority.PassphraseVariable}.");
+            throw new MalformedInputException(path, "the key is protected by a passphrase. Set the passphrase in the "
+                + $"environment variable {CertificateAuthority.PassphraseVariable}.");
         }
 
         ECDsa key = ECDsa.Create();

@@ -191,20 +191,20 @@ internal sealed class CertificateAuthority
     {
         if (File.Exists(directory))
         {
-            throw new ArgumentException($"{directory} is a file; name a directory for the authority.");
+            throw new ArgumentException($"{directory} is a file; specify a directory for the authority.");
         }
 
         if (File.Exists(Path.Combine(directory, AuthorityIndex.FileName)))
         {
             throw new ArgumentException($"{directory} already holds the certificate authority of "
-                + $"'{AuthorityIndex.Read(directory).Federation}'. Name a new directory, or use `fedactors provision rotate` to "
-                + "give that authority a new root.");
+                + $"'{AuthorityIndex.Read(directory).Federation}'. Specify a new directory, or use `fedactors provision rotate` "
+                + "to give that authority a new root.");
         }
 
         if (System.IO.Directory.Exists(directory) && System.IO.Directory.EnumerateFileSystemEntries(directory).FirstOrDefault(entry => Path.GetFileName(entry) != AuthorityLock.FileName) is { } entry)
         {
-            throw new ArgumentException($"{directory} is not empty (it contains {Path.GetFileName(entry)}). Name a new or empty "
-                + "directory for the authority.");
+            throw new ArgumentException($"{directory} is not empty (it contains {Path.GetFileName(entry)}). Specify a new or "
+                + "empty directory for the authority.");
         }
     }
 

@@ -25,8 +25,8 @@ internal sealed class CertificateTrust : ISiteTrust
     {
         ArgumentNullException.ThrowIfNull(kit);
         using ECDsa? key = kit.Certificate.GetECDsaPrivateKey();
-        flaw = key is null ? $"the key of {kit.Identity} is not an elliptic curve key, so it cannot take part in runs with "
-            + "secure aggregation. Have the kit reissued with a P-256 key."
+        flaw = key is null ? $"the key of {kit.Identity} is not an elliptic curve key, so the node cannot take part in runs "
+            + "with secure aggregation. Have the kit reissued with a P-256 key."
             : kit.Certificate.RawDataMemory.Length > WireLimits.CertificateBytesMax
                 ? $"the certificate of {kit.Identity} is {kit.Certificate.RawDataMemory.Length} bytes long; secure aggregation "
                     + $"allows at most {WireLimits.CertificateBytesMax}. Have the kit reissued."

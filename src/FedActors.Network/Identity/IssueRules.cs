@@ -27,7 +27,8 @@ internal static class IssueRules
         IReadOnlyList<IssuedCertificate> earlier = index.Of(order.Name);
         if (earlier.FirstOrDefault(certificate => certificate.Role != order.Role) is { } other)
         {
-            throw new ArgumentException($"'{order.Name}' is the name of a {PeerUrn.Word(other.Role)}; a name belongs to one role. Choose another name for the {PeerUrn.Word(order.Role)}.");
+            throw new ArgumentException($"'{order.Name}' is the name of a {PeerUrn.Word(other.Role)}; a name can be used for "
+                + $"only one role. Choose another name for the {PeerUrn.Word(order.Role)}.");
         }
 
         if (earlier.LastOrDefault(certificate => certificate.IsInForce(now)) is { } present)
@@ -59,8 +60,8 @@ internal static class IssueRules
     {
         if (index.Certificates.FirstOrDefault(certificate => certificate.PublicKey == publicKey && certificate.Name != name) is { } other)
         {
-            throw new ArgumentException($"the key in the request belongs to '{other.Name}'; every site must create its own with "
-                + "`fedactors provision request`.");
+            throw new ArgumentException($"the key in the request belongs to '{other.Name}'; every site must create its own key "
+                + "with `fedactors provision request`.");
         }
 
         if (index.Certificates.FirstOrDefault(certificate => certificate.PublicKey == publicKey && certificate.RevokedAt is not null) is { } revoked)

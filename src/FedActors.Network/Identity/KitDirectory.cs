@@ -19,14 +19,14 @@ internal static class KitDirectory
     {
         if (File.Exists(directory))
         {
-            throw new ArgumentException($"--to is {directory}, which is a file; name a directory.");
+            throw new ArgumentException($"--to is {directory}, which is a file; specify a directory.");
         }
 
         if (Directory.Exists(directory)
             && Directory.EnumerateFileSystemEntries(directory).Select(entry => Path.GetFileName(entry)).FirstOrDefault(name => name is not (SiteKit.KeyFile or SigningRequest.FileName)) is { } other)
         {
-            throw new ArgumentException($"--to is {directory}, which already contains {other}. Name a new or empty directory; "
-                + "`fedactors provision renew` renews a kit in place.");
+            throw new ArgumentException($"--to is {directory}, which already contains {other}. Specify a new or empty "
+                + "directory; `fedactors provision renew` renews a kit in place.");
         }
     }
 
@@ -51,12 +51,13 @@ internal static class KitDirectory
         if (signingRequest is null)
         {
             throw new ArgumentException($"--to is {directory}, which contains a key from `fedactors provision request`. Pass "
-                + $"--csr {Path.Combine(directory, SigningRequest.FileName)}, or name a new directory.");
+                + $"--csr {Path.Combine(directory, SigningRequest.FileName)}, or specify a new directory.");
         }
 
         if (!PrivateKeys.IsKeyOf(File.ReadAllText(path), SigningRequest.Read(signingRequest)))
         {
-            throw new MalformedInputException(path, "this key is not the one that the request was made with. Put the kit into the directory where `fedactors provision request` made the request, or into a new one.");
+            throw new MalformedInputException(path, "this key does not match the signing request. Write the kit to the "
+                + "directory in which `fedactors provision request` created the request, or to a new directory.");
         }
     }
 
@@ -99,7 +100,7 @@ internal static class KitDirectory
         PeerIdentity? present = ReadIdentity(path);
         if (present is null || present.Federation != federation || present.Role != entry.Role || present.Name != entry.Name)
         {
-            throw new ArgumentException($"--to is {directory}, and {SiteKit.CertificateFile} there is "
+            throw new ArgumentException($"--to is {directory}, but the {SiteKit.CertificateFile} in that directory is "
                 + $"{(present is null ? "not a FedActors certificate" : $"that of {present} in '{present.Federation}'")}; "
                 + $"expected the kit of {PeerUrn.Word(entry.Role)} {entry.Name} in '{federation}'.");
         }

@@ -24,7 +24,7 @@ internal sealed class ReceiptChecks
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException(rootsFile, $"the federation's root certificates cannot be read: {error.Message} "
-                + $"Name a kit's directory or its {TrustAnchors.RootsFile} file.");
+                + $"Specify a kit's directory or its {TrustAnchors.RootsFile} file.");
         }
     }
 

@@ -27,7 +27,7 @@ internal static class SigningRequest
             if (File.Exists(Path.Combine(directory, file)))
             {
                 throw new MalformedInputException(Path.Combine(directory, file), "the file already exists, and a key is never "
-                    + "overwritten. Name a new directory, or send the existing request.");
+                    + "overwritten. Specify a new directory, or send the existing request.");
             }
         }
 

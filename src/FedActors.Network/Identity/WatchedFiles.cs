@@ -143,7 +143,7 @@ internal sealed class WatchedFiles<T>
         {
             return !isRequired ? null : throw new MalformedInputException(path, Directory.Exists(_directory)
                 ? "the file is missing; every kit from `fedactors provision issue` includes it. Copy the whole kit again."
-                : $"the directory {_directory} does not exist; name the directory of a kit created with `fedactors provision "
+                : $"the directory {_directory} does not exist; specify the directory of a kit created with `fedactors provision "
                     + "issue`.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -87,7 +87,7 @@ internal sealed class AdminEndpoint(ISeedView view)
         ClientId? site = context.Request.Query["counted"] == "true" ? Peer.Of(context).Identity.Client : null;
         return text is null || round is not null
             ? await Ask(context, () => (PlaceFor(Peer.Of(context).Identity.Role, view.Model(RunOf(context), round, site, out Problem? problem)), problem), AdminJson.Default.ModelPlace)
-            : Malformed("The parameter round must be a round number, or 0 for the initial model.");
+            : Malformed("The parameter \"round\" must be a round number, or 0 for the initial model.");
     }
 
     /// <summary>

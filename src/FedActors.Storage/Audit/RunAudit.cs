@@ -85,7 +85,7 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
     {
         _configuration ??= record.Configuration;
         notes.Require(record.Configuration == _configuration, runId, record.Round, $"the round's configuration digest is "
-            + $"{record.Configuration.Short}; the run began with {_configuration?.Short}.");
+            + $"{record.Configuration.Short}, but the run began with {_configuration?.Short}.");
         notes.Require(_model is null || record.Model == _model, runId, record.Round, "the round starts from model "
             + $"{record.Model.Short}, but the previous round produced {_model?.Short}.");
         if (record.ClosedAt < record.StartedAt)

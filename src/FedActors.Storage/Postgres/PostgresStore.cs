@@ -112,7 +112,7 @@ internal sealed class PostgresStore : FederationStore
             throw new MalformedInputException(
                 Name, $"the table{(missing.Length > 1 ? "s" : "")} {string.Join(", ", missing)} of the store {(missing.Length > 1 ? "are" : "is")} missing. "
                     + (isEarlier ? "An earlier release created this store: open it with a seed node of this release first. " : "")
-                    + "Restore the schema from a backup, or name another schema for a new store.");
+                    + "Restore the schema from a backup, or specify another schema for a new store.");
         }
 
         string rights = _options.ReadOnly ? "select" : "select, insert, update, delete";

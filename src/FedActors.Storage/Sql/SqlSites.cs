@@ -57,8 +57,8 @@ internal static class SiteRules
             if (other.Client != site.Client)
             {
                 throw new MalformedInputException(
-                    store, $"site {site.Name} identifies itself as {site.Client}, but it joined as {other.Client}. Use its own "
-                        + $"kit, or issue the site's kit with number {other.Client.Value}.");
+                    store, $"site {site.Name} identifies itself as {site.Client}, but it joined as {other.Client}. Use the "
+                        + $"site's original kit, or issue the site's kit with number {other.Client.Value}.");
             }
         }
     }

@@ -68,7 +68,7 @@ public sealed class ReceiptChecksTests : IDisposable
 
     [Fact]
     public void Roots_that_are_not_there_are_told() =>
-        Assert.Contains("Name a kit's directory", Assert.Throws<MalformedInputException>(() => ReceiptChecks.Against("nowhere/ca.pem")).Message, StringComparison.Ordinal);
+        Assert.Contains("Specify a kit's directory", Assert.Throws<MalformedInputException>(() => ReceiptChecks.Against("nowhere/ca.pem")).Message, StringComparison.Ordinal);
 
     private IReadOnlyList<ReceiptFinding> Check(CountersignedReceipt receipt, RoundRecord? record) =>
         ReceiptChecks.Against(Path.Combine(_node, TrustAnchors.RootsFile)).Check(receipt, record);

@@ -112,7 +112,7 @@ public sealed class SigningRequestTests : IDisposable
         Assert.Contains("--csr", Assert.Throws<ArgumentException>(() => KitDirectory.RequireRoom(place, null)).Message, StringComparison.Ordinal);
         using ECDsa other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         string foreign = new CertificateRequest("CN=x", other, HashAlgorithmName.SHA256).CreateSigningRequestPem();
-        Assert.Contains("not the one", Assert.Throws<MalformedInputException>(() => KitDirectory.RequireRoom(place, foreign)).Message, StringComparison.Ordinal);
+        Assert.Contains("does not match the signing request", Assert.Throws<MalformedInputException>(() => KitDirectory.RequireRoom(place, foreign)).Message, StringComparison.Ordinal);
         Assert.Equal(key, File.ReadAllText(Path.Combine(place, SiteKit.KeyFile)));
     }
 

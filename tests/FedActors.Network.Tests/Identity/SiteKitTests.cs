@@ -164,7 +164,7 @@ public sealed class SiteKitTests : IDisposable
     public void A_missing_directory_is_named()
     {
         MalformedInputException refused = Assert.Throws<MalformedInputException>(() => SiteKit.Load(Path.Combine(_federation.Path, "nowhere")));
-        Assert.Contains("does not exist; name the directory", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("does not exist; specify the directory", refused.Message, StringComparison.Ordinal);
         Assert.Contains("provision issue", refused.Message, StringComparison.Ordinal);
     }
 
