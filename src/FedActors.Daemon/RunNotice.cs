@@ -69,7 +69,7 @@ internal abstract record RunNotice
 
     public sealed record QuorumMissing(int Able, int Needed) : RunNotice
     {
-        public override string Cause => $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), and only {Able} "
+        public override string Cause => $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), but only {Able} "
             + "can be delivered";
 
         public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
@@ -78,7 +78,7 @@ internal abstract record RunNotice
     public sealed record MasksNeedMore(int Able, int Needed) : RunNotice
     {
         public override string Cause => $"waiting for nodes: secure aggregation needs {Needed} sites (aggregation.encryption), "
-            + $"and {Able} can take part";
+            + $"but only {Able} can take part";
 
         public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
@@ -154,8 +154,8 @@ internal abstract record RunNotice
             (IsFixed ? "start the missing nodes; the run then resumes"
                 : "ask each of these sites to accept the run, or to start its node if the node is down; `fedactors stop --yes` "
                     + "ends the run")
-            + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts it again "
-                + $"with the others{(IsFixed ? $"; {DifferencingRule}" : "")}");
+            + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` "
+                + $"restarts the run with the remaining sites{(IsFixed ? $"; {DifferencingRule}" : "")}");
     }
 
     /// <summary>A run of analyses has fewer sites than it requires.</summary>
@@ -187,8 +187,8 @@ internal abstract record RunNotice
     {
         public override string Cause => $"the sites' tables are incompatible: {Reason}";
 
-        public override string Next => "fix the named table and restart that node; the others wait. `fedactors data show FILE` "
-            + "shows how a node reads a table";
+        public override string Next => "fix the table mentioned in the message and restart its node; the other nodes will "
+            + "wait. `fedactors data show FILE` shows how a node reads a table";
     }
 
     public sealed record ColumnsAreAdded : RunNotice

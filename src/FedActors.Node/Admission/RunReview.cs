@@ -20,7 +20,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         string? name = description?.Data.Set;
         if (site.Options.WithDataSet(name) is not { } options)
         {
-            string lacks = name is null ? "no default data set, and the run names none in data.set" : $"no data set named {name}";
+            string lacks = name is null ? "no default data set, and the run does not specify one in "
+                + "data.set" : $"no data set named {name}";
             return new(run, description, site.Options)
             {
                 Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets"),
@@ -151,10 +152,10 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             : site.Ledgers.Rows(options).Claim(selected, filter);
         if (claim?.Rows is not { } usable)
         {
-            string why = selected.Length < cellMin ? $"are fewer than {cellMin}"
-                : $"differ by fewer than {cellMin} from those of an earlier or active run";
-            return new RunRefusal(FilterRefused, $"its {Figures.Count(selected.Length, "row")} {why} (node.policy.cell-min), so "
-                + "its results would reveal single rows")
+            string why = selected.Length < cellMin ? $"which is below the minimum of {cellMin}"
+                : $"which differ by fewer than {cellMin} from those of an earlier or active run";
+            return new RunRefusal(FilterRefused, $"the run selects {Figures.Count(selected.Length, "row")}, {why} "
+                + "(node.policy.cell-min), so its results would reveal individual rows")
             {
                 MayPass = true,
             };

@@ -25,7 +25,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         {
             string lacks = $"has not installed the analysis method \"{SafeText.Line(unknown.Kind)}\"";
             return new RunRefusal(
-                $"it {lacks}", $"this node {lacks}. Name its assembly in analysis-assembly, or upgrade the node");
+                $"it {lacks}", $"this node {lacks}. Specify the method's assembly in analysis-assembly, or upgrade the node");
         }
 
         try

@@ -151,7 +151,7 @@ internal sealed class SiteExit(
     {
         ScoreCounts? counts = scores.Counts;
         bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && counts?.Examples >= part.Rules.CellMin;
-        string summary = counts is null ? "the script's metrics of the model on the test data"
+        string summary = counts is null ? "the metrics that the script computed for the model on the test data"
             : "counts of the model's predictions on the test rows";
         var release = new SumRelease(ScoresKind, summary, needsMasks: true) { Values = counts is null ? null : Readable(counts) };
         AddingTrainer trainer = ScoresRun.PartOf(scores, tellsStep);

@@ -74,7 +74,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
                 + $"({string.Join(", ", earlier.Sites)}), or ask each site to add changed-sites to node.policy.permissions");
         }
 
-        log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that", ("run", part.Run));
+        log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that "
+            + "disclosure", ("run", part.Run));
     }
 
     private void RequireSameRows(AnsweredStudy entry, long? incomplete)

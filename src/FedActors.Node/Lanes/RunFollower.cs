@@ -174,7 +174,8 @@ internal sealed class RunFollower(
                 return part.IsAccepted ? Next(brief) : Now();
             case RunStage.Compute when _bystanderOf != brief.Run:
                 _bystanderOf = brief.Run;
-                _exit.Warn("passed-over", $"run {part.Run} has begun without this site, and no site can join it later");
+                _exit.Warn("passed-over", $"run {part.Run} has begun without this site, and sites cannot join a run after it "
+                    + "has begun");
                 break;
         }
 
@@ -286,7 +287,7 @@ internal sealed class RunFollower(
             _hasSummed = false;
             _log.Event(LogLevel.Information, "columns", brief.IsUnscaled
                 ? "the column statistics could not be combined: numeric columns are scaled using only this node's rows"
-                : "the column statistics of all sites have been combined; the run begins");
+                : "the column statistics of all sites have been combined; the run is starting");
         }
 
         // Generated data, partitioned data and the data of a host program's trainer are the same in every run.

@@ -31,9 +31,9 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
             (Sha256Digest? here, Sha256Digest? there) = isFrozen
                 ? (rest?.FrozenDigest, terms.Rest) : (rest!.KeptDigest, terms.Kept);
             return $"{tensors.Describe(isFrozen)} differ from those of run '{terms.RunId}': their digest is "
-                + $"{here?.Short ?? "none"} here and {there?.Short} on the seed nodes. Make the script load the same weights, "
-                + "with the same data type, as the script that wrote the seed nodes' first model, or name a copy of that file "
-                + "in this node's model.from. Then restart the node.";
+                + $"{here?.Short ?? "none"} here but {there?.Short} on the seed nodes. Make the script load the same weights, "
+                + "with the same data type, as the script that wrote the seed nodes' first model, or set this node's "
+                + "model.from to a copy of that file. Then restart the node.";
         }
 
         if (_warnedFor != terms.RunId)

@@ -18,11 +18,11 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
             run = known.Length > 1 ? run with { Run = run.Run with { Sites = known } } : throw new MalformedInputException(
                 "run.sites", "the run does not specify which sites take part, and this seed node knows of "
                     + $"{(known is [var one] ? $"only one site, {one}" : "no sites")}. List the sites, as in run.sites = "
-                    + "[north, south, west], or set run.members-min to their number.");
+                    + "[north, south, west], or set run.members-min to the number of sites.");
         }
 
         return run.Run is { Encryption: not null, Sites.Count: > 0 and < SecAggSetting.CohortMin } ? throw new MalformedInputException(
-            "aggregation.encryption", $"secure aggregation needs {SecAggSetting.CohortMin} or more sites, and the run has only "
+            "aggregation.encryption", $"secure aggregation needs {SecAggSetting.CohortMin} or more sites, but the run has only "
                 + $"{string.Join(", ", run.Run.Sites)}. Add a site, or start a run with aggregation.encryption = none.") : run;
     }
 
@@ -35,7 +35,8 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
         string[] left = [.. sites.Except(without)];
         string? error = run.Study is null ? "it trains a model; to continue without a site, use `fedactors resume "
             + "--members-min N`."
-            : sites.Count == 0 ? "its sites are not fixed yet. `fedactors resume --members-min N` lets it begin with N sites."
+            : sites.Count == 0 ? "its list of sites is not final yet. `fedactors resume --members-min N` lets it begin with N "
+                + "sites."
             : without.Except(sites).FirstOrDefault() is { } other ? $"{other} is not one of its sites, which are "
                 + $"{string.Join(", ", sites)}."
             : left.Length == 0 ? "no site would be left." : null;
@@ -54,8 +55,8 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
     /// <summary>Returns the reason why the quorum change cannot apply to this run, or null if it can.</summary>
     public string? QuorumRefusal(RegisteredRun known, FederationOptions run, QuorumChange change) =>
         run.Run.Sites.Count > 0 || FixedCohort.Find(runs.Store, known.RunId, known.Configuration) is not null
-            ? $"Run {known.RunId} computes analyses over fixed sites, each of which answers every query. `fedactors resume "
-                + "--without SITE` restarts the run without the named site."
+            ? $"Run {known.RunId} computes analyses over a fixed set of sites, each of which answers every query. `fedactors "
+                + "resume --without SITE` restarts the run without the named site."
         : change.UploadsMin is not null ? "Every site answers every query of an analysis, so --uploads-min has no effect. Use --members-min."
         : change.MembersMin < run.Run.UploadsMin ? $"The run file requires every sum to cover at least {run.Run.UploadsMin} "
             + "sites (run.uploads-min)."

@@ -62,7 +62,7 @@ internal static class BegunRun
     public static string? Conflict(FederationStore store, FederationOptions options) =>
         store.Runs.Find(options.Name) is { } known && known.Configuration != options.Configuration && store.LastEntry(options.Name) is not null
             ? $"it began with settings that differ from this seed node's file: {ChangedSettings.Between(known, options)}. "
-                + "Restore them, or give the run another name to compute it with the new settings."
+                + "Restore the original settings, or give the run another name to start again with the new ones."
             : null;
 
     /// <summary>

@@ -36,7 +36,7 @@ internal static class MaskedCohort
         if (run.SlotsMax > WireLimits.MaskedCohortMax)
         {
             throw new MalformedInputException("run.cohort",
-                $"the cohort selects {run.SlotsMax} sites; with aggregation.encryption a cluster allows at most "
+                $"each round selects {run.SlotsMax} sites, but with aggregation.encryption a cluster allows at most "
                 + $"{WireLimits.MaskedCohortMax}, because each site receives every other site's keys. Lower run.cohort or "
                 + "run.over-selection.");
         }

@@ -68,8 +68,8 @@ internal sealed class RunInStore(
         Sha256Digest found = ModelFile.Digest(drawn);
         return found == digest ? drawn : throw new MalformedInputException(
             $"run {options.Run.RunId}",
-            $"the run began with the model {digest.Short}, which is no longer in the store, and this seed node generates "
-            + $"{found.Short}. Restore the store's models, or start the run under another name.");
+            $"the run began with the model {digest.Short}, which is no longer in the store, and this seed node generates a "
+            + $"different initial model ({found.Short}). Restore the store's models, or start the run under another name.");
     }
 
     /// <summary>Records the parent run's initial model if it differs from the model that this seed node generated.</summary>

@@ -54,7 +54,7 @@ internal sealed class ScoreStep : IRunStep
         string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1
             ? "the sites' models have different classes"
             : results.Length < quorum
-            ? $"only {Figures.Count(results.Length, "site")} evaluated the model, and run.uploads-min is {quorum}"
+            ? $"only {Figures.Count(results.Length, "site")} evaluated the model, but run.uploads-min is {quorum}"
             : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites evaluated the model" : null;
         if (problem is null)
         {

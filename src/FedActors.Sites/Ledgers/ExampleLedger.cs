@@ -65,7 +65,7 @@ internal sealed class ExampleLedger
 
             if (after.Count > KindsMax)
             {
-                return $"this site's example privacy ledger has reached its limit of {KindsMax} kinds of steps";
+                return $"this site's example privacy ledger has reached its limit of {KindsMax} kinds of training steps";
             }
 
             if (budget is not null && accountant.Epsilon(EventsOf(after), budget.Delta) is var epsilon && !(epsilon <= budget.EpsilonMax))

@@ -70,7 +70,7 @@ internal static class RequestSummary
     private static string Method(RunMethod method)
     {
         bool hasOwnLoop = method.Model.Kind is ModelKind.Flower or ModelKind.Nvflare;
-        string work = hasOwnLoop ? "the site's own client"
+        string work = hasOwnLoop ? "training by the site's own client"
             : method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
         string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
             ? $" (hidden layers: {string.Join(", ", hidden)})" : "";

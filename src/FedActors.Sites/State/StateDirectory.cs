@@ -29,7 +29,7 @@ internal sealed class StateDirectory : IDisposable
             catch (Exception error) when (error is UnauthorizedAccessException || (error is IOException io && (DiskRoom.IsReadOnly(io) || DiskRoom.IsUsedUp(io))) || !Directory.Exists(path))
             {
                 throw new MalformedInputException(path, $"{error.Message.TrimEnd('.')}. The node stores its persistent state "
-                    + $"here. Give its user write access, or name another directory in {setting}.");
+                    + $"here. Give the node's user write access, or specify another directory in {setting}.");
             }
             catch (IOException) when ((Environment.TickCount64 - begun) < (patience ?? PatienceDefault).TotalMilliseconds)
             {

@@ -35,7 +35,7 @@ public sealed class SiteStudyTests
     [InlineData("validation.leave-one-site-out = true", "must add leave-one-site-out to node.policy.permissions")]
     [InlineData("analysis.formula = \"ill ~ wrad\"", "\"wrad\"")]
     [InlineData("run.sites = [ben, carla, dora, emil]", "this site is not listed in the run's run.sites")]
-    [InlineData("data.where = \"age >= 77\"", "are fewer than 5")]
+    [InlineData("data.where = \"age >= 77\"", "which is below the minimum of 5")]
     [InlineData("analysis = null, analysis { kind = k-means }", "has not installed the analysis method \"k-means\"")]
     public void Check_fails_with_the_reason_for_which_the_node_would_decline(string change, string reason)
     {

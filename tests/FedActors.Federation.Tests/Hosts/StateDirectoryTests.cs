@@ -30,7 +30,7 @@ public sealed class StateDirectoryTests : IDisposable
         string message = Assert.Throws<MalformedInputException>(() => Take("file")).Message;
 
         Assert.StartsWith(_directory["file"], message, StringComparison.Ordinal);
-        Assert.Contains("name another directory in node.state", message, StringComparison.Ordinal);
+        Assert.Contains("specify another directory in node.state", message, StringComparison.Ordinal);
     }
 
     private StateDirectory Take(string name) => StateDirectory.Take(_directory[name], "node.state", TimeSpan.Zero);
