@@ -55,6 +55,7 @@ public sealed class CompletionTests
         string[] lines = CliProcess.Run(directory.Path, "--help").Output.Split('\n');
 
         Assert.StartsWith("  demo ", lines[Array.IndexOf(lines, "Get started:") + 1], StringComparison.Ordinal);
+        Assert.Contains(lines, line => line.StartsWith("  --version ", StringComparison.Ordinal));
         Assert.All(CommandLine.Build().Subcommands, command =>
             Assert.Single(lines, line => line.StartsWith($"  {command.Name} ", StringComparison.Ordinal)));
     }

@@ -94,6 +94,19 @@ public sealed class TreeRunTests : IDisposable
     }
 
     [Fact]
+    public void The_suggested_command_finishes_a_run_that_exceeded_its_time_budget()
+    {
+        CliOutcome stopped = Run("run", "run.time-budget = 1 ms");
+        string[] command = stopped.Errors.Split("to resume: ")[1].Trim().Split(' ');
+
+        CliOutcome resumed = CliProcess.Run(_directory.Path, [.. command[1..], "--json"]);
+
+        Assert.Equal((1, 0), (stopped.Code, resumed.Code));
+        Assert.Equal(
+            Json("run", "").GetProperty("modelDigest").GetString(), JsonElement.Parse(resumed.Output).GetProperty("modelDigest").GetString());
+    }
+
+    [Fact]
     public void A_sweep_ranks_its_trials_by_the_scores_that_run_gives()
     {
         JsonElement sweep = Json("sweep", "", "--try", "model.trees.depth=1,3", "--by", "auc");

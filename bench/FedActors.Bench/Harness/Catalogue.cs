@@ -33,7 +33,7 @@ internal static class Catalogue
         { QuickParts = 2 },
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",
-            PythonBench.Whole, PythonBench.SmallLora, PythonBench.LargeLora) { QuickParts = 2 },
+            PythonBench.Whole, PythonBench.SmallLora, PythonBench.LargeLora) { QuickParts = 1 },
         new("round", "a FedAvg round on Fashion-MNIST, simulated and on the real scheduler", RoundBench.Simulated, RoundBench.InProcess),
         new("export", "time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a "
             + "round", ExportBench.Run),

@@ -22,9 +22,8 @@ internal static class PythonBench
         }
 
         // Only tasks 2 and 3 are timed. Task 1 is the warm-up, and the start of task 4 marks the end of task 3.
-        double seconds = report.IsQuick ? 1 : TaskSeconds;
         using var federation = new ScriptFederation("lora.py", FormattableString.Invariant(
-            $$$"""{"llama": {{{Small}}}, "seconds": {"2": {{{seconds}}}, "3": {{{seconds}}}}}"""));
+            $$$"""{"llama": {{{Small}}}, "seconds": {"2": {{{TaskSeconds}}}, "3": {{{TaskSeconds}}}}}"""));
         double plain = Plain(federation);
         federation.Start(rounds: 4);
         federation.AwaitRounds(4);
@@ -87,7 +86,7 @@ internal static class PythonBench
             [.. File.ReadLines(federation.PathOf("tasks.jsonl")).Select(line => JsonSerializer.Deserialize<Dictionary<string, double>>(line)!)];
         double steps = Mean(i => tasks[i]["steps"]), trainer = Mean(i => tasks[i + 1]["processor"] - tasks[i]["processor"]) - steps;
         double hosts = Mean(i => tasks[i + 1]["hostsBegan"] - tasks[i]["hostsEnded"]);
-        report.Ours($"time added to a LoRA task of {steps:0} s", 100 * (hosts + trainer) / steps, "%", atMost: report.IsQuick ? null : 2,
+        report.Ours($"time added to a LoRA task of {steps:0} s", 100 * (hosts + trainer) / steps, "%", atMost: 2,
             note: string.Create(CultureInfo.InvariantCulture, $"seed node and node {1000 * hosts:0} ms, trainer "
                 + $"{1000 * trainer:0} ms per round"));
         report.Ours("script's idle time between two tasks", 1000 * Mean(i => tasks[i + 1]["began"] - tasks[i]["ended"]), "ms",

@@ -5,8 +5,8 @@ namespace FedActors.Analyses.TreeInference;
 /// <summary>Explains a row's prediction with SHAP values, and lists the columns that contribute most to each outcome.</summary>
 internal sealed class TreeExplainer(TreeModel model)
 {
-    // The maximum number of reasons listed for a prediction. Notices that explain a refusal of consumer credit usually give up
-    // to four.
+    // The maximum number of reasons listed for a prediction. Adverse action notices for consumer credit usually list at
+    // most four.
     private const int ReasonsMax = 4;
 
     private readonly TreeShap _shap = new(model);

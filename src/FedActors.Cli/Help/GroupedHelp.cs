@@ -42,17 +42,21 @@ internal sealed class GroupedHelp(HelpAction help, IReadOnlyList<CommandGroup> g
     private IEnumerable<string> Overview(RootCommand root)
     {
         int columns = Console.IsOutputRedirected ? PipeColumns : Math.Max(ColumnsMin, Console.WindowWidth - 1);
-        int width = root.Subcommands.Max(command => command.Name.Length);
+        const string HelpOptions = "-?, -h, --help";
+        int width = Math.Max(HelpOptions.Length, root.Subcommands.Max(command => command.Name.Length));
         IEnumerable<string> Entry(Command command) => SettingFile.Lines(Summary(command), columns - width - 4)
             .Select((line, index) => $"  {(index == 0 ? command.Name : "").PadRight(width)}  {line}");
         return
         [
             .. SettingFile.Lines(root.Description!, columns),
             "",
-            "Usage: fedactors COMMAND [options]",
+            "Usage:",
+            "  fedactors COMMAND [options]",
             .. groups.SelectMany(group => group.Commands.SelectMany(Entry).Prepend($"{group.Title}:").Prepend("")),
             "",
-            "fedactors COMMAND --help shows a command's options and examples.",
+            "Options:",
+            $"  {HelpOptions.PadRight(width)}  Show this help. After a command, show its options and examples",
+            $"  {"--version".PadRight(width)}  Show the version",
         ];
     }
 }

@@ -22,8 +22,9 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         bool isNew = !Directory.Exists(directory.Path) || !Directory.EnumerateFileSystemEntries(directory.Path).Any();
         (QueryOutcome outcome, RoundRecord? last) = Run(options, study, directory, stop.Token);
         string[] store = request.Store is { } shared ? ["--store", shared] : [];
+        string[] budget = outcome.End.Reason == RunEndReason.TimeSpent ? ["--set", "run.time-budget=null"] : [];
         string command = CommandText.Of(
-            ["run", request.File, "--out", directory.Path, .. store, .. CommandText.Changes(request.Changes), "--resume"]);
+            ["run", request.File, "--out", directory.Path, .. store, .. CommandText.Changes(request.Changes), .. budget, "--resume"]);
         if (outcome.Result is not { } bytes)
         {
             if (isNew && outcome.End.Reason == RunEndReason.Failed && request.Store is null)
