@@ -19,7 +19,7 @@ internal static class IdleBench
     /// <summary>Measures the idle state first. The rounds start when the last node joins.</summary>
     public static void Run(BenchReport report)
     {
-        int nodes = report.IsQuick ? 2000 : 10_000;
+        int nodes = report.IsQuick ? 1200 : 10_000;
         using var cluster = new BenchCluster();
         long began = Stopwatch.GetTimestamp();
         IReadOnlyList<string> kits = cluster.Kits(nodes + 1);

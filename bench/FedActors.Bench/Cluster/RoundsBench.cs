@@ -15,7 +15,8 @@ internal static class RoundsBench
 
     public static void Fifty(BenchReport report) => Measure(report, nodes: 50, atLeast: 80);
 
-    public static void Thousand(BenchReport report) => Measure(report, nodes: 1000, atLeast: 4);
+    public static void Thousand(BenchReport report) =>
+        Measure(report, nodes: report.IsQuick ? 250 : 1000, atLeast: report.IsQuick ? null : 4);
 
     /// <summary>Measures 10 and 50 cluster members, whose sessions also carry the cluster's messages.</summary>
     public static void Members(BenchReport report)
@@ -43,7 +44,7 @@ internal static class RoundsBench
         }
     }
 
-    private static void Measure(BenchReport report, int nodes, double atLeast)
+    private static void Measure(BenchReport report, int nodes, double? atLeast)
     {
         using var cluster = new BenchCluster();
         IReadOnlyList<string> kits = cluster.Kits(nodes);
