@@ -75,9 +75,9 @@ internal static class Catalogue
             RoundsBench.Members) { QuickParts = 2 },
         new("cluster-failover", "failover among three seed nodes on PostgreSQL when the leader is killed, hangs or hands "
             + "over", FailoverBench.Killed, FailoverBench.Stopped, FailoverBench.Resigned, FailoverBench.Trainings)
-        { QuickParts = 3 },
+        { QuickParts = 2 },
         new("cluster-runs", "concurrent runs: total rate, a short run during a long one, and failover",
-            ConcurrentRunsBench.Rate, ConcurrentRunsBench.QuickBesideLong, ConcurrentRunsBench.Killed),
+            ConcurrentRunsBench.Rate, ConcurrentRunsBench.QuickBesideLong, ConcurrentRunsBench.Killed) { QuickParts = 2 },
         new("cluster-dispatch", "latency of dispatching a task to a node", DispatchBench.Run),
         new("cluster-notice", "a node killed or hanging in the middle of a round", NoticeBench.Killed, NoticeBench.Hung),
         new("cluster-secagg", "time that secure aggregation adds to a round of 10 nodes over TLS with 100,000 "
