@@ -22,8 +22,8 @@ public static class SelectionRules
             : run.Versions is not null && kind is not (SelectionKind.Auto or SelectionKind.Uniform)
                 ? "but with run.mode other than rounds, a site gets a new task as soon as it is free, so there is no cohort to "
                     + "choose; set selection.name = uniform."
-            : withheld is not null ? $"which uses the sites' losses, but {withheld} no loss leaves a site; set selection.name = "
-                + "fedcs or uniform."
+            : withheld is not null ? $"which needs each site's loss, but {withheld} sites do not report their loss; set "
+                + "selection.name = fedcs or uniform."
             : kind != SelectionKind.Poisson ? null
             : run.Encryption is not null ? "but with aggregation.encryption other than none, the cohort must have the fixed "
                 + "size that secure aggregation was set up for; set selection.name = uniform."

@@ -423,8 +423,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         update.BodyBytes <= Math.Min(terms.EnclosedBytesMax, EnclosedBody.BytesMax);
 
     /// <summary>
-    /// Returns the file in which an update is sent: compressed, as the model's tensors, or as raw bits if the update is masked
-    /// or answers a query. Returns null if no format applies.
+    /// Returns the update as a file in one of three formats: compressed, the model's tensors, or raw bits (for masked updates
+    /// and answers to queries). Returns null if no format applies.
     /// </summary>
     private IUpdateFile? FileOf(LocalUpdate.Ready update) =>
         _shape is not { } shape ? null

@@ -18,7 +18,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     public bool AllowsRejoin => false;
 
     public string? Pending => _stages.Stage == SecAggStage.Masking ? null
-        : $"secure aggregation was still at stage {_stages.Stage} when the round stopped waiting; no masked update had been "
+        : $"secure aggregation was still at stage {_stages.Stage} when the round was closed; no masked update had been "
             + "sent.";
 
     private RoundPlan Plan => round.Plan;

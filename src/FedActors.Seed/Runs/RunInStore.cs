@@ -92,8 +92,8 @@ internal sealed class RunInStore(
     public RunWish? Wish() => Find()?.Wish;
 
     /// <summary>
-    /// Stores the initial model and describes the run. The model is stored first, so that a crash in between leaves the run
-    /// unregistered.
+    /// Stores the initial model and builds the run's registration record. The model is stored first, so that a crash in between
+    /// leaves the run unregistered.
     /// </summary>
     private RegisteredRun Describe()
     {

@@ -74,7 +74,7 @@ public sealed class FederationReaderTests
         { "selection.name = fastest", "run.conf:1:18: selection.name:", ["one of auto, uniform, poisson, power-of-choice, oort, fedcs"] },
         { "selection { name = oort, oort.exploration = 2 }", "run.conf:1:45: selection.oort.exploration:", ["found 2", "1"] },
         { "selection.name = uniform\nprivacy.mechanism = central", "run.conf:1:18: selection.name:", ["sampled in secret", "set selection.name = auto"] },
-        { "selection.name = oort\ntraining { clip-norm = 1 }\naggregation.encryption = secagg", "run.conf:1:18: selection.name:", ["aggregation.encryption", "no loss leaves a site"] },
+        { "selection.name = oort\ntraining { clip-norm = 1 }\naggregation.encryption = secagg", "run.conf:1:18: selection.name:", ["aggregation.encryption", "sites do not report their loss"] },
         { "selection.name = power-of-choice\ntraining.example-privacy.noise-multiplier = 1", "run.conf:1:18: selection.name:", ["training.example-privacy"] },
         { "selection.name = oort\ntraining.synthetic = true", "run.conf:1:18: selection.name:", ["updates are synthetic"] },
         { "selection.name = oort\nrun.mode = fedbuff", "run.conf:1:18: selection.name:", ["no cohort to choose"] },
