@@ -15,7 +15,7 @@ namespace FedActors.Bench.Cluster;
 /// </summary>
 internal static class PageBench
 {
-    private const int Sites = 100, Cohort = 20, Rounds = 1000, Pages = 100, Looks = 9;
+    private const int Sites = 100, Cohort = 20, Pages = 100, Looks = 9;
 
     // The dashboard is fully rendered once the first site's row appears.
     private const string Site = "#sites tbody tr";
@@ -30,12 +30,12 @@ internal static class PageBench
         using SeedProcess seed = SeedProcess.Start("seed-1", cluster.Configure(plan));
         using (var fast = new Fleet(kits, seed, TimeSpan.Zero))
         {
-            fast.Nodes.AwaitPast(Rounds, Patience);
+            fast.Nodes.AwaitPast(RoundsOf(report), Patience);
         }
 
         // One-second rounds are typical while someone watches the dashboard.
         using var slow = new Fleet(kits, seed, TimeSpan.FromSeconds(1));
-        Judge(kits, seed, report.IsQuick ? 10 : 60);
+        Judge(kits, seed, RoundsOf(report), report.IsQuick ? 10 : 60);
         string kit = cluster.Operator();
         using var operators = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
         Transfer(report, operators, seed);
@@ -43,15 +43,17 @@ internal static class PageBench
         OpenPages(report, operators, seed, TimeSpan.FromSeconds(report.IsQuick ? 6 : 20));
     }
 
+    private static int RoundsOf(BenchReport report) => report.IsQuick ? 200 : 1000;
+
     /// <summary>Makes each site report evaluation scores for models throughout the run.</summary>
-    private static void Judge(IReadOnlyList<string> kits, SeedProcess seed, int reports) => Parallel.ForEachAsync(kits.Index(), async (site, _) =>
+    private static void Judge(IReadOnlyList<string> kits, SeedProcess seed, int rounds, int reports) => Parallel.ForEachAsync(kits.Index(), async (site, _) =>
     {
         using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(site.Item)));
         var client = new SeedClient(transport, [seed.Address]);
         for (int i = 1; i <= reports; i++)
         {
             double share = (double)i / reports;
-            await client.ReportAsync("bench", new CentreReport(Rounds * i / reports, 0.5 + (0.4 * Math.Sqrt(share)) - (site.Index * 0.002), 1.5 - share + (site.Index * 0.003)));
+            await client.ReportAsync("bench", new CentreReport(rounds * i / reports, 0.5 + (0.4 * Math.Sqrt(share)) - (site.Index * 0.002), 1.5 - share + (site.Index * 0.003)));
         }
     }).GetAwaiter().GetResult();
 
@@ -70,7 +72,7 @@ internal static class PageBench
         }
 
         seconds.Sort();
-        report.Ours($"dashboard and data of {Sites} sites and {Rounds:#,0} rounds, over "
+        report.Ours($"dashboard and data of {Sites} sites and {RoundsOf(report):#,0} rounds, over "
             + "TLS", seconds[Looks / 2], "s", atMost: 0.5, note: string.Create(
             CultureInfo.InvariantCulture, $"median of {Looks}, longest {seconds[^1]:0.000} s; load average {Machine.LoadNow():0.0}"));
         report.Ours("size of the dashboard and data", bytes / 1e3, "kB", atMost: 300);
@@ -81,7 +83,7 @@ internal static class PageBench
     /// </summary>
     private static void FirstPicture(BenchReport report, string kit, SeedProcess seed)
     {
-        string what = $"first render of {Sites} sites and {Rounds:#,0} rounds in Chromium";
+        string what = $"first render of {Sites} sites and {RoundsOf(report):#,0} rounds in Chromium";
         using Browser? browser = Browser.Start();
         if (browser is null)
         {

@@ -31,9 +31,8 @@ internal static class SecAggRoundBench
     /// </summary>
     public static void Hundred(BenchReport report)
     {
-        const int Nodes = 100, Parameters = 10_000;
         using var cluster = new BenchCluster();
-        var fleet = new Fleet(cluster, Nodes, Parameters, Warm: 2, Measured: report.IsQuick ? 3 : 9);
+        var fleet = new Fleet(cluster, report.IsQuick ? 40 : 100, Parameters: 10_000, Warm: 2, Measured: report.IsQuick ? 3 : 9);
         Median(report, fleet, "none");
         Median(report, fleet, "secagg-plus");
     }

@@ -84,10 +84,10 @@ internal static class Catalogue
             + "parameters", SecAggRoundBench.Ten),
         new("cluster-secagg-100", "masked rounds of 100 nodes over TLS, all on this machine", SecAggRoundBench.Hundred),
         new("cluster-schema", "time that schema agreement adds to the first round of 10 sites, unmasked and "
-            + "masked", SchemaBench.Clear, SchemaBench.Masked),
+            + "masked", SchemaBench.Clear, SchemaBench.Masked) { QuickParts = 1 },
         new("cluster-analysis", "a masked logistic regression of four hospitals from start to result; masked and plain rounds "
             + "of 10 sites",
-            AnalysisClusterBench.StartToResult, AnalysisClusterBench.MaskedRound),
+            AnalysisClusterBench.StartToResult, AnalysisClusterBench.MaskedRound) { QuickParts = 1 },
         new("cluster-page", "the dashboard with 100 sites and 1,000 rounds, and the seed node's load from 100 open "
             + "dashboards", PageBench.Run),
         new("cluster-smoke", "smoke test of the cluster benchmarks: three rounds with two nodes, and three cluster "

@@ -38,11 +38,12 @@ internal static class TableBench
     public static void Wide(BenchReport report)
     {
         using var files = new TableFiles();
-        string narrow = files.Write(100, 6_000), wide = files.Write(100, 60_000);
+        int columns = report.IsQuick ? 10_000 : 60_000;
+        string narrow = files.Write(100, columns / 10), wide = files.Write(100, columns);
         Read(narrow);
         (double least, _) = Best(3, () => Read(narrow));
         (double most, _) = Best(3, () => Read(wide));
-        report.Ours("60,000 columns x 100 rows", most, "s");
+        report.Ours($"{columns:#,0} columns x 100 rows", most, "s");
         report.Ours("time ratio for ten times the columns", most / least, "times", atMost: 11);
     }
 

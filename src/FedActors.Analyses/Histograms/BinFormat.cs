@@ -2,7 +2,7 @@ namespace FedActors.Analyses.Histograms;
 
 /// <summary>
 /// The int64 values of one histogram bin: the gradient sum, the Hessian sum and, if needed, the row count. For a small table,
-/// the count is packed above the Hessian sum, which makes answers a third smaller.
+/// the count is stored in the high bits of the Hessian sum, which makes the histograms a third smaller.
 /// </summary>
 /// <param name="Width">The number of int64 values.</param>
 /// <param name="CountShift">The number of low bits of the second value that hold the Hessian sum.</param>

@@ -59,7 +59,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             }
             else if (levels.Count > LevelsMax)
             {
-                notes.Add($"column \"{column.Name}\" is skipped: the sites have {levels.Count} different values in it, but the "
+                notes.Add($"column \"{column.Name}\" is skipped: it has {levels.Count} distinct values across the sites, but the "
                     + $"limit is {LevelsMax}");
             }
             else

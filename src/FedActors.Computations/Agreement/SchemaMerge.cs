@@ -55,7 +55,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             if (column.Categories.Count > CategoriesMax)
             {
                 _notes.Add(
-                    $"column \"{group.Name}\" is skipped: the sites have {column.Categories.Count} different values in it");
+                    $"column \"{group.Name}\" is skipped: it has {column.Categories.Count} distinct values across the sites");
                 ignored.Add(group.Name);
                 continue;
             }

@@ -61,7 +61,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         {
             IReadOnlyList<string> active = region is null ? _seed.Store.ConcurrentRuns.Active() : [];
 
-            // Skip the run in the seed node's configuration file: it is led as a queued run even if it is also registered as concurrent.
+            // Skip the run that the seed node's configuration file defines. The leader treats it as a queued run even if it is
+            // also registered as concurrent.
             IEnumerable<string> names = active.Except(_concurrent.Keys).Where(name => name != _seed.Options.Federation.Name);
             PlannedRun[] due = [.. names.Select(_seed.Store.Runs.Find).OfType<RegisteredRun>().Select(planner.Started)];
             PlannedRun? next = _queue is null && region is null ? planner.NextInQueue() : null;
