@@ -144,9 +144,9 @@ internal sealed class FaultyProxy : IAsyncDisposable
                 _ = CarryAsync(client, Accepted % HurtsOneOf == 0);
             }
         }
-        catch (Exception error) when (error is OperationCanceledException or SocketException or ObjectDisposedException)
+        catch (Exception error) when (error is OperationCanceledException or SocketException or InvalidOperationException)
         {
-            // The listener was closed on purpose.
+            // The listener was closed on purpose, during an accept or between two.
             CutAll();
         }
     }
