@@ -103,7 +103,7 @@ public sealed class FrameworkTests : IDisposable
             Outcome.Of(options, task: task);
         }
 
-        string[] doubts = ["its forward method returns None", "call model.float()", "returns 2 values for each example; the data has 3 classes", "mat1 and mat2 shapes", "as if a softmax had been applied", "optimizer.step()"];
+        string[] doubts = ["its forward method returns None", "call model.float()", "returns 2 values for each example; the data has 3 classes", "mat1 and mat2 shapes", "as after a softmax", "optimizer.step()"];
         Assert.Equal(doubts.Length, said.Distinct().Count(line => line.StartsWith("fedactors:", StringComparison.Ordinal)));
         Assert.All(doubts, doubt => Assert.Contains(said, line => line.Contains(doubt, StringComparison.Ordinal)));
     }
