@@ -34,6 +34,12 @@ internal static class TreeClusterBench
         int trees = report.IsQuick ? 10 : 100;
         StudyTiming masked = Nearby(report, tables, trees);
         ComparePeer(report, rows, trees, masked.RoundSeconds);
+        if (report.IsQuick)
+        {
+            report.Progress("--quick omits the run with 50 ms round trips");
+            return;
+        }
+
         Distant(report, tables, trees, masked);
     }
 
