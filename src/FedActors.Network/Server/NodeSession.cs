@@ -24,6 +24,9 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     private (WebSocketCloseStatus Status, string Text)? _closing;
     private ConnectionChannel? _channel;
     private AggregatorMessage.UpdateReady? _offered;
+
+    // The number of frames at the end of the queue that are held. A writer that is still running must not take them.
+    private int _held;
     private bool _isWriting;
     private bool _isOver;
 
@@ -85,7 +88,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// <summary>The node's reason for rejecting the run; null unless the node closed the session to reject the run.</summary>
     public string? Objection => socket.CloseStatus == WebSocketCloseStatus.PolicyViolation && !IsClosing ? socket.CloseStatusDescription : null;
 
-    /// <summary>Attaches the cluster channel, whose frames are sent whenever no session frame is queued.</summary>
+    /// <summary>Attaches the cluster channel, whose frames are sent whenever no session frame is ready.</summary>
     public void Open(ConnectionChannel channel)
     {
         _channel = channel;
@@ -102,7 +105,9 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     public byte[] FrameOf(ClientMessage.Receipted receipt) => _receipts.FrameOf(receipt, Version);
 
     /// <summary>Queues a frame for sending.</summary>
-    /// <param name="isHeld">Whether to hold the frame for batching until <see cref="Release"/> is called.</param>
+    /// <param name="isHeld">
+    /// Whether to hold the frame for batching, until <see cref="Release"/> is called or a frame that is not held follows it.
+    /// </param>
     /// <returns>False if the queue is full. The session is then aborted, because its node is not reading.</returns>
     public bool Send(ReadOnlyMemory<byte> frame, bool isHeld = false)
     {
@@ -116,6 +121,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
             if (_waiting.Count < limits.SessionQueueMax)
             {
                 _waiting.Enqueue(frame);
+                _held = isHeld ? _held + 1 : 0;
                 if (!isHeld)
                 {
                     StartWriting();
@@ -140,8 +146,9 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     {
         lock (_lock)
         {
-            if (_waiting.Count > 0)
+            if (_held > 0)
             {
+                _held = 0;
                 StartWriting();
             }
         }
@@ -154,7 +161,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         {
             if (_closing is null)
             {
-                _closing = (status, text);
+                (_closing, _held) = ((status, text), 0);
                 if (!last.IsEmpty)
                 {
                     _waiting.Enqueue(last);
@@ -340,13 +347,13 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         lock (_lock)
         {
             goodbye = _closing;
-            if (_waiting.TryDequeue(out ReadOnlyMemory<byte> frame))
+            if (_waiting.Count > _held)
             {
-                frames?.HasMore = _waiting.Count > 0;
-                return (frame, WebSocketMessageType.Text);
+                frames?.HasMore = _waiting.Count > _held + 1;
+                return (_waiting.Dequeue(), WebSocketMessageType.Text);
             }
 
-            if (_closing is null && _channel is { } channel && channel.Outgoing.TryTake(out frame))
+            if (_closing is null && _channel is { } channel && channel.Outgoing.TryTake(out ReadOnlyMemory<byte> frame))
             {
                 return (frame, WebSocketMessageType.Binary);
             }
