@@ -37,13 +37,13 @@ internal static class TableBench
 
     public static void Wide(BenchReport report)
     {
+        const int Columns = 60_000;
         using var files = new TableFiles();
-        int columns = report.IsQuick ? 10_000 : 60_000;
-        string narrow = files.Write(100, columns / 10), wide = files.Write(100, columns);
+        string narrow = files.Write(100, Columns / 10), wide = files.Write(100, Columns);
         Read(narrow);
         (double least, _) = Best(3, () => Read(narrow));
         (double most, _) = Best(3, () => Read(wide));
-        report.Ours($"{columns:#,0} columns x 100 rows", most, "s");
+        report.Ours($"{Columns:#,0} columns x 100 rows", most, "s");
         report.Ours("time ratio for ten times the columns", most / least, "times", atMost: 11);
     }
 

@@ -203,6 +203,29 @@ public sealed class FoundTableTests : IDisposable
     }
 
     [Theory]
+    [InlineData(3, -1, 1, 200)]
+    [InlineData(30, -1, 1, 50)]
+    [InlineData(30, -3, 3, 50)]
+    [InlineData(30, 0, 9, 20)]
+    [InlineData(3000, -20, 20, 3)]
+    public void A_data_row_that_equals_some_column_sums_by_chance_is_kept_and_a_row_of_sums_is_not(int columns, int least, int most, int tables)
+    {
+        const int Rows = 60;
+        var random = new Random(columns + most);
+        string header = string.Join(',', Enumerable.Range(0, columns).Select(column => $"x{column}")) + ",amount,y\n";
+        for (int table = 0; table < tables; table++)
+        {
+            int[][] rows = [.. Enumerable.Range(0, Rows).Select(_ => Enumerable.Range(0, columns).Select(_ => random.Next(least, most + 1)).Append(random.Next(1, 50)).ToArray())];
+            string text = header + string.Concat(rows.Select((row, i) => $"{string.Join(',', row)},{i % 2}\n"));
+            string sums = string.Join(',', Enumerable.Range(0, columns + 1).Select(column => rows.Sum(row => row[column])));
+
+            Assert.Equal((Rows, Rows), (RowsOf(text), RowsOf($"{text}{sums},\n")));
+        }
+
+        long RowsOf(string text) => Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile.Rows;
+    }
+
+    [Theory]
     [InlineData("time,temp,speed,y\n-,°C,rpm,-\n1.5,30,900,ok\n2.5,61,910,nok\n2.7,33,905,ok\n", 3)]
     [InlineData("time;temp;speed;y\ns;°C;rpm;\n1,5;30;900;ok\n2,5;61;910;nok\n2,7;33;905;ok\n", 3)]
     [InlineData("time,temp,speed,y\n-,-,$,-\n1.5,30,900,ok\n2.5,61,910,nok\n2.7,33,905,ok\n", 3)]

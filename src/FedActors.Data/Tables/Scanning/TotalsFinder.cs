@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables.Scanning;
 /// <summary>Finds the totals and remarks that reports and spreadsheets put at the end of a table.</summary>
 internal sealed class TotalsFinder
 {
-    private const int WordMax = 24, RowsMin = 2, EmptyMax = 2, SummedMin = 8, OddMax = 10;
+    private const int WordMax = 24, RowsMin = 2, EmptyMax = 2, SummedMin = 8, OddMax = 10, NumbersPerSumMax = 8;
 
     private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> Words = new HashSet<string>(StringComparer.OrdinalIgnoreCase)
     {
@@ -44,12 +44,16 @@ internal sealed class TotalsFinder
     /// Returns the last row if its numbers are the column sums of the rows above, whatever its first cell contains. Otherwise
     /// returns null.
     /// </summary>
+    /// <remarks>
+    /// In a column of small signed integers, a data row often equals the sum by chance, and a wide table has many such columns.
+    /// Therefore a fair share of the row's numbers must be sums, and one of them must lie outside its column's range.
+    /// </remarks>
     /// <param name="columns">The column scans, which include the last row. Text columns are ignored.</param>
     /// <param name="last">The last row's values by column, followed by its line number, as in <see cref="CachedRows"/>.</param>
     public static TableEnd? FindSums(IReadOnlyList<ColumnScan?> columns, ReadOnlySpan<float> last)
     {
-        int sums = 0, gaps = 0;
-        string text = "";
+        int filled = 0, sums = 0, gaps = 0;
+        string? text = null;
         for (int i = 0; i < columns.Count; i++)
         {
             if (columns[i] is not { IsDone: false, WantsWords: false, Words: null } column)
@@ -58,16 +62,24 @@ internal sealed class TotalsFinder
             }
 
             RunningMoments numbers = column.Numbers;
-            double above = (numbers.Moments().Mean * numbers.Count) - last[i];
+            float value = last[i];
+            double above = (numbers.Moments().Mean * numbers.Count) - value;
 
             // Require several non-zero values, because with only a few, the last value could equal the sum of the others by
             // chance.
-            bool isSum = Math.Abs(above - last[i]) <= Math.Abs(last[i]) * 1e-5 && column.Sample.Count(value => Math.Abs(value) > 0) >= SummedMin;
-            (sums, gaps) = (sums + (isSum ? 1 : 0), gaps + (float.IsNaN(last[i]) ? 1 : 0));
-            text = isSum && text.Length == 0 ? $"{column.Name} {last[i].ToString("0.##", NumberFormatInfo.InvariantInfo)}" : text;
+            bool isSum = Math.Abs(above - value) <= Math.Abs(value) * 1e-5 && column.Sample.Count(other => Math.Abs(other) > 0) >= SummedMin;
+            (filled, gaps) = float.IsNaN(value) ? (filled, gaps + 1) : (filled + 1, gaps);
+            sums += isSum ? 1 : 0;
+
+            // The sample may contain the last row itself.
+            if (isSum && text is null && column.Sample.Count(other => Math.Abs(other) >= Math.Abs(value)) <= 1)
+            {
+                text = $"{column.Name} {value.ToString("0.##", NumberFormatInfo.InvariantInfo)}";
+            }
         }
 
-        return sums > 1 || (sums == 1 && gaps > 0) ? new TableEnd(BitConverter.SingleToInt32Bits(last[^1]), [text], SumUp: true) : null;
+        return text is not null && (sums > 1 || gaps > 0) && sums * NumbersPerSumMax >= filled
+            ? new TableEnd(BitConverter.SingleToInt32Bits(last[^1]), [text], SumUp: true) : null;
     }
 
     /// <summary>
