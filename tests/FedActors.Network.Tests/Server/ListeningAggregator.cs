@@ -16,12 +16,13 @@ internal sealed class ListeningAggregator : IInbox<RunInput>
     public TellResult Tell(RunInput message)
     {
         OnTell?.Invoke(message);
-        if (Answer == TellResult.Accepted)
+        TellResult answer = Answer;
+        if (answer == TellResult.Accepted)
         {
             _heard.Writer.TryWrite(message);
         }
 
-        return Answer;
+        return answer;
     }
 
     public async Task<RunInput> Next()
