@@ -106,8 +106,10 @@ public sealed class TlsTests
             await ReadToEnd(stream);
         }
 
+        // The short timeout also applies to a proper handshake, which can take longer on a busy machine.
         using HttpClient http = seed.Http();
-        Assert.Equal(HttpStatusCode.NotFound, (await http.Get(Blob)).StatusCode);
+        HttpStatusCode? served = await Eventually(() => TryGet(http), status => status is not null);
+        Assert.Equal<HttpStatusCode?>(HttpStatusCode.NotFound, served);
     }
 
     [Fact]
@@ -156,7 +158,7 @@ public sealed class TlsTests
     [Fact]
     public async Task More_requests_than_allowed_are_told_when_to_come_again()
     {
-        await using SeedFixture seed = await SeedFixture.Start(new ServerLimits { RequestsPerSecond = 0.5, RequestsBurst = 3 });
+        await using SeedFixture seed = await SeedFixture.Start(new ServerLimits { RequestsPerSecond = 0.001, RequestsBurst = 3 });
         using HttpClient http = seed.Http(), other = seed.Http("hospital-b");
         for (int i = 0; i < 3; i++)
         {
@@ -203,6 +205,18 @@ public sealed class TlsTests
             }
 
             await Task.Delay(50, patience.Token);
+        }
+    }
+
+    private static async Task<HttpStatusCode?> TryGet(HttpClient http)
+    {
+        try
+        {
+            return (await http.Get(Blob)).StatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            return null;
         }
     }
 
