@@ -159,8 +159,10 @@ public sealed class AnswerTests
         using System.Net.Security.SslStream slow = await TlsTests.Connect(seed);
         byte[] head = Encoding.ASCII.GetBytes($"PUT {WirePaths.Update(key, digest)} HTTP/1.1\r\nHost: s\r\nContent-Length: {file.Length}\r\n\r\n");
         await slow.WriteAsync((byte[])[.. head, .. file[..100]], TestContext.Current.CancellationToken);
-        Problem problem = await TlsTests.Eventually(async () => await (await http.PutUpdate(key, default, file)).Problem(), problem => problem.Reason == Reasons.RateLimited);
-        Assert.Equal((429, true), (problem.Status, problem.Retryable));
+        await TlsTests.Eventually(() => Task.FromResult(seed.Spool.Peek(new ClientId(0), digest)), body => body is not null);
+
+        Problem problem = await (await http.PutUpdate(key, default, file)).Problem();
+        Assert.Equal((429, Reasons.RateLimited, true), (problem.Status, problem.Reason, problem.Retryable));
         Assert.Contains("1 uploads", problem.Detail, StringComparison.Ordinal);
     }
 
