@@ -45,18 +45,26 @@ internal sealed class LinkBench : IAsyncDisposable
     /// <summary>The proxy for connections to seed nodes, or null to connect directly.</summary>
     public SeedProxy? Proxy { get; set; }
 
+    /// <summary>
+    /// Whether links give up on a silent seed node after the product's few seconds. Otherwise they wait for
+    /// <see cref="Patience"/>, so that a stalled machine does not end a session or fail a connection attempt.
+    /// </summary>
+    public bool HasUsualTimeouts { get; set; }
+
     public NodeLink LinkOf(IPeerCredentials credentials, params string[] seeds)
     {
-        var transport = new PeerTransport(credentials, resolve: Resolve, proxy: Proxy);
+        var transport = new PeerTransport(credentials, connectTimeout: HasUsualTimeouts ? null : Patience, resolve: Resolve, proxy: Proxy);
         _transports.Add(transport);
-        var link = new NodeLink(new NodeLinkOptions
+        var options = new NodeLinkOptions
         {
             Seeds = seeds,
             Software = "tests",
             Shape = Shape, Design = Design,
             Downloads = Downloads,
             Transfers = new TransferOptions { RetryDelay = TimeSpan.FromMilliseconds(10) },
-        }, transport, seen => _events.Writer.TryWrite(seen));
+        };
+        options = HasUsualTimeouts ? options : options with { PingTimeout = Patience, WelcomeTimeout = Patience };
+        var link = new NodeLink(options, transport, seen => _events.Writer.TryWrite(seen));
         _running.Insert(0, link);
         link.Start(Inbox);
         return link;

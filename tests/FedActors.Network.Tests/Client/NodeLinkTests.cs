@@ -144,6 +144,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
     [Fact]
     public async Task A_line_that_swallows_long_packets_is_given_up_in_words_and_the_next_seed_is_dialled()
     {
+        _bench.HasUsualTimeouts = true;
         StubSeed far = await _bench.SeedAsync(), near = await _bench.SeedAsync();
         await using var line = new FaultyProxy(far.Port) { PieceMax = 1000 };
         _bench.Link($"https://localhost:{line.Port}", near.Address);
@@ -193,6 +194,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
     [Fact]
     public async Task A_silent_seed_is_noticed_by_its_missing_sign_of_life()
     {
+        _bench.HasUsualTimeouts = true;
         StubSeed seed = await _bench.SeedAsync();
         await using var proxy = new FaultyProxy(seed.Port);
         _bench.Link($"https://localhost:{proxy.Port}");

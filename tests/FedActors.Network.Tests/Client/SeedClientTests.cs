@@ -19,7 +19,7 @@ public sealed class SeedClientTests : IAsyncDisposable
     public SeedClientTests()
     {
         _bench.Federation.Operator();
-        _transport = new PeerTransport(new SiteCredentials(_bench.Federation.Load("olga")));
+        _transport = new PeerTransport(new SiteCredentials(_bench.Federation.Load("olga")), LinkBench.Patience);
     }
 
     public async ValueTask DisposeAsync()

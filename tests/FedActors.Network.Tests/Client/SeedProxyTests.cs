@@ -51,7 +51,7 @@ public sealed class SeedProxyTests : IAsyncDisposable
         seed.Answers[AdminPaths.Runs] = "[]"u8.ToArray();
         await using var proxy = new TunnelProxy(seed.Port);
         _bench.Federation.Operator();
-        using var transport = new PeerTransport(new SiteCredentials(_bench.Federation.Load("olga")), proxy: Through(proxy));
+        using var transport = new PeerTransport(new SiteCredentials(_bench.Federation.Load("olga")), LinkBench.Patience, proxy: Through(proxy));
         Assert.Empty(await new SeedClient(transport, [Seed]).RunsAsync(TestContext.Current.CancellationToken));
     }
 

@@ -90,7 +90,7 @@ internal sealed class StubSeed : IAsyncDisposable
         });
         WebApplication app = builder.Build();
         var seed = new StubSeed(app);
-        app.UseWebSockets(new WebSocketOptions { KeepAliveInterval = TimeSpan.FromSeconds(1), KeepAliveTimeout = TimeSpan.FromSeconds(2) });
+        app.UseWebSockets(new WebSocketOptions { KeepAliveInterval = TimeSpan.FromSeconds(1), KeepAliveTimeout = LinkBench.Patience });
         app.Run(seed.AnswerAsync);
         await app.StartAsync();
         seed.Port = new Uri(app.Urls.First()).Port;
