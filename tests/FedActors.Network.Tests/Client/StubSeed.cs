@@ -219,6 +219,21 @@ internal sealed class StubSeed : IAsyncDisposable
 
         ContentRangeHeaderValue range = context.Request.GetTypedHeaders().ContentRange!;
         StubUpdate update = Updates.GetOrAdd(path, _ => new StubUpdate(range.Length!.Value));
+
+        // A request that was cut may still be writing when its successor arrives.
+        await update.Turn.WaitAsync();
+        try
+        {
+            await AppendAsync(context, range, update);
+        }
+        finally
+        {
+            update.Turn.Release();
+        }
+    }
+
+    private static async Task AppendAsync(HttpContext context, ContentRangeHeaderValue range, StubUpdate update)
+    {
         if (range.HasRange && range.From != update.Bytes.Length)
         {
             await RefuseAsync(context, new Problem(409, Reasons.OffsetMismatch, "not there", true, Offset: update.Bytes.Length));
@@ -240,5 +255,7 @@ internal sealed class StubSeed : IAsyncDisposable
     public sealed record StubUpdate(long Total)
     {
         public MemoryStream Bytes { get; } = new();
+
+        public SemaphoreSlim Turn { get; } = new(1);
     }
 }
