@@ -71,13 +71,13 @@ public sealed class PostgresOutageTests : IDisposable
     [Fact]
     public void Lease_connection_that_was_cut_unnoticed_is_replaced_within_the_claim()
     {
-        var lease = new PatientLease(_store.Lease);
-        Epoch epoch = lease.Claim(SomeSeeds.Claim(SomeSeeds.A)).Epoch;
+        var lease = new PatientLease(_store.Lease, onlyTimeouts: true);
+        Epoch epoch = new PatientLease(_store.Lease).Claim(SomeSeeds.Claim(SomeSeeds.A)).Epoch;
 
         CutAll();
-        LeaseView renewed = _store.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A));
+        LeaseView renewed = lease.Claim(SomeSeeds.Claim(SomeSeeds.A));
         CutAll();
-        _store.Lease.Release(SomeSeeds.A, epoch);
+        lease.Release(SomeSeeds.A, epoch);
 
         Assert.Equal((SomeSeeds.A, epoch), (renewed.Holder!.Value, renewed.Epoch));
         Assert.True(_store.Lease.Look().Left <= TimeSpan.Zero);
@@ -119,7 +119,9 @@ public sealed class PostgresOutageTests : IDisposable
         Execute("alter database fedactors connection limit 1");
         CutAll(owner);
 
-        StoreException error = Assert.Throws<StoreException>(() => _store.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A)));
+        var lease = new PatientLease(_store.Lease, onlyTimeouts: true);
+        StoreException error = Assert.Throws<StoreException>(() => lease.Claim(SomeSeeds.Claim(SomeSeeds.A)));
+
         Assert.Contains("too many connections for database", error.Message);
         Assert.Contains("Raise max_connections or close other connections; the operation will be retried.", error.Message);
 
@@ -143,11 +145,12 @@ public sealed class PostgresOutageTests : IDisposable
         other.Open();
         Ask(other, "alter database fedactors set default_transaction_isolation = 'repeatable read'");
         using FederationStore store = StoreFactory.Open(StoreAddress.Parse(_server.Address("outage")));
-        store.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A));
+        var lease = new PatientLease(store.Lease, onlyTimeouts: true);
+        lease.Claim(SomeSeeds.Claim(SomeSeeds.A));
 
         using NpgsqlTransaction renewal = other.BeginTransaction();
         Ask(other, "update lease set expires_at = clock_timestamp() + interval '3 s'");
-        Task<LeaseView> claim = Task.Run(() => store.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A)), TestContext.Current.CancellationToken);
+        Task<LeaseView> claim = Task.Run(() => lease.Claim(SomeSeeds.Claim(SomeSeeds.A)), TestContext.Current.CancellationToken);
         Until(() => Ask(other, "select count(*) from pg_locks where not granted"), waiting => waiting is long and > 0);
         renewal.Commit();
 
