@@ -4,6 +4,7 @@ using FedActors.Cli.Failures;
 using FedActors.Cli.Local;
 using FedActors.Configuration.Options;
 using FedActors.Learning.Predictions;
+using Shared;
 
 namespace FedActors.Cli.Tests;
 
@@ -84,7 +85,7 @@ public sealed class InitCommandTests : IDisposable
         Assert.True(init.Code == ExitCode.Done, init.Errors);
         Assert.Contains("fedactors up 'my study' --port", Run("up", "my study").Errors, StringComparison.Ordinal);
 
-        CliOutcome up = Run("up", "my study", "--exit-when-run-ends", "--port", $"{FreePort()}");
+        CliOutcome up = Run("up", "my study", "--exit-when-run-ends", "--port", $"{FreePorts.Take()}");
 
         Assert.True(up.Code == ExitCode.Done, up.Output + up.Errors);
         Assert.Contains("5 of 5 rounds committed", up.Output, StringComparison.Ordinal);
@@ -97,20 +98,13 @@ public sealed class InitCommandTests : IDisposable
     [Fact]
     public void Up_for_a_script_fails_if_the_sites_decline_the_run()
     {
-        Run("init", "--to", "study", "a=a.csv", "--label", "the outcome", "--set", "node.policy.runs=[other]", "--port", $"{FreePort()}");
+        Run("init", "--to", "study", "a=a.csv", "--label", "the outcome", "--set", "node.policy.runs=[other]", "--port", $"{FreePorts.Take()}");
 
         CliOutcome up = Run("up", "study", "--exit-when-run-ends");
 
         Assert.Equal(ExitCode.Failed, up.Code);
         Assert.Contains("a has declined the run: policy: runs", up.Output, StringComparison.Ordinal);
         Assert.Contains("cannot begin, because a site declined it", up.Errors, StringComparison.Ordinal);
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     private CliOutcome Run(params string[] arguments) => CliProcess.Run(_directory.Path, arguments);
