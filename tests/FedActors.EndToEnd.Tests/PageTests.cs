@@ -41,7 +41,8 @@ public sealed partial class PageTests
         var data = new Uri(new Uri(link), "/v1/page");
         Assert.Equal(HttpStatusCode.Forbidden, (await another.GetAsync(data, Stop)).StatusCode);
 
-        JsonElement told = await browser.GetFromJsonAsync<JsonElement>(data, Stop);
+        // A seed node that is slow to read its store answers without sites at first.
+        JsonElement told = await UntilAsync(browser, data, page => page.GetProperty("sites").GetArrayLength() > 0);
         Assert.Equal(("trial", "leading", true), (told.GetProperty("run").GetProperty("runId").GetString(), told.GetProperty("standing").GetString(), told.GetProperty("mayWish").GetBoolean()));
         Assert.Equal(["node-0", "node-1"], NamesIn(told));
         Assert.Equal((2, 0), (told.GetProperty("siteCount").GetInt32(), told.GetProperty("silentCount").GetInt32()));
@@ -121,7 +122,7 @@ public sealed partial class PageTests
 
     private static async Task<JsonElement> UntilAsync(HttpClient browser, Uri data, Func<JsonElement, bool> isThere)
     {
-        while (true)
+        for (int tries = 0; ; tries++)
         {
             JsonElement told = await browser.GetFromJsonAsync<JsonElement>(data, Stop);
             if (isThere(told))
@@ -129,6 +130,7 @@ public sealed partial class PageTests
                 return told;
             }
 
+            Assert.True(tries < 1200, $"In four minutes the dashboard never showed the expected data: {told}");
             await Task.Delay(200, Stop);
         }
     }

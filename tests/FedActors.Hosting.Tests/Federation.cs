@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Text.Json;
 using FedActors.Core.Edges;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -114,6 +116,33 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         {
             Assert.False(patience.IsCancellationRequested, $"nobody said '{text}'");
             await Task.Delay(20, TestContext.Current.CancellationToken);
+        }
+    }
+
+    /// <summary>
+    /// Returns the dashboard's data once it lists a site. A seed node that is slow to read its store answers without sites, and
+    /// one that is slow to accept the connection causes a 502 response.
+    /// </summary>
+    public static async Task<JsonElement> PageAsync(HttpClient browser)
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (true)
+        {
+            using HttpResponseMessage answer = await browser.GetAsync("/training/v1/page", cancellation);
+            string text = await answer.Content.ReadAsStringAsync(cancellation);
+            if (answer.StatusCode != HttpStatusCode.BadGateway)
+            {
+                Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+                JsonElement told = JsonDocument.Parse(text).RootElement;
+                if (told.GetProperty("sites").GetArrayLength() > 0)
+                {
+                    return told;
+                }
+            }
+
+            Assert.False(patience.IsCancellationRequested, $"the dashboard lists no site: {text}");
+            await Task.Delay(100, cancellation);
         }
     }
 

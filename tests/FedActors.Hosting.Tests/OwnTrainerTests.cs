@@ -68,7 +68,7 @@ public sealed partial class OwnTrainerTests
         await federation.SaysAsync("the run has ended");
 
         using var browser = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
-        JsonElement spent = JsonDocument.Parse(await browser.GetStringAsync("/training/v1/page", Cancellation)).RootElement.GetProperty("spent");
+        JsonElement spent = (await Federation.PageAsync(browser)).GetProperty("spent");
         Assert.Equal(("anna", 3), (spent.GetProperty("site").GetString(), spent.GetProperty("updates").GetInt32()));
         Assert.Contains(federation.Said, said => said.Contains(FormattableString.Invariant($"were recorded for round 3: epsilon {spent.GetProperty("epsilon").GetDouble():0.###} "), StringComparison.Ordinal));
     }

@@ -38,11 +38,11 @@ public sealed class ProgramTests
         HealthReport health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancellation);
         Assert.Equal((HealthStatus.Healthy, true, true), (health.Status, health.Entries["fedactors"].Data["connected"], health.Entries["fedactors"].Data["training"]));
 
+        JsonElement told = await Federation.PageAsync(browser);
         Assert.Equal("/training/", (await browser.GetAsync("/training", Cancellation)).Headers.Location?.ToString());
         HttpResponseMessage page = await browser.GetAsync("/training/", Cancellation);
         Assert.Equal((HttpStatusCode.OK, "text/html"), (page.StatusCode, page.Content.Headers.ContentType?.MediaType));
         Assert.Contains("default-src 'none'", page.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
-        JsonElement told = JsonDocument.Parse(await browser.GetStringAsync("/training/v1/page", Cancellation)).RootElement;
         Assert.Equal(("trial", "anna", false), (told.GetProperty("run").GetProperty("runId").GetString(), told.GetProperty("reader").GetString(), told.GetProperty("mayWish").GetBoolean()));
         Assert.Equal(["anna"], told.GetProperty("sites").EnumerateArray().Select(site => site.GetProperty("name").GetString()));
 
