@@ -111,6 +111,17 @@ internal sealed class Cluster : IDisposable
     public FederationStore OpenStore(bool isReadOnly = true) =>
         StoreFactory.Open(StoreAddress.Parse(_shape.Store ?? $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}"), new StoreOptions { ReadOnly = isReadOnly });
 
+    /// <summary>
+    /// Returns the last round that the first leader committed in the store's only run. The log can omit it, because a seed node
+    /// logs at most ten rounds a second.
+    /// </summary>
+    public int LastRoundOfFirstLeader()
+    {
+        using FederationStore store = OpenStore();
+        return store.ReadEntries(store.JournalRuns().Single()).Select(entry => entry.Open(store.Name))
+            .Last(record => record.Epoch.Value == 1).Round.Value;
+    }
+
     /// <summary>Runs the same configuration in a single process, for comparison.</summary>
     /// <param name="rounds">The number of rounds, or null for the run file's value.</param>
     /// <param name="settings">The settings that the seed node received in addition to the run file.</param>

@@ -63,12 +63,12 @@ public sealed class OneSeedTests
         Site[] nodes = [cluster.Node(0, "node.log.level=debug"), cluster.Node(1, "node.log.level=debug")];
         first.UntilRound(3);
         first.Kill();
-        int committed = first.LastRound();
         Site second = cluster.Seed();
         int next = second.Until("round").GetProperty("round").GetInt32();
 
-        // One more round may have been committed but not yet logged.
-        Assert.InRange(next, committed + 1, committed + 2);
+        int committed = cluster.LastRoundOfFirstLeader();
+        Assert.InRange(first.LastRound(), 3, committed);
+        Assert.Equal(committed + 1, next);
         Assert.Equal(2, second.Until("leads").GetProperty("epoch").GetInt32());
         second.UntilRound(next + 2);
         Assert.All(nodes, node => Assert.True(node.IsRunning));

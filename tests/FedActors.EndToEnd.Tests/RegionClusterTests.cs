@@ -50,7 +50,10 @@ public sealed class RegionClusterTests
         killed.UntilRound(1);
         killed.Kill();
         seed.Until("left", line => line.GetProperty("site").GetString() == "north");
-        int without = seed.UntilRound(seed.LastRound() + 2).GetProperty("round").GetInt32();
+
+        // The next logged round may have counted the region before it was killed. No later round can have.
+        int open = seed.UntilRound(seed.LastRound() + 1).GetProperty("round").GetInt32();
+        int without = seed.UntilRound(open + 1).GetProperty("round").GetInt32();
         Site again = north.Seed();
         again.UntilRound(without + 1);
         seed.Until("round", line => line.GetProperty("round").GetInt32() > without && line.GetProperty("counted").GetInt32() == 3);

@@ -29,7 +29,6 @@ public sealed class ScarceSeedTests
         cluster.Node(0);
         first.UntilRound(2);
         first.Kill();
-        int committed = first.LastRound();
 
         // The heap limit fits the model and the sum, but nothing else.
         HostProcess poor = cluster.PoorSeed("DOTNET_GCHeapHardLimit", "0x4500000");
@@ -37,9 +36,9 @@ public sealed class ScarceSeedTests
         Assert.False(poor.HasSaid("round"));
         poor.Kill();
 
-        // One more round may have been committed but not yet logged.
-        Site next = cluster.Seed();
-        Assert.InRange(next.Until("round").GetProperty("round").GetInt32(), committed + 1, committed + 2);
+        int next = cluster.Seed().Await("round").Int("round"), committed = cluster.LastRoundOfFirstLeader();
+        Assert.InRange(first.LastRound(), 2, committed);
+        Assert.Equal(committed + 1, next);
     }
 
     [Fact]
