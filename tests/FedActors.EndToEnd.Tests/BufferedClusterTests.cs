@@ -21,7 +21,9 @@ public sealed class BufferedClusterTests
             training { epochs = 20, batch-size = 10, learning-rate = 0.01, clip-norm = 1 }
             data { source = blobs, centres = {{Nodes}}, blobs { features = 8, classes = 4, examples = 500, test-examples = 50 } }
             """);
-        HostProcess first = cluster.SeedProcess();
+
+        // The run gets its length only after the kill, so that it cannot end before it.
+        HostProcess first = cluster.SeedProcess("run.rounds=100000");
         for (int node = 0; node < Nodes; node++)
         {
             cluster.Node(node);
@@ -29,14 +31,15 @@ public sealed class BufferedClusterTests
 
         first.UntilRound(Versions / 2);
         first.Kill();
-        Site second = cluster.Seed("seed-node.exit-when-run-ends=true");
+        int versions = Math.Max(Versions, cluster.LastRoundOfFirstLeader() + 2);
+        Site second = cluster.Seed($"run.rounds={versions}", "seed-node.exit-when-run-ends=true");
         string model = second.Until("run-ended").GetProperty("model").GetString()!;
         Assert.Equal((0, ""), second.End());
         Assert.True(OperatorCommand.Ask("verify", "--store", cluster.Store).GetProperty("sound").GetBoolean());
 
         using FederationStore store = cluster.OpenStore();
         RoundRecord[] records = [.. store.ReadEntries("buffered").Select(entry => entry.Open(store.Name))];
-        Assert.Equal(Enumerable.Range(1, Versions), records.Select(record => record.Round.Value));
+        Assert.Equal(Enumerable.Range(1, versions), records.Select(record => record.Round.Value));
         Assert.Equal([1L, 2L], records.Select(record => record.Epoch.Value).Distinct());
         Assert.Equal(records[^1].NextModel.ToString(), model);
         Assert.All(records, record => Assert.InRange(record.Accepted.Count, 3, 4));

@@ -39,10 +39,11 @@ internal static class Verdict
     /// of a single process.
     /// </summary>
     /// <param name="cluster">The cluster, with no process started yet.</param>
-    /// <param name="rounds">The number of rounds in the run.</param>
+    /// <param name="rounds">The minimum number of rounds in the run.</param>
     public static void CheckThroughKills(Cluster cluster, int rounds)
     {
-        HostProcess seed = cluster.SeedProcess();
+        // The run gets its length only after the kills, so that it cannot end before them.
+        HostProcess seed = cluster.SeedProcess("run.rounds=100000");
         cluster.Node(0);
         HostProcess node = cluster.NodeProcess(1);
         seed.UntilRound(3);
@@ -50,9 +51,10 @@ internal static class Verdict
         cluster.Node(1);
         seed.UntilRound(seed.LastRound() + 1);
         seed.Kill();
-        string model = cluster.Seed().Until("run-ended").GetProperty("model").GetString()!;
-        RunEnd alone = cluster.InProcess();
-        Assert.Equal((RunEndReason.RoundsDone, rounds, alone.Model.ToString()), (alone.Reason, alone.CommittedRounds, model));
+        int last = Math.Max(rounds, cluster.LastRoundOfFirstLeader() + 2);
+        string model = cluster.Seed($"run.rounds={last}").Until("run-ended").GetProperty("model").GetString()!;
+        RunEnd alone = cluster.InProcess(last);
+        Assert.Equal((RunEndReason.RoundsDone, last, alone.Model.ToString()), (alone.Reason, alone.CommittedRounds, model));
     }
 
     /// <summary>Returns the nodes and rounds for which training finished more than once, across all incarnations.</summary>
