@@ -32,32 +32,29 @@ public sealed class MaskedClusterTests
     [Fact]
     public void A_node_that_is_killed_after_sharing_its_secrets_costs_the_round_only_its_own_update()
     {
-        using var cluster = new Cluster(Run(rounds: 4, epochs: 16_000));
+        using var cluster = new Cluster(Run(rounds: 4, epochs: 2000));
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
-        HostProcess victim = cluster.NodeProcess(3, "node.exit-when-run-ends=true", "node.log.level=debug");
-        Site[] others = [.. Enumerable.Range(0, Nodes).Where(node => node != 3).Select(node => cluster.Node(node, "node.exit-when-run-ends=true"))];
-        seed.UntilRound(1);
-        victim.Await("training", line => line.GetProperty("round").GetInt32() == 2);
 
-        // Key and share exchange take milliseconds and training takes over a second, so the node is suspended between the two.
-        Thread.Sleep(150);
-        victim.Signal("STOP");
-        Assert.DoesNotContain(victim.Said("trained"), line => line.Int("round") == 2);
+        // With 500 times as many examples as the others, this node is still training when it is killed.
+        HostProcess victim = cluster.NodeProcess(3, "data.blobs.examples=100000", "node.log.level=debug");
+        Site[] others = [.. Enumerable.Range(0, Nodes).Where(node => node != 3).Select(node => cluster.Node(node, "node.exit-when-run-ends=true"))];
+        victim.Await("training");
 
         // A counted update was masked after all shares arrived, so the sharing stage is over.
-        others[0].Await("task", line => line.GetProperty("round").GetInt32() == 2);
+        others[0].Until("task", line => line.GetProperty("answer").GetString() == "Counted");
         victim.Kill();
-        seed.UntilRound(2);
+        Assert.False(victim.HasSaid("trained"));
+        seed.UntilRound(1);
         Site again = cluster.Node(3, "node.exit-when-run-ends=true");
         again.Until("task", line => line.GetProperty("answer").GetString() == "Counted");
 
         seed.Until("run-ended");
         Assert.Equal((0, ""), seed.End());
         RoundRecord[] records = AssertSound(cluster, 4);
-        Assert.Equal([3], records[1].Dropouts.Select(slot => records[1].Cohort[slot].Value));
-        Assert.Equal(Nodes - 1, records[1].Accepted.Count);
+        Assert.Equal([3], records[0].Dropouts.Select(slot => records[0].Cohort[slot].Value));
+        Assert.Equal(Nodes - 1, records[0].Accepted.Count);
         Assert.Equal(Nodes, records[^1].Accepted.Count);
-        Assert.Equal(1, records[1].Attempt);
+        Assert.Equal(1, records[0].Attempt);
         Assert.True(records[^1].Metrics.EvaluatedLoss < records[0].Metrics.EvaluatedLoss);
     }
 
