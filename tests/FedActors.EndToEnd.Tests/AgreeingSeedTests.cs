@@ -74,7 +74,7 @@ public sealed class AgreeingSeedTests
 
     private static string Train(ClusterShape shape, Action<Cluster>? beforeLast = null, Action<Cluster>? later = null)
     {
-        using var cluster = new Cluster(PatientTables.Run("none", Sites), shape);
+        using var cluster = new Cluster($"{PatientTables.Run("none", Sites)}\nrun.uploads-min = {Sites}", shape);
         for (int seed = 1; seed <= shape.Seeds; seed++)
         {
             StartSeed(seed, cluster);

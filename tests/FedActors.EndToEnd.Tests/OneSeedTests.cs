@@ -8,7 +8,7 @@ public sealed class OneSeedTests
     private const string Run = """
         name = trial
         seed = 7
-        run { rounds = 6, cohort = 2, members-min = 2, deadline = 60 s }
+        run { rounds = 6, cohort = 2, uploads-min = 2, members-min = 2, deadline = 60 s }
         training { epochs = 2, learning-rate = 0.05 }
         data { source = blobs, centres = 2, blobs { features = 8, classes = 4, examples = 200, test-examples = 50 } }
         """;

@@ -16,7 +16,7 @@ public sealed class ScarceSeedTests
     private const string Small = """
         name = trial
         seed = 7
-        run { rounds = 20, cohort = 3, members-min = 3, deadline = 60 s }
+        run { rounds = 20, cohort = 3, uploads-min = 3, members-min = 3, deadline = 60 s }
         training { epochs = 2, learning-rate = 0.05 }
         data { source = blobs, centres = 3, blobs { features = 8, classes = 4, examples = 200, test-examples = 50 } }
         """;

@@ -24,7 +24,7 @@ public sealed class StrategyClusterTests
     [Fact]
     public void What_a_centre_kept_of_another_run_is_not_used()
     {
-        string[] first = ["name=first", "run.rounds=1", "run.cohort=2"], second = ["name=second"];
+        string[] first = ["name=first", "run.rounds=1", "run.cohort=2", "run.uploads-min=2"], second = ["name=second"];
         using var cluster = new Cluster("""
             seed = 7
             strategy.name = fedper

@@ -161,7 +161,7 @@ public sealed class TableClusterTests
 
     private static string Train(string encryption, Func<int, Patient, (string Head, string Row)> write, string lastLabel = "outcome", params string[] more)
     {
-        using var cluster = new Cluster(PatientTables.Run(encryption, sites: 3));
+        using var cluster = new Cluster($"{PatientTables.Run(encryption, sites: 3)}\nrun.uploads-min = 3");
         Site seed = cluster.Seed(["seed-node.exit-when-run-ends=true", .. more]);
         string file = PatientTables.Write(cluster, 3, write);
         Site[] nodes = [.. Enumerable.Range(0, 3).Select(site => cluster.Node(
