@@ -97,10 +97,11 @@ public sealed class OneSeedTests
         HostProcess seed = cluster.SeedProcess();
         HostProcess node = cluster.NodeProcess(0);
         seed.UntilRound(1);
+        int mark = cluster.Log.Count;
         seed.Terminate();
         Assert.Equal((0, ""), seed.End());
         Assert.False(seed.HasSaid("lease-kept"));
-        Assert.Contains("stopping", node.Until("disconnected").GetProperty("reason").GetString(), StringComparison.Ordinal);
+        Assert.Contains("stopping", node.Until("disconnected", after: mark).GetProperty("reason").GetString(), StringComparison.Ordinal);
 
         Site next = cluster.Seed();
         next.Until("joined");

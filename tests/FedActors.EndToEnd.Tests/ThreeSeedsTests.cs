@@ -69,7 +69,9 @@ public sealed class ThreeSeedsTests
         SaidLine down = stopped.Await("stepped-down", after: mark);
         Assert.Equal(leads.Int("epoch") - 1, down.Int("epoch"));
         stopped.Await("follows", after: mark);
-        Assert.Empty(six.Log.All(line => line.Who == stopped && line.Event == "round" && line.At > leads.At));
+
+        // A round that was committed before the suspension may be logged after it, so rounds are compared by number.
+        Assert.DoesNotContain(stopped.Said("round"), line => line.Int("epoch") < leads.Int("epoch") && line.Int("round") >= round.Int("round"));
         six.UntilRound(six.LastRound() + 3);
         (int rounds, string model) = six.Finish();
         six.Check(rounds, model);
