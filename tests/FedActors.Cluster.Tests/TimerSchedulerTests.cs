@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
 
@@ -24,18 +25,34 @@ public sealed class TimerSchedulerTests : IDisposable
     public void What_is_due_comes_again_and_again_until_it_is_cancelled()
     {
         using var again = new Cancelable(_system.Scheduler);
-        _system.Scheduler.ScheduleTellRepeatedly(Soon, Soon, _inbox.Receiver, "again", ActorRefs.NoSender, again);
+        int count = 0;
+        var receiver = new DirectReceiver(message =>
+        {
+            // Cancel during a delivery, so that no other delivery can be in progress.
+            if (++count == 3)
+            {
+                again.Cancel();
+            }
+
+            _inbox.Receiver.Tell(message);
+        });
+        _system.Scheduler.ScheduleTellRepeatedly(Soon, Soon, receiver, "again", ActorRefs.NoSender, again);
         Assert.Equal(["again", "again", "again"], Hear(3));
 
-        using var never = new Cancelable(_system.Scheduler);
-        _system.Scheduler.ScheduleTellOnce(Soon, _inbox.Receiver, "never", ActorRefs.NoSender, never);
-        never.Cancel();
-        again.Cancel();
-        _system.Scheduler.ScheduleTellOnce(10 * Soon, _inbox.Receiver, "last", ActorRefs.NoSender);
+        // Only the last number is known to have been cancelled before it was due.
+        int number = 0;
+        long began;
+        do
+        {
+            using var never = new Cancelable(_system.Scheduler);
+            began = Stopwatch.GetTimestamp();
+            _system.Scheduler.ScheduleTellOnce(4 * Soon, _inbox.Receiver, ++number, ActorRefs.NoSender, never);
+            never.Cancel();
+        }
+        while (Stopwatch.GetElapsedTime(began) > Soon);
 
-        Assert.DoesNotContain("never", HearUntil("last"));
-        _system.Scheduler.ScheduleTellOnce(10 * Soon, _inbox.Receiver, "nothing between", ActorRefs.NoSender);
-        Assert.Equal(["nothing between"], Hear(1));
+        _system.Scheduler.ScheduleTellOnce(20 * Soon, _inbox.Receiver, "last", ActorRefs.NoSender);
+        Assert.DoesNotContain(HearUntil("last"), message => message is "again" || message.Equals(number));
     }
 
     [Fact]
@@ -65,5 +82,11 @@ public sealed class TimerSchedulerTests : IDisposable
         }
 
         return heard;
+    }
+
+    /// <summary>Handles a message on the sender's thread.</summary>
+    private sealed class DirectReceiver(Action<object> hear) : ICanTell
+    {
+        public void Tell(object message, IActorRef sender) => hear(message);
     }
 }
