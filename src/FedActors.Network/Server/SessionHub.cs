@@ -303,11 +303,12 @@ internal sealed class SessionHub : IClientLinks
             _names[session.Client] = session.Identity.Name;
             _left.TryRemove(session.Client, out _);
 
-            // Send the welcome message before adding the session to the session table, so that the welcome message is the first
-            // frame.
-            session.Send(frame);
+            // Queue the welcome message before adding the session to the table, so that it is the first frame. Release it
+            // afterwards, so that a node that has been welcomed is always in the table.
+            session.Send(frame, isHeld: true);
             (session.Terms, session.Version) = (terms, welcome.Version);
             _sessions[session.Client] = session;
+            session.Release();
         }
 
         if (older is not null)

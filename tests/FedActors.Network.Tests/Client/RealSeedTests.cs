@@ -143,7 +143,7 @@ public sealed class RealSeedTests : IAsyncDisposable
         await using SeedFixture seed = await StartAsync();
         NodeLink link = _bench.LinkOf(Credentials(seed, "hospital-a"), seed.Address.AbsoluteUri);
         await _bench.Inbox.NextAsync<ClientInput.Connected>();
-        seed.Aggregator.OnTell = _ => Thread.Sleep(100);
+        seed.Aggregator.OnTell = _ => Thread.Sleep(40);
         for (int message = 1; message <= 5; message++)
         {
             link.Send(new AggregatorMessage.TaskAccepted(new TaskKey(new RoundNumber(message), 1, 0)));
