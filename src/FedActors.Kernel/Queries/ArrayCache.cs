@@ -9,34 +9,43 @@ internal sealed class ArrayCache<T>
 {
     private const int BytesMin = 1 << 16, TotalBytesMax = 1 << 24;
 
-    // The cached arrays, by length. The entry is null for a length that has been requested only once, because most such
-    // lengths, as in the search for bin edges, never recur.
-    private readonly Dictionary<int, T[]?> _arrays = [];
+    private readonly Dictionary<int, T[]> _recurring = [];
+
+    // Arrays whose length has been requested only once. The garbage collector may take them, because most such lengths, as in
+    // the search for bin edges, never recur.
+    private readonly Dictionary<int, WeakReference<T[]>> _usedOnce = [];
     private long _bytes;
 
     /// <summary>Returns an array with undefined contents. The caller may use the array until the next call.</summary>
     public T[] Take(int length)
     {
-        bool recurs = _arrays.TryGetValue(length, out T[]? array);
-        if (array is not null)
+        if (_recurring.TryGetValue(length, out T[]? array))
         {
             return array;
         }
 
-        array = GC.AllocateUninitializedArray<T>(length);
+        bool recurs = _usedOnce.Remove(length, out WeakReference<T[]>? earlier);
+        array = earlier is not null && earlier.TryGetTarget(out T[]? alive) ? alive : GC.AllocateUninitializedArray<T>(length);
         long bytes = (long)length * Unsafe.SizeOf<T>();
-        if (bytes is >= BytesMin and <= TotalBytesMax)
+        if (bytes is < BytesMin or > TotalBytesMax)
         {
-            if (_bytes + bytes > TotalBytesMax)
-            {
-                _arrays.Clear();
-                _bytes = 0;
-            }
-
-            _arrays[length] = recurs ? array : null;
-            _bytes += recurs ? bytes : 0;
+            return array;
         }
 
+        if (!recurs)
+        {
+            _usedOnce[length] = new WeakReference<T[]>(array);
+            return array;
+        }
+
+        if (_bytes + bytes > TotalBytesMax)
+        {
+            _recurring.Clear();
+            _bytes = 0;
+        }
+
+        _recurring[length] = array;
+        _bytes += bytes;
         return array;
     }
 }
