@@ -2,14 +2,15 @@ using System.Diagnostics;
 
 namespace FedActors.Bench.Harness;
 
-/// <summary>Runs a script with the system Python, which may have baselines such as numpy and PyTorch installed.</summary>
+/// <summary>Runs a baseline such as numpy or PyTorch with the Python in FEDACTORS_PYTHON, or else with the system's.</summary>
 internal static class PythonPeer
 {
-    private const string Python = "/usr/bin/python3";
+    private const string SystemPython = "/usr/bin/python3";
 
     /// <summary>Returns the script's output, or null if Python or a required module is missing.</summary>
     public static string? Run(string script, params IReadOnlyList<string> arguments) =>
-        File.Exists(Python) ? RunWith(Python, script, arguments) : null;
+        Environment.GetEnvironmentVariable("FEDACTORS_PYTHON") is { Length: > 0 } chosen ? RunWith(chosen, script, arguments)
+        : File.Exists(SystemPython) ? RunWith(SystemPython, script, arguments) : null;
 
     /// <summary>Runs a script with the given Python executable.</summary>
     public static string? RunWith(string python, string script, IReadOnlyList<string> arguments)

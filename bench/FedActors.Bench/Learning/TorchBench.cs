@@ -30,8 +30,9 @@ internal static class TorchBench
                 loss_of(model(x[rows]), y[rows]).backward()
                 optimizer.step()
             speed = examples / (time.process_time() - start)
-        blas = os.path.realpath("/usr/lib/" + os.uname().machine + "-linux-gnu/libblas.so.3")
-        print(torch.__version__, os.path.basename(os.path.dirname(blas)), speed)
+        loaded = [os.path.basename(line.split()[-1]) for line in open("/proc/self/maps")] if sys.platform == "linux" else []
+        blas = next((name for prefix in ("libopenblas", "libmkl", "libblas") for name in loaded if name.startswith(prefix)), "built-in")
+        print(torch.__version__, blas, speed)
         """;
 
     /// <summary>
@@ -46,7 +47,7 @@ internal static class TorchBench
             trainer.Train(local with { StepsMax = 5 });
             var ours = new List<double>();
             var peers = new List<double>();
-            string peer = "python3-torch is not installed";
+            string peer = "PyTorch was not found; set FEDACTORS_PYTHON";
             for (int turn = 0; turn < (report.IsQuick ? 1 : 5); turn++)
             {
                 ours.Add(Examples / trainer.Seconds(1, local).Trainer);

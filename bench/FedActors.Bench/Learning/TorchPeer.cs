@@ -4,7 +4,7 @@ using FedActors.Bench.Harness;
 namespace FedActors.Bench.Learning;
 
 /// <summary>
-/// Measures the same model, batch size and optimiser in PyTorch on one thread, if Debian's python3-torch is installed.
+/// Measures the same model, batch size and optimiser in PyTorch on one thread, if it is installed.
 /// </summary>
 /// <remarks>
 /// PyTorch is ten times slower with Debian's reference BLAS than with libopenblas0. The row's note names the BLAS in use.
@@ -32,8 +32,9 @@ internal static class TorchPeer
                 loss_of(model(features[rows]), labels[rows]).backward()
                 optimiser.step()
             best = max(best, examples / (time.perf_counter() - start))
-        blas = os.path.realpath("/usr/lib/" + os.uname().machine + "-linux-gnu/libblas.so.3")
-        print(torch.__version__, os.path.basename(os.path.dirname(blas)), best)
+        loaded = [os.path.basename(line.split()[-1]) for line in open("/proc/self/maps")] if sys.platform == "linux" else []
+        blas = next((name for prefix in ("libopenblas", "libmkl", "libblas") for name in loaded if name.startswith(prefix)), "built-in")
+        print(torch.__version__, blas, best)
         """;
 
     /// <summary>Trains at each batch size in a child process, or reports that PyTorch is missing.</summary>
@@ -53,7 +54,7 @@ internal static class TorchPeer
             }
             else
             {
-                report.Peer(what, null, "samples/s", "python3-torch is not installed");
+                report.Peer(what, null, "samples/s", "PyTorch was not found; set FEDACTORS_PYTHON");
             }
         }
     }
