@@ -6,6 +6,9 @@ namespace FedActors.Core;
 /// <summary>Prepares untrusted text, such as names and reasons, for display in messages, tables and pages.</summary>
 internal static class ShownText
 {
+    /// <summary>Describes a number of consecutive failures, as in "failed once" or "failed 3 times in a row".</summary>
+    public static string Failed(int times) => times == 1 ? "failed once" : $"failed {times} times in a row";
+
     /// <summary>Truncates the text to the maximum length without splitting a character, emoji or surrogate pair.</summary>
     /// <param name="ending">The suffix that is appended if the text was truncated.</param>
     public static string Shorten(string text, int lengthMax, string ending = "...")

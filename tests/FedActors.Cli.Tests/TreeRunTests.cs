@@ -116,6 +116,15 @@ public sealed class TreeRunTests : IDisposable
         Assert.Equal(2, sweep.GetProperty("best").GetInt32());
     }
 
+    [Fact]
+    public void A_sweep_whose_trials_all_fail_reports_the_cause()
+    {
+        CliOutcome outcome = Run("sweep", "run.time-budget = 1 ms", "--try", "model.trees.depth=1,3");
+
+        Assert.Equal(1, outcome.Code);
+        Assert.Contains("every trial failed. The last failure: the time budget", outcome.Errors);
+    }
+
     [Theory]
     [InlineData("model.trees.increasing = [home]", "trees.conf:3:26: model.trees.increasing: \"home\" is a category")]
     [InlineData("training.class-weights = [1, 2, 3]", "trees.conf:3:26: training.class-weights: expected 2 weights")]

@@ -52,7 +52,8 @@ internal static class SweepCommand
             SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Ineffective(
                 plan, path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] },
                     cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
-            var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. parsed.Tokens.SkipWhile(token => token.Value != parsed.GetValue(file)).Skip(1).Select(token => token.Value)]));
+            IEnumerable<string> rest = parsed.Tokens.Select(token => token.Value).SkipWhile(word => word != parsed.GetValue(file)).Skip(1);
+            var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. rest]), isOnCluster: cluster is not null);
             if (plan.IsOfTrees)
             {
                 using ClusterConnection? remote = cluster is null ? null : ClusterConnection.Open(cluster);

@@ -2,7 +2,8 @@ namespace FedActors.Cli.Running;
 
 /// <summary>Runs a sweep, prints a line as each trial ends, and then prints the best trials.</summary>
 /// <param name="command">The command that repeats the sweep.</param>
-internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string command) : Session(parsed)
+/// <param name="isOnCluster">Whether the trials run on a cluster, which keeps their models.</param>
+internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string command, bool isOnCluster) : Session(parsed)
 {
     private const int ShownMax = 5, ReasonLengthMax = 300;
 
@@ -36,8 +37,10 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         Finish(report, commandOf);
         if (report.Best is null && code == ExitCode.Done)
         {
-            ErrorLine.Print($"there is no best trial, because {report.Goal.Name} was not measured for any model. Try other "
-                + "values, or another --by.");
+            ErrorLine.Print(results.TrueForAll(result => result.EndReason == "failed")
+                ? $"there is no best trial, because every trial failed. The last failure: {results[^1].EndDetail}"
+                : $"there is no best trial, because {report.Goal.Name} was not measured for any model. Try other values, or "
+                + "another --by.");
             return ExitCode.Failed;
         }
 
@@ -77,7 +80,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
             }
 
             Say("");
-            Say($"  {commandOf(best.Trial)}   run the best trial");
+            Say($"  {commandOf(best.Trial)}   {(isOnCluster ? "download the best trial's model" : "run the best trial")}");
         }
 
         if (WantsJson)

@@ -213,7 +213,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
 
         if (Run.Attempt >= Run.Options.AttemptsMax)
         {
-            Decline($"the region's round failed {Run.Attempt} times; last failure: {failed.FailureReason}");
+            Decline($"the region's round {ShownText.Failed(Run.Attempt)}; last failure: {failed.FailureReason}");
         }
         else
         {

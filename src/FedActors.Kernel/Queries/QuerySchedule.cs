@@ -88,7 +88,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
             }
             else
             {
-                Fail($"round {failed.Plan.Round} failed {_failures} times in a row; {reason}");
+                Fail($"round {failed.Plan.Round} {ShownText.Failed(_failures)}; {reason}");
                 _failures = 0;
             }
         }

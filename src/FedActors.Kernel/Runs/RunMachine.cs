@@ -452,7 +452,7 @@ public sealed class RunMachine
     {
         if (Attempt >= Options.AttemptsMax)
         {
-            Stop(RunEndReason.Failed, $"round {failed} failed {Attempt} times in a row; {_limits.FailureAdvice}last failure: "
+            Stop(RunEndReason.Failed, $"round {failed} {ShownText.Failed(Attempt)}; {_limits.FailureAdvice}last failure: "
                 + $"{reason}");
             return;
         }
