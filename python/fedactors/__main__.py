@@ -55,7 +55,7 @@ def speaks_protocol(script: str) -> bool:
 
 
 def explain(error: BaseException) -> None:
-    """Prints a failed script's error, and notifies the node if the script may only be missing a run's settings."""
+    """Prints a failed script's error, and notifies the node if the cause may be that no run has supplied settings yet."""
     from fedactors import _pipe
     from fedactors import _session as session
 

@@ -20,7 +20,7 @@ def load(model: Any, path: Any) -> Any:
 
     path: a safetensors file from a run, from Hugging Face or of a peft adapter, or the folder that contains it.
 
-    If the file has no frozen base, the model keeps its own, which must be the base that the run trained on.
+    If the file has no frozen base, the model keeps its current base weights, which must be those used in the run.
     """
     files = _open(os.fspath(path))
     known = TorchModel(model)

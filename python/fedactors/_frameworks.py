@@ -40,7 +40,7 @@ _has_trained = False
 
 
 def seed_task(number: int) -> None:
-    """Seeds the random generators for training. Seed nodes know the number, so privacy noise must not derive from it."""
+    """Seeds the random generators for training. Privacy noise must not use this random seed, which seed nodes know."""
     global _has_trained
     _has_trained = True
     library = next((name for name in NOISE_LIBRARIES if name in sys.modules), None)
@@ -51,7 +51,7 @@ def seed_task(number: int) -> None:
 
 
 def seed_secretly(noise_source: str) -> None:
-    warn_once(f"{noise_source} adds noise, so this site's random numbers are secret and do not follow the run's random seed")
+    warn_once(f"{noise_source} adds noise, so this site uses a secret random seed instead of the run's random seed")
     random.seed()
     if "numpy" in sys.modules:
         sys.modules["numpy"].random.seed()

@@ -138,7 +138,7 @@ def as_metric(name: str, value: Any, count: float) -> Metric:
     value, count = (number(value[0]), number(value[1])) if has_count else (number(value), count)
     if is_perplexity and value > 0:
         if not has_count:
-            warn_once(f'"{name}" is pooled by examples. To pool it by tokens, use fedactors.Perplexity(loss, tokens)')
+            warn_once(f'"{name}" is weighted by example count. To weight by tokens, use fedactors.Perplexity(loss, tokens)')
         return Perplexity(math.log(value), count)
     return RootMean(value * value, count) if words[-1] == "rmse" and value >= 0 else Mean(value, count)
 
@@ -171,7 +171,7 @@ class MetricSet:
         if not 0 <= metric.count < TOTAL_MAX:
             raise ShareableError("given with a count that is negative or not finite. Use the number of examples or tokens")
         if not math.isfinite(metric.total) or (metric.count and not math.isfinite(metric.value)):
-            hint = "Perplexity takes the mean loss of a token" if metric.kind == "perplexity" else "Look for a division by zero"
+            hint = "Perplexity expects the mean loss per token" if metric.kind == "perplexity" else "Look for a division by zero"
             raise ShareableError(f"not a finite number. {hint}; if the model has diverged, lower the learning rate")
         if abs(metric.total) >= TOTAL_MAX:
             raise ShareableError("too large to add up: value times count must be below 1.8e19. Use a larger unit")

@@ -52,7 +52,7 @@ def tasks(
     if session.pipe is None:
         task = Task(trained, dict(TRIAL_TASK), SiteData(data, 0), {}, None)
         yield task
-        print("fedactors: one task without a federation:", task._end()[0])
+        print("fedactors: standalone run of one task:", task._end()[0])
         if test is not None or evaluate is not None:
             print("fedactors: evaluation:", evaluator.describe(of_site(test, 0)))
         return

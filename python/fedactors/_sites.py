@@ -52,7 +52,7 @@ def is_of_site() -> bool:
 
 
 def announce_examples(data: Any) -> dict[str, Any]:
-    """Returns the sites' data sizes, and whether a task may report more, in which case FedActors reserves room in its sums."""
+    """Returns each site's example count, and whether a task may report a higher one, which needs headroom in the sums."""
     if data is None and session.features:
         return {"examples": [], "counts_later": _calls_count()}
     if session.is_shared and not is_of_site():

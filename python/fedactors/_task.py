@@ -59,7 +59,7 @@ class Task:
             return session.settings
         if name.startswith("_") or name not in self._options:
             known = ", ".join(sorted([*self._options, "settings", "state", "examples"]))
-            raise AttributeError(f"a task has no {name}; it has {known}. Custom values are in task.settings")
+            raise AttributeError(f"Task has no attribute {name}; available: {known}. Custom values are in task.settings")
         self._read.add(name)
         value = self._options[name]
         is_tensor = name == "class_weights" and value and isinstance(self._model, TorchModel)

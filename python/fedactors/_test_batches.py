@@ -64,13 +64,13 @@ class TestBatches:
             yield batch if self._device is None else moved(batch, self._device)
         if not step:
             raise ShareableError(
-                "the test data has no batch. Check test= of fedactors.tasks; a generator is exhausted after one pass, so pass a "
+                "the test data is empty. Check test= of fedactors.tasks; a generator is exhausted after one pass, so pass a "
                 "loader, a list or a function"
             )
 
     def _given(self) -> Any:
         if self._data is None:
-            raise ShareableError("evaluate reads its batches, but there is no test data. Call fedactors.tasks(..., test=loader)")
+            raise ShareableError("evaluate needs batches, but there is no test data. Call fedactors.tasks(..., test=loader)")
         return self._data
 
     def _batches(self) -> Any:

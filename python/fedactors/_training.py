@@ -169,7 +169,7 @@ class Training:
             found, fix = "momentum from an earlier round", "Create the optimizer inside the loop over tasks"
         else:
             return None
-        return f"the formula of {self.strategy} is valid only for the run's SGD, but the script steps with {found}. {fix}"
+        return f"{self.strategy} requires SGD with the run's training settings, but the script uses {found}. {fix}"
 
 
 def _has_gradient(tensor: Any) -> bool:

@@ -99,7 +99,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Init();
         Done("issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --to kits/hospital-a");
         Mistake("retire-root --ca ca", ExitCode.Usage, "only one root");
-        Assert.Contains("before anything is renewed", Done("rotate --ca ca").Output, StringComparison.Ordinal);
+        Assert.Contains("before you renew any kit", Done("rotate --ca ca").Output, StringComparison.Ordinal);
         Mistake("retire-root --ca ca", ExitCode.Usage, "hospital-a");
         Done("renew --ca ca --name hospital-a --to kits/hospital-a --new-key");
         Done("retire-root --ca ca");

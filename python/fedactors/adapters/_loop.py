@@ -15,7 +15,7 @@ from ._tensors import Tensors
 
 @dataclass
 class Turn:
-    """The task information passed to a client. An evaluation gets the round that this process trained last."""
+    """The task information passed to a client. For an evaluation, `round` is the last round trained in this process."""
 
     round: int = 1
     rounds: int = 1

@@ -29,7 +29,7 @@ def _listed(names: Iterable[str]) -> str:
 
 
 class Tensors:
-    """`shared` is the model that FedActors trains. Integers and masks with infinite values stay at the site."""
+    """`shared` is the model that FedActors trains. Integer tensors and tensors with non-finite values stay at the site."""
 
     def __init__(self, first: Mapping[str, Any], layouts: Iterable[Any] = ()) -> None:
         self._types = {name: value.dtype if _is_torch(value) else _to_numpy(value).dtype for name, value in first.items()}
@@ -84,7 +84,7 @@ class Tensors:
                 "model the names that the client sends"
             )
         if missing := [name for name in self.shared if name not in sent]:
-            not_carried_over(f"averaging by tensor: the client did not send {_listed(missing)}", "Their update is zero")
+            not_carried_over(f"partial updates (the client did not send {_listed(missing)})", "Omitted tensors get a zero update")
         for name, value in sent.items():
             own, new = self._values[name], _to_numpy(value)
             if new.shape != own.shape and (new.size, own.size) != (1, 1):

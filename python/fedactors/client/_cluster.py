@@ -1,4 +1,4 @@
-"""Runs on a cluster, accessed with an operator's kit."""
+"""Manages runs on a cluster, using an operator's kit."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ class ClusterRun(Run):
         while True:
             centres, waited = self._centres(), time.monotonic() - began
             found = _final_metrics(centres)
-            # Masked sums arrive together. Otherwise each site reports separately, and some policies allow no report.
+            # With secure aggregation, all metrics arrive at once. Otherwise sites report one by one, if their policies allow.
             reported = [row.get("round") for row in centres.get("rows") or [] if row["counted"]]
             is_complete = not any(reported) or all(each == centres.get("exportedRound") for each in reported)
             if found and (is_complete or waited >= min(timeout, STRAGGLER_SECONDS)):

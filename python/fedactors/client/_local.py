@@ -1,4 +1,4 @@
-"""Runs on this machine, with all sites in one process."""
+"""Manages local runs, which have all sites in one process."""
 
 from __future__ import annotations
 

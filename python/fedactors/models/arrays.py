@@ -19,7 +19,7 @@ def _row(values: Any) -> list[float]:
 class ArrayModel(TensorSet):
     """A dict of NumPy arrays, PyTorch tensors or array.array objects, which are updated in place.
 
-    If the dict has a `buffers` attribute, it names the entries that are only averaged and never take a strategy's step.
+    If the dict has a `buffers` attribute, it names the entries that are only averaged, not updated by the strategy.
     """
 
     def __init__(self, model: Any, predict: Any) -> None:

@@ -40,7 +40,7 @@ class LinearModel:
         return {"parameters": [{"name": name, "shape": shape} for name, shape in self._shapes]}
 
     def arrange(self, request: dict[str, Any]) -> Any:
-        raise ShareableError("a scikit-learn model cannot be trained in part. Remove training.parameters")
+        raise ShareableError("a scikit-learn model always trains all its parameters. Remove training.parameters")
 
     def finish(self) -> dict[str, Any]:
         return {}

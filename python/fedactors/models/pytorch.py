@@ -43,7 +43,7 @@ class TorchModel(TensorSet):
 
     @property
     def tensors(self) -> list[tuple[str, Any]]:
-        """The current tensors of the vector. The script may replace them at any time."""
+        """The tensors that are sent, as the model holds them now. The script may replace them at any time."""
         self.refresh()
         return [(entry.name, entry.value) for entry in self.vector]
 
@@ -140,8 +140,8 @@ class TorchModel(TensorSet):
         self._changed |= {name for name, checksum in self._buffer_checksums().items() if checksum != received.get(name)}
         if moved := [name for name in before if before[name] != received[name] and name not in self._changed]:
             warn_once(
-                f"the buffer {moved[0]} never changes in training here, but the run changes it. If it is a constant, protect it "
-                "from noise and compression: leave it out of training.parameters, or register it with persistent=False"
+                f"the buffer {moved[0]} never changes in local training, but does in the global model. If it is a constant, "
+                "protect it from noise and compression: omit it from training.parameters, or register it with persistent=False"
             )
 
     def _sample(self, tensor: Any) -> Any:

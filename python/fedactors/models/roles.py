@@ -10,10 +10,10 @@ from .. import _safetensors, _values
 from .._errors import ShareableError, warn_once
 from .._pipe import Incoming, Outgoing
 
-#: Parameters take the strategy's step, and buffers are averaged. Frozen and kept tensors are not sent.
+#: Parameters are updated by the strategy, and buffers are averaged. Frozen and kept (site-local) tensors are not sent.
 PARAMETER, BUFFER, FROZEN, KEPT = "parameter", "buffer", "frozen", "kept"
 
-# A kept tensor above this size is assumed to be constant, so that it needs no copy.
+# A KEPT tensor with more values than this is assumed to be constant, so its initial values are not copied.
 _COPIED_VALUES_MAX = 1 << 20
 
 
@@ -84,7 +84,7 @@ class TensorSet:
         raise NotImplementedError
 
     def restrict(self, trains: bool) -> None:
-        """Called once the run has chosen the vector. If `trains` is true, the run's setting decides which tensors are trained."""
+        """Called once the run has selected the tensors to send. If `trains` is true, exactly those parameters are trained."""
 
     @property
     def rest(self) -> list[Entry]:

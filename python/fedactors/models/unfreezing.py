@@ -10,7 +10,7 @@ from .._leftovers import script_frames
 
 
 def unfreezes_in_loop() -> bool:
-    """Whether the loop, or a function in its file that it references, may set requires_grad. A missed case fails the task."""
+    """Whether the loop, or a function in its file that it references, may set requires_grad. Undetected changes fail the task."""
     for frame in script_frames():
         try:
             tree = ast.parse("".join(linecache.getlines(frame.f_code.co_filename)))

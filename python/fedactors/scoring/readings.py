@@ -31,7 +31,7 @@ class Readings:
         self._shapes = ""
 
     def add(self, made: Any, labels: Any, is_logits: bool) -> None:
-        self._shapes = f"outputs {list(made.shape[1:])} and {_kind(labels)} labels {list(labels.shape[1:])} for an example"
+        self._shapes = f"outputs {list(made.shape[1:])} and {_kind(labels)} labels {list(labels.shape[1:])} per example"
         tolerance = max(1e-4, 2 * self._torch.finfo(made.dtype).eps) if made.is_floating_point() else 1e-4
         if labels.shape[:1] == (1,) and made.shape[:1] != (1,):
             made = made.unsqueeze(0)  # The model squeezed a batch of one.
@@ -83,14 +83,14 @@ class Readings:
         if "logits" in found:
             raise unclear("each row of labels adds up to 1", "logits", "binary-logits", "values")
         if "binary-logits" not in found:
-            raise unclear("all labels lie in 0 to 1, or are -1", "values", "binary-logits", "binary-probabilities")
+            raise unclear("all labels are between 0 and 1, or are -1", "values", "binary-logits", "binary-probabilities")
         name = "binary-logits"
         if "binary-probabilities" in found and not self._are_logits:
             operation = last_operation()
             if operation.startswith("Sigmoid"):
                 name = "binary-probabilities"
             elif not re.match("Addmm|Mm|Convolution|Add|Linear|Mkldnn", operation):
-                raise unclear("all outputs lie in 0 to 1, so they may be probabilities", "probabilities", "logits")
+                raise unclear("all outputs are in [0, 1], so they may be probabilities", "probabilities", "logits")
         if self._has_float_labels:
             warn_once(f'all labels are 0 or 1, so the evaluation uses outputs="{name}". For a regression pass outputs="values"')
         return found[name]

@@ -58,5 +58,5 @@ def _probabilities(row: list[float], outputs: str | None) -> list[float]:
         raise unclear("predict returns one number for an example with a class label", "probabilities", "logits", "values")
     row = [1 - row[0], row[0]] if len(row) == 1 else row
     if min(row) < 0 or abs(sum(row) - 1) > 1e-3:
-        raise unclear("the rows of predict are not probabilities that add up to 1", "logits")
+        raise unclear("the rows that predict returns are not probabilities that add up to 1", "logits")
     return row

@@ -73,7 +73,7 @@ internal static class ProvisionCommand
             IssuedRoot root = authority.Rotate(Days(parsed.GetValue(days), CertificateAuthority.DefaultRootLifetime));
             Answer(parsed, authority,
                 $"Root {root.Number} is now the signing root and is valid until {root.NotAfter:u}; the old root remains trusted.",
-                $"1. {CopyRoots(authority)}. Do this before anything is renewed.",
+                $"1. {CopyRoots(authority)}. Do this before you renew any kit.",
                 "2. Renew every kit: fedactors provision renew",
                 $"3. Then: {CommandText.Of("provision", "retire-root", "--ca", authority.Directory)}, and copy both files again.");
         });

@@ -27,7 +27,7 @@ internal static partial class Contradictions
         Refuse(root, run.AdaptiveDeadline.Enabled, "run.adaptive-deadline.enabled",
             $"found true, but {with} sites have no deadline; set enabled = false.");
         Refuse(root, run.TaskSizing.Enabled, "run.task-sizing.enabled",
-            $"found true, but {with} sites have no deadline to size tasks for; set enabled = false.");
+            $"found true, but {with} sites have no deadline, and task sizing requires one; set enabled = false.");
         Refuse(root, run.Privacy is not null, "privacy.mechanism",
             $"found {Show(run.Privacy?.Mechanism ?? default)}, but {with} participation depends on timing and a site may count "
             + "twice in a sum, so the privacy accounting would be invalid; set mechanism = none, or run.mode = rounds. "

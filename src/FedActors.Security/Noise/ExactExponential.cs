@@ -35,7 +35,7 @@ internal static class ExactExponential
         }
 
         throw new InvariantBrokenException(
-            "2048 random bits are equal to the digits of an exponential; the source of randomness is broken.");
+            "A comparison of a random number with exp(-x) is undecided after 2048 bits; the random number generator is broken.");
     }
 
     /// <summary>Returns integer lower and upper bounds for exp(-numerator / denominator) * 2^precision.</summary>

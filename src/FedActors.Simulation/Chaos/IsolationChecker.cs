@@ -21,7 +21,8 @@ internal sealed class IsolationChecker : WorldChecker
             run.Trained += (site, task, _, update) =>
             {
                 _trainedFor[update.Note.Body] = _trainedFor.GetValueOrDefault(update.Note.Body) | bit;
-                Require(Invariant, task.RunSeed == run.Options.Seed, $"{site} trained a task of another run for run {run.Name}");
+                Require(Invariant, task.RunSeed == run.Options.Seed,
+                    $"{site} executed a task in run {run.Name}, but the task belongs to another run");
             };
             run.Folded += (_, order, _) => Require(
                 Invariant, !_trainedFor.TryGetValue(order.Body, out ulong runs) || (runs & bit) != 0,

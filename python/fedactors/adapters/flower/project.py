@@ -42,7 +42,7 @@ class Project:
         for key, value in settings.items():
             if key not in config and key not in own:
                 known = ", ".join(self._config) or "nothing"
-                warn_once(f"model.settings.{key} is passed on, but {self._name} does not declare it. It declares {known}.")
+                warn_once(f"model.settings.{key} is passed to the app, but {self._name} does not declare it (declared: {known}).")
             config[key] = float(value) if type(value) is int and isinstance(config.get(key), float) else value
         return config
 

@@ -88,7 +88,7 @@ def plan_of(server_app: Any, context: Any) -> Plan:
 
     def workflow(self: Any, grid: Any, context: Any) -> None:
         if not all(getattr(part, "__name__", "").startswith("default_") for part in (self.fit_workflow, self.evaluate_workflow)):
-            not_carried_over("the server app's workflow", "For masked updates set aggregation.encryption = secagg")
+            not_carried_over("the server app's workflow", "For secure aggregation, set aggregation.encryption = secagg")
         stop(Plan(context.strategy, True, context.config.num_rounds))
 
     def fit(self: Any, num_rounds: int, timeout: float | None = None) -> None:
@@ -142,10 +142,10 @@ def tell_differences(plan: Plan) -> None:
     for strategy in plan.layers():
         name, owner = type(strategy).__name__, next(c for c in type(strategy).__mro__ if aggregate in vars(c))
         if owner.__name__.startswith(("DifferentialPrivacy", "DPFedAvg")):
-            not_carried_over(f"the server's clipping and noise of {name}", "No noise is added unless privacy.mechanism is set")
+            not_carried_over(f"server-side clipping and noise in {name}", "No noise is added unless privacy.mechanism is set")
         elif owner.__name__ != "FedAvg" or not owner.__module__.startswith("flwr."):
-            nearest = f"; the nearest is {_INSTEAD[owner.__name__]}" if owner.__name__ in _INSTEAD else ""
-            not_carried_over(f"the aggregation of the server strategy {name}", f"strategy.name decides instead{nearest}")
+            nearest = f"; the closest match is {_INSTEAD[owner.__name__]}" if owner.__name__ in _INSTEAD else ""
+            not_carried_over(f"the aggregation of the server strategy {name}", f"strategy.name is used instead{nearest}")
     if any(0 < fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit", "fraction_evaluate")):
         not_carried_over("the strategy's sampling of clients", "run.cohort sets how many sites take part in a round")
     if plan.arguments.get("evaluate_fn") or plan.values("evaluate_fn"):

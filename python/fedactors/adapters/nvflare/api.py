@@ -91,7 +91,7 @@ def is_evaluate(ctx: Any = None) -> bool:
 
 
 def is_submit_model(ctx: Any = None) -> bool:
-    """Always False, because a site's personal model never leaves the site."""
+    """Always False, because a site's personalised model never leaves the site."""
     return False
 
 

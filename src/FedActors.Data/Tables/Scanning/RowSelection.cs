@@ -40,7 +40,7 @@ internal sealed class RowSelection
 
     /// <summary>
     /// Starts a column scan with the format detected from all rows. The selected rows alone may lack the evidence for that
-    /// format, such as a tick mark or a code with a leading 0.
+    /// format: for example, a tick mark that identifies a yes/no column, or a leading zero that identifies a column of codes.
     /// </summary>
     public ColumnScan NewColumn(int place, bool isCategory, Cells cells, TableOptions options)
     {
