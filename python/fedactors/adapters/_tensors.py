@@ -39,7 +39,7 @@ class Tensors:
             for name, value in first.items()
         }
         if others := [name for name, value in self._values.items() if value.dtype.kind not in "fiub"]:
-            raise AdapterError(f"the first model's {_listed(others)} is not an array of real numbers, so it cannot be averaged")
+            raise AdapterError(f"the initial model's {_listed(others)} is not an array of real numbers, so it cannot be averaged")
         self.shared = {
             name: value
             for name, value in self._values.items()
@@ -47,7 +47,7 @@ class Tensors:
         }
         if not self.shared:
             raise AdapterError(
-                "the first model has no floating-point array. FedActors averages arrays of a fixed shape; "
+                "the initial model has no floating-point array. FedActors averages arrays of a fixed shape; "
                 "trees, queries and statistics of other frameworks are not carried over"
             )
         self.buffers = self._buffers(layouts) & set(self.shared)
@@ -65,7 +65,7 @@ class Tensors:
         return found
 
     def current(self, copy: bool) -> dict[str, Any]:
-        """Returns the values in the order and dtypes of the first model."""
+        """Returns the values in the order and dtypes of the initial model."""
         return {name: self._typed(name, copy) for name in self._values}
 
     def _typed(self, name: str, copy: bool) -> Any:
@@ -78,9 +78,9 @@ class Tensors:
         """Stores a client's result. A tensor that it omits gets a zero update."""
         if unknown := [str(name) for name in sent if name not in self._values]:
             # Log the names only locally, because the client may have derived them from its data.
-            warn_once(f"the client sent {_listed(unknown)}, which the first model does not have.")
+            warn_once(f"the client sent {_listed(unknown)}, which the initial model does not have.")
             raise ShareableError(
-                f"the client sent tensors that the first model does not have; it has {_listed(self._values)}. Give the first "
+                f"the client sent tensors that the initial model does not have; it has {_listed(self._values)}. Give the initial "
                 "model the names that the client sends"
             )
         if missing := [name for name in self.shared if name not in sent]:
@@ -89,8 +89,8 @@ class Tensors:
             own, new = self._values[name], _to_numpy(value)
             if new.shape != own.shape and (new.size, own.size) != (1, 1):
                 raise ShareableError(
-                    f"the client sent {name} with the shape {list(new.shape)}; the first model has {list(own.shape)}. "
-                    "Every site must keep the shapes of the first model"
+                    f"the client sent {name} with the shape {list(new.shape)}; the initial model has {list(own.shape)}. "
+                    "Every site must keep the shapes of the initial model"
                 )
             new = new.reshape(own.shape)
             if is_difference:

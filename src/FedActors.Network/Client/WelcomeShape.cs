@@ -46,7 +46,7 @@ internal static class WelcomeShape
         return own is null || own.Equals(SharedLayout.ModelOf(run)) ? own is null || fit is not null || rest == terms.Rest ? null
                 : $"run '{terms.RunId}' trains only some tensors, and the other tensors differ: their digest is "
                     + $"{rest?.Short ?? "none"} here and {terms.Rest?.Short ?? "none"} on the seed nodes. Give the node the "
-                    + "same first model as the seed nodes: the same random seed if it is generated, or the same file in "
+                    + "same initial model as the seed nodes: the same random seed if it is generated, or the same file in "
                     + "model.from."
             : $"run '{terms.RunId}' trains a model with the tensors {Short(run)}; this node is set up for {Short(own)}. "
                 + (fit?.Advice(SharedLayout.ModelOf(run))

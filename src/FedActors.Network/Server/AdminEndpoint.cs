@@ -115,7 +115,7 @@ internal sealed class AdminEndpoint(ISeedView view)
     {
         if (Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is not { } digest)
         {
-            return new Problem(404, Reasons.NotFound, $"The path of a first model must be {AdminPaths.FirstModels}/ followed by "
+            return new Problem(404, Reasons.NotFound, $"The path of an initial model must be {AdminPaths.FirstModels}/ followed by "
                 + "its digest as 64 lower-case hexadecimal digits.", Retryable: false);
         }
 

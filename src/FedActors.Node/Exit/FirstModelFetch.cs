@@ -23,7 +23,7 @@ internal static class FirstModelFetch
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
                 long bytes =
                     seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path).GetAwaiter().GetResult();
-                log.Event(LogLevel.Information, "first-model", $"downloaded the first model of run {run}: {path}, {bytes} bytes",
+                log.Event(LogLevel.Information, "first-model", $"downloaded the initial model of run {run}: {path}, {bytes} bytes",
                     ("run", run), ("file", path));
                 return;
             }
@@ -32,7 +32,7 @@ internal static class FirstModelFetch
                 if (error.Message != said)
                 {
                     said = error.Message;
-                    log.Event(LogLevel.Information, "first-model", $"{path} does not exist, and the first model of run {run} is "
+                    log.Event(LogLevel.Information, "first-model", $"{path} does not exist, and the initial model of run {run} is "
                         + $"not yet available from the seed nodes: {said}", ("run", run), ("reason", said));
                 }
             }

@@ -32,7 +32,7 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
                 ? (rest?.FrozenDigest, terms.Rest) : (rest!.KeptDigest, terms.Kept);
             return $"{tensors.Describe(isFrozen)} differ from those of run '{terms.RunId}': their digest is "
                 + $"{here?.Short ?? "none"} here but {there?.Short} on the seed nodes. Make the script load the same weights, "
-                + "with the same data type, as the script that wrote the seed nodes' first model, or set this node's "
+                + "with the same data type, as the script that wrote the seed nodes' initial model, or set this node's "
                 + "model.from to a copy of that file. Then restart the node.";
         }
 
