@@ -95,7 +95,8 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
     }
 
     public IActorRef Get<TKey>() => TryGet<TKey>(out IActorRef actor) ? actor : throw new MissingActorRegistryEntryException(
-        $"No actor is registered for {typeof(TKey)}, or the actor system has not started yet; GetAsync waits for it.");
+        $"No actor is registered for {typeof(TKey)}, or the actor system has not started yet. Use GetAsync to wait for the "
+        + "actor.");
 
     public Task<IActorRef> GetAsync<TKey>(CancellationToken ct = default) => GetAsync(typeof(TKey), ct);
 

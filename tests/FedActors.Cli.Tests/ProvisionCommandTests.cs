@@ -112,7 +112,7 @@ public sealed class ProvisionCommandTests : IDisposable
     public void The_list_shows_everybody_once_and_all_certificates_when_asked()
     {
         Init();
-        Assert.Contains("Nothing has been issued", Done("list --ca ca").Output, StringComparison.Ordinal);
+        Assert.Contains("No certificate has been issued", Done("list --ca ca").Output, StringComparison.Ordinal);
         using JsonDocument issued = JsonDocument.Parse(Done("issue --ca ca --role node --name hospital-a --number 4 --seed https://localhost:7443 --to kits/a --json").Output);
         Assert.Equal(4, issued.RootElement.GetProperty("number").GetInt32());
         Done("renew --ca ca --name hospital-a --to kits/a");

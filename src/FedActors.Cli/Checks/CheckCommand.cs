@@ -18,7 +18,8 @@ internal static class CheckCommand
                 + "partition.", HelpName = "N",
         };
         Option<double?> seconds = Options.Positive(
-            "--seconds", $"Stop training after this many seconds and estimate the rest. Default: {SecondsDefault}.");
+            "--seconds", "Stop training after this many seconds and estimate the remaining training time. Default: "
+                + $"{SecondsDefault}.");
         Option<string?> data = Options.Text("--data", "DIR", "Override the data set's directory.");
         return new DocumentedCommand(
             "check", "Test a site's data and script on one short task. Reports what would be sent and how long a round takes.",

@@ -45,8 +45,8 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
     {
         if (Options.Site is { Centre: var own } && given is not null && given != own)
         {
-            throw new UsageException($"this node holds part {own} of the data. Remove --centre, or change node.centre with "
-                + "--set.");
+            throw new UsageException($"--centre is {given}, but this node holds part {own} of the data. Remove --centre, or "
+                + "change node.centre with --set.");
         }
 
         int part = given ?? Node?.Centre

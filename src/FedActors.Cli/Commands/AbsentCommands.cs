@@ -43,7 +43,7 @@ internal static class AbsentCommands
         command.Add(
         [
             Options.Text("--kit", "DIR", "The kit's directory."),
-            Options.Text("--config", "FILE", "A configuration file to use instead of a kit's."),
+            Options.Text("--config", "FILE", "A configuration file to use instead of a kit."),
             Options.Several("--seed", "URL", "The https address of a seed node."),
             Options.Flag("--with-parent", "Stop when standard input is closed."),
             Options.Set,

@@ -16,7 +16,7 @@ internal static class AttackCommands
         "attack", "Demonstrate privacy attacks on models and gradients, with and without "
             + "protection.", "fedactors attack membership", "fedactors attack inversion --report runs/attack")
     {
-        BuildOne("membership", "Infer which examples or sites a model was trained on.", ModelsEach, Membership),
+        BuildOne("membership", "Infer which examples or sites were used to train a model.", ModelsEach, Membership),
         BuildOne("inversion", "Reconstruct training images from gradients and from the models of a run.", 1, Inversion),
     };
 
@@ -50,8 +50,8 @@ internal static class AttackCommands
     private static void Membership(AttackImages[] pictures, ulong seed, ParseResult parsed, AttackPage page)
     {
         IReadOnlyList<MembershipRow> examples = new AttackDemonstration(pictures, seed).Membership(), centres = new RunAttackDemonstration(pictures, seed).Membership();
-        page.AddCurves("Which examples a model was trained on, by likelihood ratio", examples);
-        page.AddCurves("Which sites took part in a run, by likelihood ratio", centres);
+        page.AddCurves("Likelihood-ratio attack: which examples were used to train a model", examples);
+        page.AddCurves("Likelihood-ratio attack: which sites took part in a run", centres);
         IReadOnlyList<MembershipRow> rows = [.. examples, .. centres];
         string[] head = ["model", "epsilon", "accuracy", "AUC by loss", "AUC by ratio", "TPR at 1 % FPR", "attack"];
         string[][] cells =

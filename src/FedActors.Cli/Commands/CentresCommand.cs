@@ -4,7 +4,7 @@ namespace FedActors.Cli.Commands;
 internal static class CentresCommand
 {
     public static Command Build() => new DocumentedCommand("centres", "Show how often each site took part in a run, and the "
-        + "model's scores at the sites that report them.",
+        + "model's scores as reported by the sites.",
         "fedactors centres --kit kits/olga", "fedactors centres --kit kits/olga --json") { Options.Run }.Asks((connection, parsed) =>
     {
         string name = connection.RunOf(parsed);

@@ -43,8 +43,8 @@ internal static class ChaosCommand
 
             if (parsed.GetValue(analyses) && parsed.GetValue(runs) is not null)
             {
-                throw new UsageException("--runs applies only to training runs, but simulations with --analyses have none; "
-                    + "remove one of the two options.");
+                throw new UsageException("--runs applies only to training runs, but --analyses replaces training with an "
+                    + "analysis; remove one of the two options.");
             }
 
             return Run(first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.WantsJson);
@@ -117,7 +117,7 @@ internal static class ChaosCommand
         string faults = Faults(summary.FaultCounts);
         long spent = summary.FaultCounts.GetValueOrDefault("RunSpent");
         Console.Out.WriteLine($"\n{summary.Seeds} seeds from {summary.FirstSeed}: {summary.Seeds - summary.Failures.Count - spent} held, {summary.Failures.Count} failed; " +
-            (spent == 0 ? "" : $"{spent} stalled, because sites unmask the sum of a round at most {SeenRun.RevealsMax} times; ") +
+            (spent == 0 ? "" : $"{spent} stalled because a round reached the limit of {SeenRun.RevealsMax} unmasking attempts; ") +
             $"{summary.Repeated} ran twice and gave the same state");
         Console.Out.WriteLine($"{summary.Rounds} rounds, {summary.Events} events, {Figures.Seconds(summary.VirtualSeconds)} virtual in " +
             $"{Figures.Seconds(summary.WallSeconds)} real, {summary.Seeds / Math.Max(summary.WallSeconds, 1e-9):0} seeds/s");

@@ -22,7 +22,7 @@ internal static class KitCommands
             + "the signing request was created.");
         Option<string[]> hosts = Options.Several("--host", "HOST", "A host name or address at which nodes reach the seed "
             + "node."), seeds = Options.Several("--seed", "URL",
-            "The https address of a seed node, for the kit's settings.");
+            "The https address of a seed node. It is written to the kit's settings.");
         Option<int?> number = new("--number") { Description = "The node's number. Default: the lowest unused "
             + "number.", HelpName = "N" };
         Option<string?> csr = Options.Text("--csr", "FILE", "The site's signing request, so that the private key never leaves "
@@ -100,7 +100,7 @@ internal static class KitCommands
             + "Default: keep the current key.");
         Option<bool> newKey = Options.Flag("--new-key", "Generate a new key here and put it into the kit.");
         return new DocumentedCommand("renew", "Renew a member's certificate with the same name and number. A running process "
-            + "picks it up without a restart.",
+            + "loads the new certificate without a restart.",
             "fedactors provision renew --ca ca --name hospital-a --to kits/hospital-a")
         {
             ProvisionCommand.Authority, name, to, csr, newKey, Days, Options.Json,
@@ -158,7 +158,8 @@ internal static class KitCommands
         Print(parsed, to, kit,
         [
             $"{Who(kit.Entry)} of '{kit.Federation}': kit in {to}, valid until {kit.Entry.NotAfter:u}.",
-            kit.Key is null ? $"The key stays where the request was created: copy the files in {to} to the key's directory." :
+            kit.Key is null ? $"The private key remains in the directory where the request was created. Copy the files in {to} "
+                + "to that directory." :
                 $"{SiteKit.KeyFile} in the kit is secret: move the directory to the machine that will use it, and keep no copy.",
             .. order.Role == PeerRole.Operator ? Array.Empty<string>()
                 : [$"Start it on its machine{(needs.Length == 0 ? "" : $", once {string.Join(" and ", needs)}")}: "

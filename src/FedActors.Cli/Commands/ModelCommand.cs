@@ -155,8 +155,8 @@ internal static class ModelFirstCommand
 
             if (TensorRoles.Read(whole.Notes, file) is { OmitsBase: true })
             {
-                Console.Out.WriteLine("The file does not contain the frozen base: each site's script loads the base, and nodes "
-                    + "compare its digest.");
+                Console.Out.WriteLine("The file does not contain the frozen base model. Each site's script loads the base "
+                    + "model, and the node checks its digest.");
             }
         }
     }

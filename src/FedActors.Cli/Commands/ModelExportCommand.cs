@@ -15,7 +15,7 @@ internal static class ModelExportCommand
         Option<int?> round = new("--round") { Description = "The round whose model is exported; 0 is the initial model. Only "
             + "recent models are kept. Default: the best round if run.best-by is set, otherwise the last "
             + "round.", HelpName = "N" };
-        Option<string> to = Options.Required("--to", "FILE", "The file to write, or the folder with --format peft.");
+        Option<string> to = Options.Required("--to", "FILE", "The output file, or the output folder if --format is peft.");
         Option<string?> format = Options.Text("--format", "FORMAT", "The output format: safetensors; onnx, which takes a "
             + "table's raw columns as inputs; xgboost, XGBoost's JSON for boosted trees; or peft, for the adapter of a peft "
             + "model. Default: inferred from the file extension.");
@@ -107,7 +107,8 @@ internal static class ModelExportCommand
         DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
         if (isOnnx && string.Join(", ", FittedOnnx.WideInputs(model)) is { Length: > 0 } wide)
         {
-            Console.Error.WriteLine(Screen.Printable($"note: these inputs are float64, because float32 is too coarse for them: {wide}"));
+            Console.Error.WriteLine(Screen.Printable("note: these inputs are float64, because float32 is not precise enough "
+                + $"for them: {wide}"));
         }
 
         string digest = $"{ModelFile.Digest(FittedModelFile.TensorOf(model))}";

@@ -8,8 +8,8 @@ internal static class PlannedCircumstances
         "Where noise is added: at the aggregator (central, the default); at each site under secure aggregation, as discrete "
         + "Gaussian (distributed) or Skellam noise; or in every training step (dp-sgd).");
 
-    private static readonly Option<int?> Rounds = Options.Count("--rounds", "The number of rounds that release a "
-        + "model."), Cohort = Options.Count("--cohort",
+    private static readonly Option<int?> Rounds = Options.Count("--rounds", "The number of rounds in which a model is "
+        + "released."), Cohort = Options.Count("--cohort",
         "The average number of sites in a round.");
     private static readonly Option<int?> Population = Options.Count("--population", "The total number of "
         + "sites."), Dimension = Options.Count("--dimension",

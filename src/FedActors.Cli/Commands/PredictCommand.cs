@@ -18,7 +18,7 @@ internal static class PredictCommand
         Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas and separate fields with semicolons, as "
             + "spreadsheets expect in many locales.");
         Option<string?> run = Options.Text("--config", "FILE.conf", "For an image model defined by your script or module: the "
-            + "configuration that it was trained with.");
+            + "configuration used to train the model.");
         Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
             + "survival probability at this time.");
         Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output the columns that contribute most to "

@@ -126,7 +126,7 @@ internal static class ProvisionCommand
                 state == "valid" ? $"{(int)(each.NotAfter - now).TotalDays}" : "-", $"{each.Root}", each.Hosts.Count == 0 ? "-" : string.Join(' ', each.Hosts), each.Serial);
         }
 
-        table.WriteOr("Nothing has been issued yet.");
+        table.WriteOr("No certificate has been issued yet.");
     }
 
     private static string CopyRoots(CertificateAuthority authority) =>

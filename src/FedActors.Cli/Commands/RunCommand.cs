@@ -9,8 +9,8 @@ internal static class RunCommand
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
         Option<string?> output = Options.Text("--out", "DIR", "The directory for the rounds and models. Default: runs/NAME.");
-        Option<string?> store = Options.Text("--store", "STORE", "Keep the rounds in this sqlite:DIRECTORY instead of in "
-            + "--out. Runs in one store with the same privacy.population share a privacy budget.");
+        Option<string?> store = Options.Text("--store", "STORE", "Keep the rounds in this store (sqlite:DIRECTORY) instead of "
+            + "the --out directory. Runs in one store with the same privacy.population share a privacy budget.");
         Option<bool> resume = Options.Flag("--resume", "Resume after the last committed round in --out.");
         Option<string?> progress = Options.Text(
             "--progress", "FILE",

@@ -14,7 +14,7 @@ internal static class RunControlCommands
 
     private static readonly Option<string[]> Without = Options.Several(
         "--without", "SITE", "Stop an analysis run and restart it under a new name without this site. The other sites may "
-            + "refuse.");
+            + "decline the new run.");
 
     public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run. The current round finishes, and no new "
         + "round starts until the run is resumed.",

@@ -57,10 +57,10 @@ internal static class StatisticsCommand
             + "label, and quantiles are estimated from a histogram"));
         if (found.CellMin > 1)
         {
-            Console.Out.WriteLine($"No statistic is based on fewer than {found.CellMin} rows (node.policy.cell-min): withheld "
-                + "rows count as missing, sparse tails are moved inwards, each site omits extreme values that would dominate a "
-                + "standard deviation, and a count is withheld if it differs from an earlier run's by less than this "
-                + "threshold.");
+            Console.Out.WriteLine($"No statistic is based on fewer than {found.CellMin} rows (node.policy.cell-min). Withheld "
+                + "rows count as missing, and values in the sparse tails of a distribution are moved towards its centre. Each "
+                + "site omits extreme values that would dominate a standard deviation. A count is withheld if it differs from "
+                + "an earlier run's count by less than this threshold.");
         }
     }
 

@@ -31,8 +31,8 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 
     public string Execute(CancellationToken stop)
     {
-        board.Say($"a private certificate authority, one seed node at {_federation.Address}, four nodes of different sizes: "
-            + $"{First.Length + 1} processes over mutual TLS");
+        board.Say($"starting a seed node at {_federation.Address} and four nodes of different sizes: {First.Length + 1} "
+            + "processes over mutual TLS, with a private certificate authority");
         StartSeed();
         foreach ((int number, string name) in First.Index())
         {

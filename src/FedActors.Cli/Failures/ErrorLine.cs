@@ -38,7 +38,7 @@ internal static class ErrorLine
     {
         UsageException or NoSeedException or DemoFailedException => cause.Message,
         ProblemException problem => $"the seed node refused the request ({problem.Problem.Reason}): {problem.Problem.Detail}",
-        OperationCanceledException => "stopped before anything was committed.",
+        OperationCanceledException => "stopped before the command finished.",
         OutOfMemoryException => "not enough memory. Use fewer threads (--threads) or a smaller model.",
         _ => HostFailure.MessageOf(cause),
     };

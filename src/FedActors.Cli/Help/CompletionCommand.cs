@@ -11,8 +11,8 @@ internal static class CompletionCommand
         shell.AcceptOnlyFromAmong("bash", "zsh");
         return new DocumentedCommand(
             "completion",
-            "Print the tab-completion script for bash or zsh. To load it, add eval \"$(fedactors completion bash)\" to ~/.bashrc, "
-            + "or the same with zsh to ~/.zshrc after compinit.",
+            "Print the tab-completion script for bash or zsh. For bash, add eval \"$(fedactors completion bash)\" to "
+            + "~/.bashrc. For zsh, add eval \"$(fedactors completion zsh)\" to ~/.zshrc after compinit.",
             "fedactors completion bash",
             "fedactors completion zsh")
         {

@@ -61,7 +61,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         string file = Path.Combine(federation.KitOf(LocalFederation.SeedName), FirstModel);
         ModelFirstCommand.Write(federation.NodeFileOf(plan.Sites[0].Name), [], file);
         File.AppendAllText(
-            federation.SeedFile, $"\n# A seed node runs no script, so it loads the initial model.\nmodel.from = {FirstModel}\n");
+            federation.SeedFile, "\n# A seed node does not run the script, so it loads the initial model from a "
+                + $"file.\nmodel.from = {FirstModel}\n");
     }
 
     private void Remove(bool keepsRoot)

@@ -74,7 +74,7 @@ internal sealed class UpMonitor(
     {
         if (status.Run is not { } current)
         {
-            ShowWait(Seed, string.Join(' ', status.Alarms.DefaultIfEmpty("the seed node has not opened its run yet")));
+            ShowWait(Seed, string.Join(' ', status.Alarms.DefaultIfEmpty("the seed node has not loaded its run yet")));
             return false;
         }
 

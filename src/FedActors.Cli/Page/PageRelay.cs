@@ -108,7 +108,7 @@ internal sealed class PageRelay : IDisposable
         }
         else
         {
-            await RefuseAsync(context, "There is nothing at this address.", 404);
+            await RefuseAsync(context, "Page not found.", 404);
         }
     }
 

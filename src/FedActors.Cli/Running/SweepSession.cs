@@ -40,7 +40,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
             ErrorLine.Print(results.TrueForAll(result => result.EndReason == "failed")
                 ? $"there is no best trial, because every trial failed. The last failure: {results[^1].EndDetail}"
                 : $"there is no best trial, because {report.Goal.Name} was not measured for any model. Try other values, or "
-                + "another --by.");
+                    + "choose another metric with --by.");
             return ExitCode.Failed;
         }
 

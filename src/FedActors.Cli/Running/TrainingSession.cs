@@ -13,7 +13,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
     public int Execute(Func<TrainingJob> load) => Interruptible(stop =>
     {
         Screen screen = Screen.For(WantsJson);
-        stop.SayGoodbye = () => screen.SayAfterAll("stopped; nothing has been committed yet.");
+        stop.SayGoodbye = () => screen.SayAfterAll("stopped; no round has been committed yet.");
         using ProgressFile? follower = progress is null ? null : new ProgressFile(progress);
         TrainingJob job = load();
         foreach (string line in job.DataLines)

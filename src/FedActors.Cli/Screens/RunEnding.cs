@@ -53,8 +53,7 @@ internal static class RunEnding
             ContributionsTable(centres)?.Write(console);
             if (centres.RoundsMissed is > 0 and { } missed)
             {
-                Say($"{Figures.Count(missed, "round")} could not be measured and {(missed == 1 ? "is" : "are")} not included in "
-                    + "the sites' contributions");
+                Say($"the sites' contributions exclude {Figures.Count(missed, "round")} that could not be measured");
             }
         }
 

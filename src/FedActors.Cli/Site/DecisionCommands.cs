@@ -10,7 +10,8 @@ internal static class DecisionCommands
 
     public static Command BuildApprove() =>
         Build("approve", Verdict.Approved,
-            "Let this site take part in a run as described. If the run's description changes, it must be approved again.");
+            "Let this site take part in a run on the requested terms. If the run's description changes, the run must be "
+            + "approved again.");
 
     public static Command BuildReject() =>
         Build("reject", Verdict.Rejected, "Reject a run at this site. The other sites can continue, and site approve reverses "
@@ -18,7 +19,7 @@ internal static class DecisionCommands
 
     public static Command BuildWithdraw() =>
         Build("withdraw", Verdict.Withdrawn,
-            "Withdraw an approval: the site answers no further request of that run. Values already disclosed cannot be "
+            "Withdraw an approval, so that the site stops answering the run's requests. Values already disclosed cannot be "
             + "recalled.");
 
     /// <summary>Finds the request identified by a run's name or a digest prefix.</summary>

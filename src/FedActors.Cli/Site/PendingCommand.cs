@@ -7,7 +7,7 @@ internal static class PendingCommand
 {
     public static Command Build()
     {
-        Option<bool> all = Options.Flag("--all", "Also list the other requests, with their decisions.");
+        Option<bool> all = Options.Flag("--all", "Also list the requests that are not pending, with their decisions.");
         return new DocumentedCommand(
             "pending", "Show the runs that await this site's approval: who requests them, which data they use, and what would "
                 + "be disclosed.",

@@ -53,8 +53,8 @@ internal sealed class StudyFile
         if (Options.Run.Encryption is not null && regions == 0 && count < SecAggSetting.CohortMin)
         {
             throw Root.Error("aggregation.encryption", $"secure aggregation needs {SecAggSetting.CohortMin} or more sites, but "
-                + $"the data covers only {count}: a site's answer could be derived from the sum. Remove the setting, or add a "
-                + "site.");
+                + $"the data covers only {count}. With so few sites, a site's answer could be derived from the sum. Remove the "
+                + "setting, or add a site.");
         }
 
         string RegionOf(int site) => $"region-{$"{RegionSplit.RegionOf(site, count, regions) + 1}".PadLeft($"{regions}".Length, '0')}";
