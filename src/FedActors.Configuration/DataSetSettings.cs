@@ -24,8 +24,8 @@ internal static class DataSetSettings
     private static readonly SettingSection<DataSetRules> ExamplePrivacy = new SettingSection<DataSetRules>()
         .With(Budget, o => o.ExampleBudget ?? new ExampleBudget(0, 1e-5), (o, v) => o with { ExampleBudget = v.EpsilonMax == 0 ? null : v })
         .Set("tell-losses", Flag, o => o.TellsLosses,
-            "Whether training losses and evaluation results leave the node even if a task uses example-level privacy. They are "
-            + "sent without any protection.");
+            "Whether training losses and evaluation results leave the node even if a task uses example-level privacy. These "
+            + "values are not protected by noise.");
 
     private static readonly SettingType<IReadOnlyList<string>> PermissionList = Texts.Unless(names =>
         names.Except(PermissionNames.All).FirstOrDefault() is not { } wrong ? null
@@ -37,9 +37,9 @@ internal static class DataSetSettings
             "false disables all rules except cell-min, approval and permissions. If omitted, the policy is enabled as soon as "
             + "it has any setting other than those three.")
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
-            "The disclosure threshold. No level, class name, count, mean, quantile or test metric that is based on fewer than "
-            + "this many rows leaves this site unmasked. A row filter is refused if its result differs from that of an earlier "
-            + "filter by fewer than this many rows. The threshold also applies without a policy; 1 disables it. See "
+            "The disclosure threshold. A level, class name, count, mean, quantile or test metric that is based on fewer than "
+            + "this many rows never leaves this site unmasked. A row filter is refused if its result differs from that of an "
+            + "earlier filter by fewer than this many rows. The threshold also applies without a policy; 1 disables it. See "
             + "docs/SITES.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "manual: each run waits until someone at this site approves it with fedactors site approve. automatic: runs are "
@@ -63,8 +63,8 @@ internal static class DataSetSettings
             + "or task that breaks a rule is declined, and only the rule's name is reported. Without a policy, the node "
             + "accepts every run.")
         .Then((section, o) => o.Policy is null || IsBounded(o.Policy, o.ExampleBudget) ? o : throw section.Error("policy.privacy.required",
-            $"found {Kebab(o.Policy.PrivacyRequired)} without a limit, so any amount of noise would satisfy it; also set one of "
-            + "epsilon-max, total-epsilon-max and noise-min, for example epsilon-max = 8."));
+            $"found {Kebab(o.Policy.PrivacyRequired)} without a limit, so any amount of noise would satisfy the rule; also set "
+            + "one of epsilon-max, total-epsilon-max and noise-min, for example epsilon-max = 8."));
 
     public static SettingEntry Entry { get; } = new(
         Name,

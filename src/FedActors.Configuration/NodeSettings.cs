@@ -97,8 +97,8 @@ internal static class NodeReader
         if (options.Federation.Data.Source == DataSource.Declared && !options.Federation.SyntheticTraining && !hasTrainer)
         {
             throw root.Error("data.source",
-                "found declared, which is only for seed nodes without data. A node needs examples to train on: use csv, "
-                + "pictures, text, idx or a generator.");
+                "found declared, which is only for seed nodes without data. A node needs training examples: use csv, pictures, "
+                + "text, idx or a generator.");
         }
 
         HostSettings.RejectUnknown(root);
@@ -134,8 +134,8 @@ internal static class NodeSettings
             + "succeeds while the process runs. /readyz returns 200 while a seed node responds, and 503 otherwise. null "
             + "disables the probes.")
         .Set("centre", Whole(0, Roster.PopulationMax).OrNull(0), o => o.Centre,
-            "The zero-based index of the partition that this node trains on, if the data is partitioned. null uses the number "
-            + "in the node's certificate.")
+            "The zero-based index of this node's partition, if the data is partitioned. null uses the number in the node's "
+            + "certificate.")
         .Set("tell-examples-per-class", Flag, o => o.TellsExamplesPerClass,
             "Whether the node reports the number of examples of each class to the seed nodes. If false, it reports only the "
             + "total.")
@@ -143,7 +143,7 @@ internal static class NodeSettings
             "Whether the process exits when the queued run and all concurrent runs have ended. If false, it waits for the next "
             + "run.")
         .Set("runs-max", Whole(1, 256), o => o.RunsMax,
-            "The maximum number of runs that this node takes part in at the same time. Further runs wait until one ends, and "
+            "The maximum number of runs in which this node takes part at the same time. Further runs wait until one ends, and "
             + "the node reports this to the seed nodes. Runs that are declined or awaiting approval do not count.")
         .Set("training-slots", Whole(1, 256), o => o.TrainingSlots,
             "The number of runs that may train on this node at the same time, each with its own threads and memory. A free "

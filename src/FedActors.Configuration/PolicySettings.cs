@@ -33,7 +33,7 @@ internal static class PolicySettings
             "The maximum epsilon that one run may spend; null sets no limit. Rule: epsilon-max.")
         .Set("total-epsilon-max", Bound, o => o.TotalEpsilonMax,
             "The maximum client-level epsilon that all runs together may spend on this site, at total-delta; null sets no "
-            + "limit. The total is stored in node.state/memory.json. Each noisy sum that this node contributed to counts in "
+            + "limit. The total is stored in node.state/memory.json. Each noisy sum that includes this node's update counts in "
             + "full, without privacy amplification by sampling. With this limit, rounds without client-level privacy are "
             + "refused; any that ran before the limit was set are not counted. Rule: total-epsilon-max.")
         .Set("total-delta", Number(above: 0, below: 1), o => o.TotalDelta,
@@ -47,8 +47,8 @@ internal static class PolicySettings
             "This node's update must stay hidden even if this fraction of a cohort colludes with the aggregator. Higher values "
             + "require larger cohorts and more neighbours.")
         .Set("neighbours-min", Whole(), o => o.NeighboursMin,
-            "The minimum number of nodes with which this node shares masks. In a smaller cohort, it must share them with all "
-            + "other nodes.")
+            "The minimum number of nodes with which this node shares masks. If the cohort is too small for that, the node must "
+            + "share masks with all other nodes.")
         .Set("threshold-min", Whole(), o => o.ThresholdMin,
             "The lowest acceptable secret-sharing threshold: the number of nodes needed to reconstruct this node's secrets or "
             + "to decrypt a sum.");

@@ -84,8 +84,8 @@ internal static class SeedLimitSettings
         .Set("ping-timeout", Duration(Seconds(0.1), Seconds(3600)), o => o.PingTimeout,
             "How long to wait for the reply to a ping before the session is considered lost.")
         .Set("session-queue", Whole(4, 1_000_000), o => o.SessionQueueMax,
-            "The maximum number of messages queued for a node that is not reading. If the queue overflows, the session is "
-            + "closed.")
+            "The maximum number of messages queued for a node that is not reading from its connection. If the queue overflows, "
+            + "the session is closed.")
         .Set("fragments", Whole(1, 65536), o => o.FragmentsMax, "The maximum number of empty fragments in one message.")
         .Set("messages-per-second", Whole(1, 1_000_000), o => o.MessagesPerSecond,
             "The maximum sustained message rate per session. A faster session is throttled.")
@@ -97,7 +97,7 @@ internal static class SeedLimitSettings
             "The approximate limit on pings per second from all nodes to this seed node. With at most this many nodes, each "
             + "node pings once per second. With more nodes, each pings less often, so a hung seed node is detected later.")
         .Set("mailbox-patience", Duration(Seconds(0.1), Seconds(3600)), o => o.MailboxPatience,
-            "How long a message waits for an overloaded aggregator before its session is asked to reconnect later.")
+            "How long a message waits for an overloaded aggregator before the sending node is asked to reconnect later.")
         .Set("registrations", Whole(1, 1000), o => o.RegistrationsMax,
             "The maximum number of node registrations written to the store concurrently. This keeps the store available for "
             + "lease renewals when all nodes connect at once.")

@@ -111,8 +111,8 @@ internal static class SeedSettings
             + "with sqlite, which has no standby.", usual: "null")
         .Then((_, o) => o with { DemoteAfter = o.TimeToLive * 0.75, RenewInterval = o.TimeToLive / 4 < RenewUsual ? o.TimeToLive / 4 : RenewUsual })
         .Set("demote", Pause, o => o.DemoteAfter,
-            "How long after its last renewal the leader steps down. It must be less than ttl. null uses three quarters of "
-            + "ttl.", usual: "null")
+            "How long the leader may go without renewing its lease before it steps down. It must be less than ttl. null uses "
+            + "three quarters of ttl.", usual: "null")
         .Set("renew", Pause, o => o.RenewInterval,
             "How often the leader renews the lease. It must be at most half of demote, so that one slow response from the "
             + "store is harmless. null uses a quarter of ttl, at most 750 ms.", usual: "null")

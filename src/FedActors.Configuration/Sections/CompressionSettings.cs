@@ -17,8 +17,8 @@ internal static class CompressionSettings
             .CountsAlways()
         .Set("rotation", Flag, o => o.Rotation,
             "Applies a random rotation to each block before it is encoded as int8, int4 or sign, so that an outlier does not "
-            + "dominate the block's scale. This reduces the error and takes more time. With sign this is DRIVE; with int4 it "
-            + "is EDEN.")
+            + "dominate the block's scale. This reduces the error but takes more time. The method is known as DRIVE with sign, "
+            + "and as EDEN with int4.")
             .CountsAlways()
         // Enable error feedback by default for biased compression, which systematically drops part of every update and would
         // not converge otherwise.

@@ -82,8 +82,8 @@ internal static class CsvSettings
         .Set("decimal", DecimalMark, o => o.Decimal,
             "The decimal separator. null detects it and rejects columns in which it is ambiguous.")
         .Set("header", Flag.OrNull(true), o => o.HasHeader,
-            "Whether the first line contains column names; null detects it. Without a header, the columns are named c1, c2 and "
-            + "so on.")
+            "Whether the first line contains column names; null detects this automatically. Without a header, the columns are "
+            + "named c1, c2 and so on.")
         .Set("encoding", TextOrNull, o => o.Encoding,
             "The text encoding, such as windows-1250. null detects UTF-8 and UTF-16, and otherwise assumes windows-1252.")
         .Set("sheet", TextOrNull, o => o.Sheet, "The worksheet to read; null selects the first sheet that has the label column.")

@@ -207,8 +207,8 @@ internal static class TextSettings
             "The number of characters between the starts of consecutive examples. Smaller values give more examples, with more "
             + "overlap.")
         .Set("characters", Text, o => o.Characters,
-            "Characters to recognise in addition to the 96 ASCII characters, such as \"äöüß\". It must be the same at all "
-            + "sites. All other characters share one class.")
+            "Characters to recognise in addition to the 96 ASCII characters, such as \"äöüß\". This setting must be the same "
+            + "at all sites. All other characters share one class.")
         .Set("by", OneOf<TextOwner>(), o => o.By,
             "How examples are assigned to sites with partition.kind = natural: by file, or by speaker for plays and chats in "
             + "which each speech starts with a name.")

@@ -84,8 +84,8 @@ internal static class FederationSettings
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Region))
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,
-            "Written to the store by seed nodes: the highest node.policy.cell-min among the sites that sum statistics or "
-            + "scores.")
+            "Written to the store by seed nodes: the highest node.policy.cell-min among the sites that contribute to sums of "
+            + "statistics or scores.")
             .CountsNever().In(Stored)
         .Set("threads", Whole(0, 1024), o => o.Threads,
             "The number of threads for training and evaluation; 0 uses one per core. It never affects results.")

@@ -27,8 +27,9 @@ internal static class PrivacySettings
     private static readonly SettingSection<ClientPrivacy> Promise = new SettingSection<ClientPrivacy>()
         .Set("noise", OneOf<NoiseKind>(), o => o.Noise,
             "The noise distribution. discrete-gaussian is sampled exactly. skellam requires mechanism = distributed and "
-            + "accountant = rdp. A sum of Skellam noise is again Skellam noise, however small each site's share is, but it is "
-            + "sampled in floating point.")
+            + "accountant = rdp. Its advantage is that the sites' shares of the noise add up to exactly the same kind of "
+            + "distribution, however small they are. Its drawback is that it is sampled in floating point, and so only "
+            + "approximately.")
         .Set("population", Text, o => o.Population,
             "The name of the protected population. Runs in one store that use the same name share a privacy ledger and budget, "
             + "so use one name for all runs on the same sites' data.")
@@ -56,7 +57,8 @@ internal static class PrivacySettings
             .CountsAlways()
         .Section("adaptive-clip", AdaptiveClip, o => o.AdaptiveClip,
             "Adapts the clipping norm to a quantile of the update norms. Counting the unclipped updates uses part of the "
-            + "privacy budget. With aggregation.encryption, the count is also visible only as a noisy sum.");
+            + "privacy budget. With aggregation.encryption, the aggregator sees only a noisy total count, not which updates "
+            + "were clipped.");
 
     public static SettingSection<ClientPrivacy?> Section { get; } = new SettingSection<ClientPrivacy?>()
         .Set("mechanism", OneOf<PrivacyMechanism>(), o => o?.Mechanism ?? PrivacyMechanism.None,

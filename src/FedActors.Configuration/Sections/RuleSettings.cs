@@ -17,8 +17,8 @@ internal static class RuleSettings
 
     private static readonly SettingSection<TrimmedMean> Trimmed = new SettingSection<TrimmedMean>()
         .Set("trim", Number(above: 0, below: 0.5), o => o.Trim,
-            "The fraction of each parameter's values that is discarded at each end, above 0 and below 0.5. The rule tolerates "
-            + "the same fraction of attackers.")
+            "The fraction of each parameter's values that is discarded at each end of the sorted list, above 0 and below 0.5. "
+            + "The rule tolerates the same fraction of attackers.")
             .CountsAlways();
 
     private static readonly SettingSection<Krum> OneKrum = new SettingSection<Krum>()
@@ -47,7 +47,8 @@ internal static class RuleSettings
             "The number of iterations. More iterations approximate the median better and take little time.")
             .CountsAlways()
         .Set("smoothing", Number(above: 0, max: 1), o => o.Smoothing,
-            "The lower limit on distances in the iteration. Larger values move the result towards the mean.")
+            "The lower limit on the distance between an update and the current estimate of the median. Larger values move the "
+            + "result towards the mean.")
             .CountsAlways();
 
     private static readonly SettingSection<CenteredClipping> Centered = new SettingSection<CenteredClipping>()

@@ -32,8 +32,8 @@ internal static class RunSettings
             "Whether the deadline adapts. Real runs then depend on the sites' timing and are no longer bit-reproducible.")
             .CountsAlways()
         .Set("percentile", Number(above: 0, max: 1), o => o.Percentile,
-            "The percentile of recent update times that the deadline is based on, as a fraction. Lower values exclude more "
-            + "slow sites.")
+            "The percentile of recent update times from which the deadline is computed, as a fraction. Lower values exclude "
+            + "more slow sites.")
             .CountsAlways().In(Adaptive)
         .Set("factor", Number(1, 1000), o => o.Factor,
             "The deadline as a multiple of the update time at the chosen percentile. The margin allows for variation between "
@@ -112,9 +112,9 @@ internal static class RunSettings
             .CountsAlways().In(TheRun & When("run.late", o => o.Run.Late, LateUpdatePolicy.Carry))
         .Set("receipts", OneOf<ReceiptDemand>(), o => o.Receipts,
             "Whether updates have receipts, which the site signs and the aggregator countersigns. off: no receipts. accepted: "
-            + "nodes sign receipts, and these are kept. required: updates without a receipt are also refused. A single-process "
-            + "run creates receipts only with required; a simulation never does. The default for model.kind = trees is "
-            + "off, because each of its many rounds would leave a file at every site.")
+            + "nodes sign receipts, and these are kept. required: as for accepted, but updates without a receipt are refused. "
+            + "A single-process run creates receipts only with required; a simulation never does. The default for model.kind = "
+            + "trees is off, because each of its many rounds would leave a file at every site.")
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region))
         .Set("attempts-max", Whole(1, 1000), o => o.AttemptsMax,
@@ -154,21 +154,21 @@ internal static class RunSettings
             (o, _) => o.Sites.Count == 0 ? [] : new() { ["sites"] = Texts.Json(o.Sites) },
             () => [new("sites",
                 "The sites that take part in an analysis or tree run, by kit name. The run waits for all of them and accepts "
-                + "no others. If this is not set, members-min gives the number of sites to wait for. If neither is set, "
-                + "\"fedactors start\" lists all sites known to the seed node.", "list of texts, or null", "null", [])])
+                + "no others. If this is not set, the run waits for members-min sites. If neither is set, \"fedactors start\" "
+                + "uses all sites known to the seed node.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses or model.kind = trees",
                 o => o.Study is not null))
         .Set("target-accuracy", Number(above: 0, max: 1).OrNull(1), o => o.TargetAccuracy,
-            "Stops the run when the test accuracy reaches this value, in (0, 1]; null disables it.").CountsNever().In(TheRun)
+            "Stops the run when the test accuracy reaches this value, in (0, 1]; null sets no target.").CountsNever().In(TheRun)
         .Set("target-loss", Number(0).OrNull(0), o => o.TargetLoss,
-            "Stops the run when the test loss falls to this value; null disables it. Without test examples, the unweighted "
-            + "median of the losses that sites report with training.evaluate-first is used, so a minority of sites cannot end "
-            + "the run with false reports.")
+            "Stops the run when the test loss falls to this value; null sets no target. Without test examples, the run uses "
+            + "the unweighted median of the losses that sites report with training.evaluate-first, so a minority of sites "
+            + "cannot end the run with false reports.")
             .CountsNever().In(TheRun)
         .Set("time-budget", Duration(Millisecond, TimeSpan.FromDays(3650)).OrNull(default), o => o.TimeBudget,
-            "Stops the run this long after its first round started; null disables it. An open round is finished, but a failed "
-            + "round is not retried, and the run stops waiting for sites. The time keeps running across restarts of the "
-            + "aggregator.")
+            "Stops the run this long after its first round started; null sets no limit. An open round is finished, but a "
+            + "failed round is not retried, and the run stops waiting for sites. The clock keeps running across restarts of "
+            + "the aggregator.")
             .CountsNever().In(TheRun)
         .Set("best-by", BestByName, o => o.BestMetric ?? o.BestBy?.Name(), WithBestBy,
             "The test metric that selects the best committed model: loss, accuracy, auc, precision, recall, f1, "
@@ -181,10 +181,10 @@ internal static class RunSettings
             + "for the built-in metrics, dice, micro-f1 or perplexity.")
             .CountsNever().In(TheRun)
         .Set("target", Number().OrNull(0), o => o.Target,
-            "With best-by, stops the run when the best model reaches this value or a better one; null disables it.")
+            "With best-by, stops the run when the best model reaches this value or a better one; null sets no target.")
             .CountsNever().In(TheRun)
         .Set("patience", Whole(0), o => o.Patience,
-            "With best-by, stops the run after this many rounds without improvement; 0 disables it.")
+            "With best-by, stops the run after this many rounds without improvement; 0 disables early stopping.")
             .CountsNever().In(TheRun)
         .Set("update-value-max", Number(above: 0, max: 1e12), o => o.UpdateValueMax,
             "The maximum absolute change of any parameter in an update. An update that exceeds it is refused. It also "
@@ -243,8 +243,8 @@ internal static class VersionSettings
     private static readonly SettingSection<VersionOptions> Any = new SettingSection<VersionOptions>()
         .With(Discount, o => o.Discount)
         .Set("staleness-max", Whole(1, 1000), o => o.StalenessMax,
-            "The maximum staleness in versions. Older updates are refused, and their sites start again. If it is too low, slow "
-            + "sites never contribute.")
+            "The maximum staleness in versions. Older updates are refused, and the sites that sent them restart training. If "
+            + "the limit is too low, slow sites never contribute.")
             .CountsAlways();
 
     private static readonly SettingSection<VersionOptions> Fedbuff = new SettingSection<VersionOptions>()

@@ -46,8 +46,8 @@ internal static class SelectionSettings
             "The weight, from 0 to 1, given to rarely selected sites relative to utility. 1 selects all sites equally often.")
             .CountsAlways()
         .Set("counted-max", Whole(0, 1_000_000), o => o.CountedMax,
-            "A site that has contributed more than this number of times is selected only if there are not enough other sites. "
-            + "0 sets no limit.")
+            "A site that has contributed more than this many times is selected only if there are not enough other sites. 0 "
+            + "sets no limit.")
             .CountsAlways();
 
     public static SettingSection<SelectionOptions> Section { get; } = new SettingSection<SelectionOptions>()

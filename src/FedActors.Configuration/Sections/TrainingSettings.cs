@@ -126,7 +126,7 @@ internal static class TrainingSettings
             + "others keep their initial values, which each node generates or takes from model.from. [] trains all tensors.")
             .In(Everywhere)
         .Set("device", OneOf<TrainingDevice>(), o => o.Device,
-            "The device that a script of model.kind = python trains on (fedactors.device()). auto uses a GPU if PyTorch finds "
+            "The training device for a script of model.kind = python (fedactors.device()). auto uses a GPU if PyTorch finds "
             + "one. All other models train on the CPU.")
             .CountsNever().In(Trainers & Model(ModelKind.Python))
         .Set("table-defaults", Texts, o => o.TableDefaults,

@@ -27,7 +27,8 @@ internal static class TreeSettings
         .Set("l2", Number(0, 1e9), o => o.L2, "The L2 penalty on leaf values (lambda in XGBoost).")
         .Set("min-gain", Number(0, 1e30), o => o.MinGain, "The minimum loss reduction required for a split (gamma in XGBoost).")
         .Set("min-child-weight", Number(0, 1e9), o => o.MinChildWeight,
-            "The minimum sum of the Hessians in a leaf. For regression, this is a number of rows.")
+            "The minimum sum of the Hessians in a leaf. Larger values prevent small leaves. For regression, the sum equals the "
+            + "number of rows.")
         .Set("min-rows", Whole(1), o => o.MinRows,
             "The minimum number of training rows in a leaf. On a cluster, the sites' highest node.policy.cell-min applies if it "
             + "is larger.")

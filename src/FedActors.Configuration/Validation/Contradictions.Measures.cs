@@ -42,7 +42,8 @@ internal static partial class Contradictions
         Refuse(root, !options.Strategy.Create(options.Run.Local).HasGlobalModel, Name,
             $"{found} with strategy.name = {options.Strategy.Name} there is no global model to evaluate, because some layers "
             + $"stay at the sites; remove this setting.");
-        Refuse(root, options.Data is { IsTable: true, TestShare: 0 }, Name, $"{found} there are no test examples to measure it on; set data.csv.test-share, for example to 0.2.");
+        Refuse(root, options.Data is { IsTable: true, TestShare: 0 }, Name, $"{found} there are no test examples to compute "
+            + "this metric; set data.csv.test-share, for example to 0.2.");
         Refuse(root, isDeclared && options.Run is { WithholdsLosses: true, Local.WantsMetrics: false }, Name,
             $"{found} the seed node has no test examples, and the run's privacy settings prevent sites from reporting metrics; "
             + "give the seed node test examples or remove this setting.");

@@ -11,8 +11,8 @@ internal static partial class Contradictions
         }
 
         Refuse(root, run.Versions is { Mixes: true }, "aggregation.rule",
-            $"found {rule.Name}, but with run.mode = fedasync each update creates a version, so there are no other updates to "
-            + "compare it with; set rule = mean or run.mode = fedbuff.");
+            $"found {rule.Name}, but with run.mode = fedasync each update creates a version, so the rule cannot compare "
+            + "updates; set rule = mean or run.mode = fedbuff.");
         string needs = $"aggregation.rule = {rule.Name} needs {rule.UpdatesMin} updates in every round ({rule.UpdatesMinReason})";
         string with = $"with aggregation.rule = {rule.Name}";
         Refuse(root, rule.UpdatesMin > run.CohortSize, "run.cohort",
@@ -35,8 +35,8 @@ internal static partial class Contradictions
             $"found {rule.Name}, which assumes that the model's last change equals the last mean update, but strategy.name = "
             + $"{strategy.Name} takes a different server step; use fedavg or fedprox, or another rule.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
-            $"found carry, but {with} each site has one vote per round, and a late update would give it a second; set late = "
-            + "refuse.");
+            $"found carry, but {with} each site may contribute only one update per round, and a late update could count as a "
+            + "second one; set late = refuse.");
     }
 
     private static string OrFewerAttackers(IRobustRule rule) => rule is Krum or MultiKrum or Bulyan ? $", or lower aggregation.{rule.Name}.attackers" : "";

@@ -9,7 +9,8 @@ internal static partial class Contradictions
         Refuse(root, run.RoundsMax == 0, "run.rounds",
             "found 0, which evaluates a model without training, but trees do not support that. Score the model on a table with "
             + "fedactors predict.");
-        Refuse(root, options.SyntheticTraining, "training.synthetic", "trees are grown from real rows; remove this setting.");
+        Refuse(root, options.SyntheticTraining, "training.synthetic", "trees are grown from real rows and cannot use synthetic "
+            + "updates; remove this setting.");
         Refuse(root, options is { Validation: not null, Model.From: not null }, "validation",
             "the trees in model.from may have been grown on the held-out rows, which would inflate the scores. Remove one of "
             + "the two settings.");
@@ -29,7 +30,7 @@ internal static partial class Contradictions
                 data.IsRegression ? $"{found} the model predicts numbers; use loss, mean-absolute-error or r2."
                 : $"{found} the model predicts classes; use loss, accuracy, auc, precision, recall or f1.");
             Refuse(root, data.TestShare == 0, Name,
-                $"{found} there are no test rows to measure it on; set data.test-share, for example to 0.2.");
+                $"{found} there are no test rows to compute this metric; set data.test-share, for example to 0.2.");
         }
     }
 }

@@ -56,8 +56,8 @@ internal static partial class Contradictions
             $"compression is enabled, but {with} sites send whole models, whose rounding error would exceed the change of one "
             + "step; remove the compression section.");
         Refuse(root, options.Strategy.IsFedSgd || strategy.ServerVectors.Count > 0, "strategy.name",
-            $"found {options.Strategy.Name}, but {with} sites send models and the server only mixes them; use fedavg or "
-            + "fedprox, or run.mode = fedbuff.");
+            $"found {options.Strategy.Name}, but {with} the server only mixes the sites' models into the global model, which "
+            + "this strategy does not support; use fedavg or fedprox, or run.mode = fedbuff.");
         Refuse(root, options.Strategy.ServerLearningRate is not null, "strategy.server-learning-rate",
             $"found {options.Strategy.ServerLearningRate}, but {with} the server's step size is run.fedasync.alpha; remove this "
             + "setting.");

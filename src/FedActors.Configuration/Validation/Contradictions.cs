@@ -151,8 +151,8 @@ internal static partial class Contradictions
     private static void RefuseMaskedCompression(ConfigSection root, UpdateCompression compression, string with)
     {
         Refuse(root, compression.TopShare < 1, "compression.top-k",
-            $"found {compression.TopShare}, but {with} all sites must send the same coordinates, and the positions of the "
-            + "largest values would be disclosed; set top-k = 1.");
+            $"found {compression.TopShare}, but {with} all sites must send values for the same parameters, whereas top-k would "
+            + "disclose the positions of each site's largest values; set top-k = 1.");
         Refuse(root, compression.Rotation, "compression.rotation",
             $"found true, but {with} only the sum is visible, so each site's own rotation cannot be undone; set rotation = "
             + "false.");
@@ -160,7 +160,8 @@ internal static partial class Contradictions
             $"found {Show(compression.Values)}, but {with} every value is sent as a four-byte integer, regardless of its "
             + "precision; set values = float32.");
         Refuse(root, compression.ErrorFeedback, "compression.error-feedback",
-            $"found true, but {with} updates are not compressed, so there is no error to feed back; remove this setting.");
+            $"found true, but {with} updates are not compressed, so there is no compression error to correct; remove this "
+            + "setting.");
     }
 
     private static void RefuseRetries(ConfigSection root, FederationOptions options) =>
@@ -217,7 +218,7 @@ internal static partial class Contradictions
             + $"do not support; {Plain}");
         Refuse(root, beside.Length > 0 && options.Run.Rule is not null, "aggregation.rule",
             $"found {options.Run.Rule?.Name}, but updates of {options.Strategy.Name} include {beside} in addition to the model, "
-            + $"which would distort the rule; set rule = mean, or {Plain}");
+            + $"and that extra data would distort the rule's result; set rule = mean, or {Plain}");
         Refuse(root, beside.Length > 0 && options.Run.Local.ClipNorm is not null, "training.clip-norm",
             $"found {options.Run.Local.ClipNorm}, but updates of {options.Strategy.Name} include {beside} in addition to the "
             + $"model, and clipping would corrupt that extra data; remove this setting, or {Plain}");
@@ -233,7 +234,7 @@ internal static partial class Contradictions
             $"found {Show(kind)} with data.source = {Show(data.Source)}; model.kind = none and data.source = none must be used "
             + "together: a model needs examples, and a flat vector does not use them.");
         Refuse(root, kind == ModelKind.None && options.Model.From is not null, "model.from",
-            "found a file, but model.kind = none has no trained weights; remove one of the two.");
+            "found a file, but model.kind = none does not use trained weights; remove one of the two settings.");
         Refuse(root, kind == ModelKind.Mlp && options.Model.Hidden.Count == 0, "model.hidden",
             "found no hidden layer; an mlp needs at least one, for example hidden = [200, 200]. For a model without hidden "
             + "layers, use softmax, logistic or linear.");
@@ -372,10 +373,10 @@ internal static partial class Contradictions
     {
         bool isDeclared = options.Data.Source == DataSource.Declared;
         Refuse(root, isDeclared && options.Run.TargetAccuracy is not null, "run.target-accuracy",
-            "found a target, but with data.source = declared the seed node has no test examples to measure it on; give it test "
-            + "examples, or use run.target-loss.");
+            "found a target, but with data.source = declared the seed node has no test examples to measure accuracy; give the "
+            + "seed node test examples, or use run.target-loss.");
         Refuse(root, isDeclared && options.Run.TargetLoss is not null && !options.Run.Local.EvaluateFirst, "run.target-loss",
-            "found a target, but with data.source = declared the seed node has no test examples to measure it on; set "
+            "found a target, but with data.source = declared the seed node has no test examples to measure the loss; set "
             + "training.evaluate-first = true to use the median of the sites' losses.");
     }
 
@@ -388,7 +389,7 @@ internal static partial class Contradictions
         ConfigSection section = root.Section("training.example-privacy");
         bool isTree = section.Choice("mechanism", ExampleMechanism.Sgd) == ExampleMechanism.Ftrl;
         Refuse(root, isTree && !isPrivate, "training.example-privacy.mechanism",
-            "found ftrl, but noise-multiplier is not set, so nothing is protected; set "
+            "found ftrl, but noise-multiplier is not set, so example-level privacy is disabled; set "
             + "training.example-privacy.noise-multiplier, or remove this setting.");
         Refuse(root, !isTree && section.Int("restart-epochs", 1) != 1, "training.example-privacy.restart-epochs",
             "this setting restarts the noise tree, which is not used with mechanism = sgd; set "

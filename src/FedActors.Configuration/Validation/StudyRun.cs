@@ -132,8 +132,8 @@ internal static class StudyRun
         bool isTrees = options.Study is null;
         string noise = "differential privacy needs a bound on the influence of one row or site, but " + (isTrees
             ? "trees choose their bins and splits from exact sums, which have no such bound. Remove this setting: trees"
-            : "no analysis method provides one. Remove this setting: analyses") + " are protected by secure aggregation and the sites' "
-                + "disclosure thresholds.";
+            : "no analysis method provides such a bound. Remove this setting: analyses") + " are protected by secure "
+                + "aggregation and the sites' disclosure thresholds.";
         string needs = isTrees ? "trees need" : "an analysis needs", exact = $"{needs} the exact sum of all sites' answers to each query";
         RunOptions run = options.Run;
         TimeSpan heartbeat = options.Clients.HeartbeatInterval;

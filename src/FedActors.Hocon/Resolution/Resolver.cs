@@ -247,8 +247,8 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         if (++_depth > DepthMax)
         {
             throw new HoconException(
-                at, KeyPath.Show(_finishing), $"found substitutions and objects nested more than {DepthMax} levels deep; "
-                    + "shorten the chain.");
+                at, KeyPath.Show(_finishing), $"found substitutions and objects nested more than {DepthMax} levels deep; reduce "
+                    + "the nesting or use fewer substitutions.");
         }
 
         Step(at);

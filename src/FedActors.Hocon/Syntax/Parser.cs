@@ -148,7 +148,7 @@ internal sealed class Parser
             throw Error($"found {_token.Shown} after the setting's name; write '=', ':', '+=' or '{{' there.");
         if (kind == TokenKind.Append && _listDepth > 0)
             throw Error(
-                "found '+=' inside a list, where there is no earlier value to append to; write the whole list with '='.");
+                "found '+=' inside a list, where there is no earlier value to extend; write the whole list with '='.");
         var origin = _token.Origin;
         Advance();
         var value = SkipNewlines() || _token.Kind is TokenKind.End or TokenKind.ObjectClose ? ParseValueBelow(keyOrigin) : ParseValue();

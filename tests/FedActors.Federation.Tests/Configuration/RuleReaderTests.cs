@@ -34,7 +34,7 @@ public sealed class RuleReaderTests
     [InlineData("run { cohort = 2 }, aggregation.rule = median", "run.cohort", "3 updates", "median")]
     [InlineData("aggregation { rule = median, encryption = secagg-plus }, training.clip-norm = 1", "aggregation.rule", "encryption", "sum")]
     [InlineData("aggregation.rule = median, privacy { mechanism = central, noise-multiplier = 1 }", "aggregation.rule", "mechanism", "noise")]
-    [InlineData("aggregation.rule = median, run.late = carry", "run.late", "one vote", "refuse")]
+    [InlineData("aggregation.rule = median, run.late = carry", "run.late", "only one update per round", "refuse")]
     [InlineData("aggregation.rule = median, compression.top-k = 0.01", "compression.top-k", "0.01", "would not change")]
     [InlineData("aggregation.rule = trimmed-mean, compression.top-k = 0.5", "compression.top-k", "trimmed-mean")]
     [InlineData("aggregation.rule = bulyan, compression.top-k = 0.5", "compression.top-k", "bulyan")]
