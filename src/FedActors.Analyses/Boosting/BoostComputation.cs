@@ -81,7 +81,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         { Training: { } training } when total.Span(Behind)[0] != 0 => state with
         {
             Training = !training.Resends ? training with { Resends = true }
-                : throw new AnalysisException("a site did not accept the trees that were sent again. Start the run again."),
+                : throw new AnalysisException("a site rejected the trees even after they were resent. Start the run again."),
         },
         { Training: { } training } => state with { Training = BoosterOf(state).Update(training, total.Span(Sums)) },
         { Labels: not null } => RefineEdges(state, total),

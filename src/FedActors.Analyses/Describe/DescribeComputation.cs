@@ -84,7 +84,7 @@ internal sealed class DescribeComputation(DescribePlan plan) : IComputation<Desc
     {
         if (!isAllowed)
         {
-            throw new DisclosureException("the query asks for a statistic of the descriptive table that this site has withheld");
+            throw new DisclosureException("the query asks for a descriptive statistic that this site has withheld");
         }
     }
 

@@ -113,7 +113,7 @@ internal sealed class TermList
 
         HasIntercept = (node.Number == 1) == (place == Place.Added);
         return HasIntercept || !_isSurvival ? []
-            : throw node.Error("a survival model has no intercept to remove. Delete this part.");
+            : throw node.Error("a survival model has no intercept to remove. Delete this number from the formula.");
     }
 
     private BigInteger[] AddSpecial(FormulaNode node, Place place)

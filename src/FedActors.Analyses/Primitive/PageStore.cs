@@ -33,7 +33,8 @@ internal sealed class PageStore
         lock (_pages)
         {
             return _pages.GetValueOrDefault(key)
-                ?? throw new AnalysisException($"the seed node does not have the data with the digest {key}. Start the run again.");
+                ?? throw new AnalysisException($"the seed node is missing the requested data (digest {key}). Start the run "
+                    + "again.");
         }
     }
 

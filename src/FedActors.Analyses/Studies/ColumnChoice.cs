@@ -46,8 +46,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 
     /// <summary>A column that is constant at this site is still a feature, because its value may differ between sites.</summary>
     private string? WhyNoFeature(ColumnProfile column) =>
-        StudyNeeds.IsSite(column.Name) ? "that name is reserved for the site that a row belongs to. To use the column, rename "
-            + "it with data.csv.spellings"
+        StudyNeeds.IsSite(column.Name) ? "that name is reserved for the column that identifies each row's site. To use the "
+            + "column, rename it with data.csv.spellings"
         : StudyNeeds.For(plan.Levels, column.Name) is not null
             || (column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories)) ? null : column.PassedOver;
 

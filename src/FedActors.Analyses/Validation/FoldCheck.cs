@@ -61,7 +61,7 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
                 + "comparing the fits with and without the fold would reveal those rows. Use fewer folds"
                 + (study.IsMasked ? "" : ", or use secure aggregation, which needs at least three sites")
             : total.Integers(SingleFold)[0] > 0 || (study.IsMasked && total.Integers("sites").Contains(1))
-            ? "a fold coincides with rows of a single site, whose sums would be revealed despite secure aggregation. Spread "
+            ? "a fold would isolate rows from a single site, whose sums would be revealed despite secure aggregation. Spread "
                 + "each site's rows over the folds, or use validation.leave-one-site-out if the sites permit it"
             : rows.Any(size => IsFew(size, study.CellMin))
             ? $"a fold has fewer than {study.CellMin} rows (node.policy.cell-min). Use fewer folds"

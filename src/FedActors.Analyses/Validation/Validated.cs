@@ -52,7 +52,8 @@ internal static class Validated
             Rows = null, Events = null, Auc = ScoreIntervals.Rounded(scores.Auc),
             Accuracy = ScoreIntervals.Rounded(scores.Accuracy),
         };
-        const string Note = "Counts and curves are withheld, because they would describe the few rows that are not scored.";
+        const string Note = "Counts and curves are withheld, because they would reveal information about the few rows that are "
+            + "not scored.";
         return new ValidationResult(scheme.Scheme, Uncounted(scheme.All))
         {
             Sites = scheme.Sites?.Select(Uncounted).ToArray(), Notes = [.. scheme.Notes ?? [], Note],

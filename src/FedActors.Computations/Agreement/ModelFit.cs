@@ -18,14 +18,14 @@ internal static class ModelFit
                     "no site reports the shape of its images. Declare it in the run file, for example data.declared { picture "
                     + "= [1, 28, 28], classes = 10 }.",
                 ModelKind.Linear when declared > 0 =>
-                    $"no site describes its table, and data.declared.classes = {declared}, but model.kind = linear predicts a "
-                    + "number. Set data.declared.classes = 0.",
+                    $"data.declared.classes = {declared} applies because no site describes its table, but model.kind = linear "
+                    + "predicts a number. Set data.declared.classes = 0.",
                 ModelKind.Softmax or ModelKind.Logistic when declared == 0 =>
-                    "no site describes its table, and data.declared.classes = 0 means regression, but model.kind = "
+                    "data.declared.classes = 0 (regression) applies because no site describes its table, but model.kind = "
                     + $"{kind.ToString().ToLowerInvariant()} predicts classes. Set model.kind = linear or mlp.",
                 ModelKind.Logistic when declared > 2 =>
-                    $"no site describes its table, and data.declared.classes = {declared}, but model.kind = logistic supports "
-                    + "only 2 classes. Set model.kind = softmax or mlp.",
+                    $"data.declared.classes = {declared} applies because no site describes its table, but model.kind = logistic "
+                    + "supports only 2 classes. Set model.kind = softmax or mlp.",
                 _ => null,
             }
             : !schema.Label.IsClass && kind is ModelKind.Softmax or ModelKind.Logistic

@@ -61,8 +61,8 @@ internal sealed class StudyMerge
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
-            _notes.Add($"a region counts as one site ({string.Join(", ", regions)}), except in strata, folds and pairs, "
-                + "which are formed within each of its sites");
+            _notes.Add($"each region ({string.Join(", ", regions)}) counts as one site, but strata, folds and concordance pairs "
+                + "are formed within each of the region's sites");
         }
 
         return new Study(columns, names)
@@ -126,7 +126,7 @@ internal sealed class StudyMerge
             return true;
         }
 
-        _notes.Add($"column \"{column.Name}\" is omitted: no site has enough rows with the same kind of value to describe it");
+        _notes.Add($"column \"{column.Name}\" is omitted: no site has enough values of the same kind to disclose the column");
         return false;
     }
 

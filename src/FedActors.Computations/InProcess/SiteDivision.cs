@@ -84,7 +84,7 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
                 [.. dealt.Select(row => double.IsNaN(outcome.Values[row]) ? 0 : (int)outcome.Values[row])], classes, keys)
             : throw new MalformedInputException(
                 "partition.kind",
-                    $"{SettingType.Kebab(options.Partition.Kind)} partitions by class, which requires the run's initial model to "
-                    + "have an outcome with at most 100 distinct values. Use iid, quantity, natural or continuous.");
+                    $"{SettingType.Kebab(options.Partition.Kind)} partitions by class, so the first outcome in the run's "
+                    + "analyses must have at most 100 distinct values. Use iid, quantity, natural or continuous.");
     }
 }

@@ -26,8 +26,8 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
             {
                 throw PartitionSteps.Refusal(
                     $"class {labels[members[c][0]]} has {members[c].Length} examples, too few for the {holders.Length} sites "
-                    + "that it is assigned to. Use fewer sites, fewer classes per site, a larger data set, or the "
-                    + "deterministic assignment, which spreads classes evenly.");
+                    + "that must share it. Use fewer sites, fewer classes per site, a larger data set, or the deterministic "
+                    + "assignment, which spreads classes evenly.");
             }
 
             random.Shuffle<int>(members[c]);

@@ -118,8 +118,8 @@ internal sealed class RowFilterParser(string text)
         string high = Bound();
         var (from, to) = (FilterValue.Ordered(low)!.Value, FilterValue.Ordered(high)!.Value);
         return from.Kind == to.Kind && from.Number <= to.Number ? new(column, low, high) : throw new FormatException(
-            $"at character {start + 1}: nothing lies between {low} and {high}; expected two numbers or two dates, the lower one "
-            + "first.");
+            $"at character {start + 1}: the range from {low} to {high} is invalid; expected two numbers or two dates, the lower "
+            + "one first.");
     }
 
     private string Value() => Word("a value", "Test for a missing value with \"is missing\". Put a value such as 'or' in single quotes.");

@@ -80,7 +80,7 @@ internal sealed class SiteRows : IDisposable
     public SiteRows Only(IReadOnlySet<ulong> fingerprints)
     {
         long[] lines = [.. Table.Lines.Where((_, row) => fingerprints.Contains(Fingerprints[row]))];
-        const string Problem = "none of the rows that the run started with remains in the table.";
+        const string Problem = "the table no longer contains any of the rows that it had when the run started.";
         Table table = lines.Length == 0 ? throw new DataRequestException(Table.Profile.Source, Problem, Problem)
             : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
         return new SiteRows(_source, ownsSource: false, table, Data, Notes);

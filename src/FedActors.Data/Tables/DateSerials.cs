@@ -23,7 +23,7 @@ internal sealed record DateSerials(double Offset, string Note)
         {
             return IsNear(days + SerialOfEpoch) && column.Mean > NearDays && Distance(days + SerialOfEpoch) < Distance(days)
                 ? new(SerialOfEpoch,
-                    $"the dates in {column.Name} are converted to Excel serial numbers, which the model was trained on: "
+                    $"the dates in {column.Name} are converted to Excel serial numbers to match the model's training data: "
                     + "2024-02-01 is 45323")
                 : null;
         }

@@ -36,7 +36,8 @@ internal static class BatchInversion
         if (count < 1 || count >= units)
         {
             throw new ArgumentOutOfRangeException(nameof(count), count,
-                $"A batch of {count} examples was requested; {units} units can separate 1 to {units - 1} examples.");
+                $"A batch of {count} examples was requested, but a first layer of {units} units allows the attack to recover "
+                + $"only 1 to {units - 1} examples.");
         }
 
         double[][] layer = FirstLayer(spec, gradient);

@@ -29,7 +29,7 @@ internal sealed class ImagePredictor : IPredictor
         if (_files.Length == 0)
         {
             throw new MalformedInputException(path,
-                "the folder contains no images; expected PNG or JPEG files, in any subfolders.");
+                "the folder contains no images; expected PNG or JPEG files in the folder or its subfolders.");
         }
     }
 

@@ -10,7 +10,8 @@ internal static class ExampleUse
     /// <param name="examples">The site's number of examples, at least 1.</param>
     public static IReadOnlyList<PrivacyEvent> Of(LocalTraining local, long examples)
     {
-        ExamplePrivacy privacy = local.ExamplePrivacy ?? throw new ArgumentException("The task has no example privacy to account for.", nameof(local));
+        ExamplePrivacy privacy = local.ExamplePrivacy ?? throw new ArgumentException("Privacy accounting requires a task that "
+            + "uses example privacy.", nameof(local));
         int steps = local.GradientOnly ? 1 : local.StepsOn(examples);
         return privacy.Mechanism == ExampleMechanism.Ftrl
             ? Trees(privacy, steps, local.StepsPerPass(examples))

@@ -38,7 +38,7 @@ internal static class ModelDescription
             : start.Features == 0 && ready.Examples.Count != start.Centres
                 ? $"the trainer has examples for {ready.Examples.Count} sites; expected {start.Centres}. Pass the training data "
                     + "to fedactors.tasks, or set data.source."
-            : ready.Examples.Any(count => count < 1) ? "the trainer has no examples to train on."
+            : ready.Examples.Any(count => count < 1) ? "the trainer has no training examples."
             : null;
     }
 }

@@ -333,9 +333,9 @@ internal sealed class TrainerProcesses : IDisposable
             if (_own.Values.Sum(own => own.Bytes) is var held && held > _command.MemoryBytesMax)
             {
                 string flaw =
-                    $"the processes of {_own.Count} simulated sites use {held >> 20} MB, more than trainer.memory-max. A site "
-                    + "keeps its process if the script modifies an object that it created before its loop, such as an "
-                    + "optimizer. Create that object inside the loop, or keep it in task.state";
+                    $"the processes of {_own.Count} simulated sites use {held >> 20} MB, more than trainer.memory-max. Each "
+                    + "site needs a separate process if the script modifies an object that it created before its loop, such as "
+                    + "an optimizer. Create that object inside the loop, or keep it in task.state";
                 throw new TrainerException(flaw, isOver: false, told: flaw);
             }
         }

@@ -57,8 +57,8 @@ internal sealed class ManagedTrainer : ITrainer
         if (_examples.Count == 0)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: the site has no examples. Give it data or "
-                + "exclude it from the cohort.");
+                $"Training of {task.Client} in round {task.Round} cannot start: the site has no examples. Add data at the site, "
+                + "or exclude it from the cohort.");
         }
 
         if (FlawOf(task.Local, _examples) is { } flaw)
@@ -132,7 +132,7 @@ internal sealed class ManagedTrainer : ITrainer
         ThrowUnless(local.WeightDecay >= 0 && double.IsFinite(local.WeightDecay), "WeightDecay", local.WeightDecay, "zero or more and finite");
         if (local.Optimizer == LocalOptimizer.Adam)
         {
-            ThrowUnless(local.Momentum == 0, "Momentum", local.Momentum, "0 with Adam, which has its own moments");
+            ThrowUnless(local.Momentum == 0, "Momentum", local.Momentum, "0 with Adam, which uses AdamBeta1 instead");
             ThrowUnless(local.AdamBeta1 is >= 0 and < 1, "AdamBeta1", local.AdamBeta1, "in [0, 1)");
             ThrowUnless(local.AdamBeta2 is >= 0 and < 1, "AdamBeta2", local.AdamBeta2, "in [0, 1)");
             ThrowUnless(local.AdamEpsilon >= float.Epsilon, "AdamEpsilon", local.AdamEpsilon, "positive as a float32");

@@ -66,6 +66,6 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
         int[] labels = [.. Enumerable.Range(0, 10).Select(i => i % 2), .. Enumerable.Repeat(2, 20)];
         var refusal = Assert.Throws<MalformedInputException>(() => new PathologicalPartitioner(3).Partition(PartitionInput.Labelled(labels, 3), 10, 1));
 
-        Assert.Contains("class 0 has 5 examples, too few for the 10 sites that it is assigned to", refusal.Message);
+        Assert.Contains("class 0 has 5 examples, too few for the 10 sites that must share it", refusal.Message);
     }
 }
