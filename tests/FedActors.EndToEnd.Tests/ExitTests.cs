@@ -105,7 +105,7 @@ public sealed partial class ExitTests
         Assert.True(exit.Record(entry));
         record.Dispose();
         Assert.False(exit.Record(entry));
-        Assert.StartsWith("nothing leaves this site", Assert.Single(said), StringComparison.Ordinal);
+        Assert.StartsWith("this site sends no data", Assert.Single(said), StringComparison.Ordinal);
     }
 
     [GeneratedRegex(@"\b(SeedClient|NodeLink|SeedPage|HttpClient|HttpMessageInvoker|ClientWebSocket|TcpClient)\b|\.(Bulk|Control)\b")]

@@ -31,7 +31,7 @@ public sealed class StoreAwayTests
         {
             string sentence = six.SeedAt(seed).Await("store-lost", after: mark).Sentence;
             Assert.Contains($"@127.0.0.1:{line.Port}/", sentence, StringComparison.Ordinal);
-            Assert.Contains("Nothing is committed until the store is available again", sentence, StringComparison.Ordinal);
+            Assert.Contains("No round is committed until the store is available again", sentence, StringComparison.Ordinal);
         }
 
         leader.Await("stepped-down", after: mark);

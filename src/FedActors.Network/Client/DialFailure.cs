@@ -91,9 +91,9 @@ internal static class DialFailure
 
     private static string Distrusted(string at, X509Certificate2 own, DateTimeOffset now) =>
         $"{at} closed the connection during the TLS handshake: it does not trust this certificate ({own.Subject}, issued by "
-        + $"{own.Issuer}, valid {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}; the clock here says "
-        + $"{now.UtcDateTime:u}), it is not a seed node, or it has just crashed. If this persists, check that both kits come "
-        + "from the same certificate authority.";
+        + $"{own.Issuer}, valid {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}; this machine's clock "
+        + $"says {now.UtcDateTime:u}), it is not a seed node, or it has just crashed. If this persists, check that both kits "
+        + "come from the same certificate authority.";
 
     private static T? Find<T>(Exception? error)
         where T : Exception

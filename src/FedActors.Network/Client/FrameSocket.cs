@@ -35,7 +35,7 @@ internal sealed class FrameSocket : IDisposable
     /// <summary>The reason for which the peer closed the connection.</summary>
     public string CloseReason => _socket.CloseStatus is { } status
         ? $"closed with code {(int)status}{(string.IsNullOrEmpty(_socket.CloseStatusDescription) ? "" : $" ({_socket.CloseStatusDescription})")}"
-        : "broken without a close frame";
+        : "lost without a close frame";
 
     /// <summary>Whether the connection ended because the peer stopped answering pings.</summary>
     public bool IsSilent => _frames.IsSilent;

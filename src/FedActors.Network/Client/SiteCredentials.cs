@@ -15,7 +15,7 @@ internal sealed class SiteCredentials(SiteKit kit) : IPeerCredentials
             ? $"{fault}. This machine trusts the certificate authorities in "
                 + $"{Path.Combine(kit.Directory, TrustAnchors.RootsFile)}."
         : kit.Anchors.Check(certificate, PeerRole.Seed, now) is { IsTrusted: false } verdict
-            ? $"{verdict.Sentence} The clock here says {now.UtcDateTime:u}."
+            ? $"{verdict.Sentence} This machine's clock says {now.UtcDateTime:u}."
         : null;
 }
 

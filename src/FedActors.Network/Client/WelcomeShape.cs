@@ -30,14 +30,13 @@ internal static class WelcomeShape
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {
-            return $"the seed node describes an invalid model: {error.Message}";
+            return $"the seed node sent an invalid model description: {error.Message}";
         }
 
         if (terms.Outline is { } expected && ShapeOutline.DigestOf(run) != expected.Digest)
         {
-            return $"run '{terms.RunId}' trains different tensors from this node, which is set up for {Short(own ?? run)}. "
-                + "There are too many to list here; compare with the output of \"fedactors model show\" for the run's first "
-                + "model.";
+            return $"run '{terms.RunId}' trains tensors that differ from this node's ({Short(own ?? run)}). The run has too "
+                + "many tensors to list here; run \"fedactors model show\" on its initial model to compare them.";
         }
 
         // A strategy can add shared tensors. The node trains only the model's tensors, but its update also includes the

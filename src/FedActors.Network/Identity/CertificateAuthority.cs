@@ -234,7 +234,7 @@ internal sealed class CertificateAuthority
         if (now < current.NotBefore)
         {
             throw new MalformedInputException(Directory, $"the authority was created at {current.NotBefore:u} or later, but "
-                + $"this machine's clock says {now:u}. Set the clock.");
+                + $"this machine's clock says {now:u}. Correct the clock.");
         }
 
         if (now >= current.NotAfter && !mayBeExpired)

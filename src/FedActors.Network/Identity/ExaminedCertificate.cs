@@ -84,7 +84,7 @@ internal sealed class ExaminedCertificate
         if (identity.Federation != _federation)
         {
             return new CertificateVerdict(Reasons.WrongFederation,
-                $"The certificate of {identity} belongs to the federation '{identity.Federation}'; this is '{_federation}'. Use "
+                $"The certificate of {identity} belongs to the federation '{identity.Federation}', not to '{_federation}'. Use "
                 + "the kit that this federation's operator issued.", identity);
         }
 
@@ -107,7 +107,8 @@ internal sealed class ExaminedCertificate
         if (now < _notBefore)
         {
             return new CertificateVerdict(Reasons.CertificateNotYetValid,
-                $"The certificate of {identity} is valid from {_notBefore:u}; the clock of the machine that checks it says {now.ToUniversalTime():u}. Compare the clocks.", identity);
+                $"The certificate of {identity} is valid from {_notBefore:u}, but the clock of the machine that checks it says "
+                + $"{now.ToUniversalTime():u}. Compare the clocks.", identity);
         }
 
         if (now > _notAfter)

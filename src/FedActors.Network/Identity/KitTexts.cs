@@ -55,8 +55,8 @@ internal static class KitTexts
         string key = kit.Key is not null
             ? "The private key. SECRET: anyone who has it can act as this site. Keep it readable only by its owner (chmod "
                 + "600), and transfer it in person or encrypted."
-            : "The private key. SECRET. It was not sent: copy it here from where it was created (`fedactors provision "
-                + "request`, or an earlier kit).";
+            : "The private key. SECRET. It is not included in this kit: copy it here from the directory in which it was "
+                + "created (`fedactors provision request`, or an earlier kit).";
         string start = entry.Role == PeerRole.Operator
             ? "  fedactors status --config operator.conf"
             : $"  fedactors {word} --config {word}.conf";

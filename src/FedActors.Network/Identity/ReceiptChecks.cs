@@ -39,10 +39,10 @@ internal sealed class ReceiptChecks
         [
             SiteCertificate(receipt.Signed),
             Finding("site-signature", CertificateSignature.Verifies(seal.Certificate, words.Text(), seal.Signature),
-                $"the site signed its update for run {words.RunId}, {words.Key}, body {words.Body.Short}, {words.Examples} "
-                + "examples",
+                $"the site signed its update for run {words.RunId}, {words.Key} (digest {words.Body.Short}, {words.Examples} "
+                + "examples)",
                 "the signature is not the site's, or the receipt was changed"),
-            Finding("proof", receipt.IsIncluded, $"it is receipt {receipt.Index + 1} of {receipt.Count} of round {receipt.Round}",
+            Finding("proof", receipt.IsIncluded, $"it is receipt {receipt.Index + 1} of {receipt.Count} in round {receipt.Round}",
                 "the inclusion proof does not match the root hash of the round's receipts"),
             Certificate("seed-certificate", receipt.Certificate, PeerRole.Seed, _ => null),
             Finding("countersignature", CertificateSignature.Verifies(receipt.Certificate, receipt.Text(), receipt.Signature),
@@ -54,7 +54,7 @@ internal sealed class ReceiptChecks
         {
             findings.Add(Finding("record", record.Hash == receipt.Record && record.Round == receipt.Round,
                 $"the record has the hash {receipt.Record.Short}", $"the record has the hash {record.Hash.Short} and belongs to "
-                    + $"round {record.Round}; the seed node signed {receipt.Record.Short} for round {receipt.Round}"));
+                    + $"round {record.Round}; the seed node signed the hash {receipt.Record.Short} for round {receipt.Round}"));
             findings.Add(Finding("record-root", record.ReceiptsRoot == receipt.Root,
                 "the record covers these receipts", "the record's receipts root is "
                     + $"{record.ReceiptsRoot?.Short ?? "missing"}; the receipt's is {receipt.Root.Short}"));

@@ -90,8 +90,8 @@ internal sealed class SeenLists
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Trouble = $"{_path} cannot be written ({error.Message}): an outdated revocation list would not be detected at the "
-                + "next start.";
+            Trouble = $"{_path} cannot be written ({error.Message}), so an outdated revocation list would not be detected at "
+                + "the next start.";
         }
     }
 }

@@ -160,8 +160,8 @@ internal sealed class AdminEndpoint(ISeedView view)
         if (!status.Store.IsReachable)
         {
             string trouble = isToldAll ? $": {status.Store.Trouble}" : ".";
-            return StoreQuestions.Unavailable($"{StoreQuestions.Silence(status.Store)}{trouble} Meanwhile nothing is committed, "
-                + "nodes keep training or wait, and the store is tried again up to once a second.");
+            return StoreQuestions.Unavailable($"{StoreQuestions.Silence(status.Store)}{trouble} Until it responds, no round is "
+                + "committed, and nodes keep training or wait. The seed node retries up to once a second.");
         }
 
         bool isValid = view.CertificateFlaw() is null;

@@ -41,7 +41,7 @@ internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, Se
         {
             // This is a spool disk error, so keep the session. The node's subsequent upload hits the same error and reports it.
             spool.Remove(body!);
-            return new Problem(507, Reasons.SpoolFull, "The spool could not store the update sent with an offer: "
+            return new Problem(507, Reasons.SpoolFull, "The spool could not store an update that was sent inline: "
                 + $"{error.Message}", Retryable: true, RetryAfterMilliseconds: 5000);
         }
     }

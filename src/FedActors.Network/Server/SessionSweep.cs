@@ -35,7 +35,7 @@ internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) 
         catch (Exception error)
         {
             // An exception in a timer callback would crash the process. The next sweep retries.
-            refusals.Failed("the sweep of sessions", error);
+            refusals.Failed("the periodic check of sessions", error);
         }
     }
 

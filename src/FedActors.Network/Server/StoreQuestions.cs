@@ -75,7 +75,7 @@ internal sealed class StoreQuestions(ISeedView view)
     /// node's status.
     /// </summary>
     private Problem? StoreAway() => view.Status().Store is { IsReachable: false } store
-        ? Unavailable($"{Silence(store)}; the seed node's status has the reason.")
+        ? Unavailable($"{Silence(store)}; see the seed node's status for the reason.")
         : null;
 
     private static Problem? Late(TimeSpan waited) =>

@@ -28,8 +28,8 @@ internal sealed class WatcherHub(ServerLimits limits)
         {
             if (Interlocked.Increment(ref _count) > limits.WatchersMax)
             {
-                return new Problem(503, Reasons.Overloaded, $"{limits.WatchersMax} seed nodes are already monitoring this "
-                    + "one.", Retryable: true, RetryAfterMilliseconds: 5000);
+                return new Problem(503, Reasons.Overloaded, $"{limits.WatchersMax} seed nodes are already monitoring this one, "
+                    + "which is the limit.", Retryable: true, RetryAfterMilliseconds: 5000);
             }
 
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync();

@@ -36,7 +36,7 @@ internal static class AttachmentText
                 SecAggAsk.Share share => new KeysAttachment(KeysEntry.Of(share)),
                 SecAggAsk.Sign sign => new SurvivorsAttachment(sign.Survivors.Survivors),
                 SecAggAsk.Reveal reveal => new SignaturesAttachment(SignedEntry.Of(reveal.Request.Signatures)),
-                _ => throw new ArgumentException($"{ask.GetType().Name} has no list.", nameof(ask)),
+                _ => throw new ArgumentException($"{ask.GetType().Name} has no list to send as an attachment.", nameof(ask)),
             },
             buffer);
         return buffer.WrittenCount <= WireLimits.AttachmentBytesMax ? buffer.WrittenSpan.ToArray()

@@ -20,7 +20,8 @@ internal static class SecureFrames
 
     public static WireMessage Ask(IFrame frame, TaskKey task, SecAggAsk ask, bool hasList, AttachmentNote? letter) => hasList == letter is null
         ? new WireMessage.FromSeed(new ClientMessage.Secure(task, ask), Letter: letter)
-        : throw new WireException(Reasons.Malformed, $"{Kinds.Of(frame.GetType())!.Name}: it must have either its list or a \"letter\", and not both.");
+        : throw new WireException(Reasons.Malformed, $"{Kinds.Of(frame.GetType())!.Name}: the message must have either an "
+            + "inline list or a \"letter\" (an attachment), but not both.");
 }
 
 internal sealed record ShareSecretsFrame(

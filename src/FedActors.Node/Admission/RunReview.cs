@@ -166,7 +166,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             string cause = data.Study is null ? $"fewer than {cellMin} rows have changed since an earlier run"
                 : $"the complete rows differ by fewer than {cellMin} from those of an earlier run";
             log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: {cause} "
-                + "(node.policy.cell-min), and the difference between the two runs would reveal them"
+                + "(node.policy.cell-min), so comparing the two runs would reveal the rows that differ"
                 + (data.Study is null ? ". They will be used when more rows have changed" : ""));
         }
 

@@ -18,7 +18,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     {
         if (options.SiteName is { } own && description.Sites?.Contains(own) == false)
         {
-            return new RunRefusal("it is not in run.sites", "this site is not listed in the run's run.sites");
+            return new RunRefusal("it is not in run.sites", "this site is not listed in the run's settings (run.sites)");
         }
 
         if (_plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)

@@ -32,7 +32,7 @@ internal static class ReleaseText
     {
         SecAggReply.Keys => "public keys for this round's masks",
         SecAggReply.Shares => "encrypted shares of the mask secrets, for other sites",
-        SecAggReply.Signature => "a signature of the list of sites in the sum",
+        SecAggReply.Signature => "a signature confirming which sites are in the sum",
         _ => "shares that unmask the sum",
     };
 }

@@ -188,8 +188,7 @@ internal sealed class SiteExit(
             values["scores"] = Readable(scores);
         }
 
-        SiteLogEntry entry = Release(part, "test-figures", $"the performance of the model of round {told.Round} on the test "
-            + "rows") with
+        SiteLogEntry entry = Release(part, "test-figures", $"test results for the model of round {told.Round}") with
         {
             Round = told.Round, Values = ElementOf(values),
         };
@@ -232,7 +231,7 @@ internal sealed class SiteExit(
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Warn("site-log", $"nothing leaves this site while its log cannot be written: {error.Message}");
+            Warn("site-log", $"this site sends no data, because its site log cannot be written: {error.Message}");
             return false;
         }
     }

@@ -91,8 +91,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
         {
             throw new QueryRefusedException(
                 $"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier run "
-                + "(node.policy.cell-min), and the difference would reveal them. Start the study again under another name: the "
-                + "site then holds back a few rows, and the result includes a note about this");
+                + "(node.policy.cell-min), and comparing the two runs would reveal the rows that differ. Start the study again "
+                + "under another name: the site then holds back a few rows, and the result includes a note about this");
         }
     }
 }

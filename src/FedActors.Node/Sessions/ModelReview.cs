@@ -114,7 +114,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         catch (Exception error)
         {
             // An evaluation failure must not stop the rounds.
-            LogFailure(run, $"could not complete the evaluation of the model of round {round}: {error.Message}", error);
+            LogFailure(run, $"could not finish evaluating the model of round {round}: {error.Message}", error);
         }
 
         TimeSpan rest = time.GetElapsedTime(began) * PauseOverWork;

@@ -268,7 +268,7 @@ internal sealed class NodeHost : IAsyncDisposable
         }
         catch (IOException error)
         {
-            _node.Log.Event(LogLevel.Warning, "receipt", $"the last receipts could not be stored: {error.Message}",
+            _node.Log.Event(LogLevel.Warning, "receipt", $"the most recent receipts could not be stored: {error.Message}",
                 ("reason", error.Message));
         }
     }

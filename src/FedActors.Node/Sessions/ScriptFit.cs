@@ -52,18 +52,19 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
                 tensor.Name)];
         if (options.Trained.Count == 0 && Sent(TrainerMessage.Tensor.Frozen) is [_, ..] frozen)
         {
-            Warn($"which tensors are frozen ({TensorPatterns.Some(frozen, 3)}), so these are transmitted and receive any noise "
-                + "that the run adds");
+            Warn($"which tensors are frozen ({TensorPatterns.Some(frozen, 3)}), so these tensors are transmitted and receive "
+                + "any noise that the run adds");
         }
 
         if (Sent(TrainerMessage.Tensor.Buffer) is [_, ..] buffers)
         {
-            Warn($"which tensors are buffers ({TensorPatterns.Some(buffers, 3)}), so the strategy updates these like parameters");
+            Warn($"which tensors are buffers ({TensorPatterns.Some(buffers, 3)}), so the strategy updates these tensors as if "
+                + "they were parameters");
         }
 
         if (terms.Rest is null && tensors.Arranged?.FrozenDigest is not null)
         {
-            Warn("the digest of the frozen base, so the sites' bases are not compared");
+            Warn("the digest of the frozen base, so they cannot check that all sites use the same base model");
         }
 
         void Warn(string found) => log.Event(

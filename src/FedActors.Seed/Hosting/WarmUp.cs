@@ -24,8 +24,8 @@ internal static class WarmUp
         catch (Exception error)
         {
             // Not an error: the advertised address may be reachable only from other machines.
-            log.Event(LogLevel.Debug, "not-dialled", "this seed node cannot reach its own address, so its first connection "
-                + $"will be slightly slower: {error.Message}",
+            log.Event(LogLevel.Debug, "not-dialled", "this seed node cannot reach its own address, so it cannot warm up its "
+                + $"connections, and the first one will be slightly slower: {error.Message}",
                 ("reason", error.Message));
         }
 

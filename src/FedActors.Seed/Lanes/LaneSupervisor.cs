@@ -138,7 +138,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         else if (by is not null && lane == lanes.Queue && plan.End!.Reason != RunEndReason.Failed)
         {
-            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} was the most recent run and remains the current run",
+            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} remains the current run, because it was the most "
+                + "recent one",
                 ("run", name), ("by", by));
         }
 

@@ -23,7 +23,7 @@ internal static class LeadershipLines
                     + $"{lost.Reason}", ("epoch", lost.Epoch.Value), ("reason", lost.Reason));
                 break;
             case LeadershipEvent.StoreLost lost:
-                log.Event(LogLevel.Warning, "store-lost", $"{lost.Reason} Nothing is committed until the store is available "
+                log.Event(LogLevel.Warning, "store-lost", $"{lost.Reason} No round is committed until the store is available "
                     + "again, and a leader steps down when its lease expires. This seed node tries to reconnect at least once "
                     + "a second.",
                     ("reason", lost.Reason));

@@ -74,7 +74,8 @@ internal sealed class RunControl(
 
         FederationOptions options = FederationReader.ReadText(known.Settings, $"settings of run {run}");
         string? error = parent is not null && change.UploadsMin is not null
-            ? "A region's quorum protects its sites from the parent run and cannot change during a run."
+            ? "A region's quorum cannot change during a run, because it limits what the parent run can learn about individual "
+                + "sites."
             : options.Study is not null ? new StudyStart(state, runs).QuorumRefusal(known, options, change)
             : FewerSites.Refusal(options.Run, runs.Store.Quorums.Of(run), change);
         problem = Refusal(known, RunWish.Run)

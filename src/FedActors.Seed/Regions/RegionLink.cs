@@ -81,7 +81,7 @@ internal sealed class RegionLink : IAsyncDisposable
         }
         catch (IOException error)
         {
-            _log.Event(LogLevel.Warning, "above-receipt", "parent run: could not save the last receipts: "
+            _log.Event(LogLevel.Warning, "above-receipt", "parent run: could not save the most recent receipts: "
                 + $"{error.Message}", ("reason", error.Message));
         }
 

@@ -52,7 +52,7 @@ internal static class StoredEnds
         }
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
-            return new RunEnd(reason, 0, default, $"{detail}, and its rounds cannot be read: {error.Message.TrimEnd('.')}");
+            return new RunEnd(reason, 0, default, $"{detail}; the run's rounds cannot be read: {error.Message.TrimEnd('.')}");
         }
     }
 

@@ -97,8 +97,8 @@ internal abstract record Alarm
 
         public override string Concerns => "Nodes, operators and other seed nodes authenticate this seed node by its kit";
 
-        public override string Next => "apply the fix described; replaced kit files take effect within a second, without a "
-            + "restart";
+        public override string Next => "apply the fix described in this alarm; replaced kit files take effect within a second, "
+            + "without a restart";
     }
 
     /// <param name="Reason">The export destination that is failing, and the cause.</param>

@@ -35,7 +35,7 @@ internal sealed class ValidateStep : IRunStep
     {
         if (run.Columns is null)
         {
-            run.CloseSessions(Lane.NotYet("the sites must register for the validation first"));
+            run.CloseSessions(Lane.NotYet("the sites must register for cross-validation first"));
             run.Term.WhileLeading(() => run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait)));
             int Needed() => run.Lane.Progress.Quorum is var (members, uploads) ? Math.Max(members, uploads) : 0;
             await SitesAsync(run, Needed, cancellation);

@@ -34,7 +34,7 @@ public sealed class SiteStudyTests
     [Theory]
     [InlineData("validation.leave-one-site-out = true", "must add leave-one-site-out to node.policy.permissions")]
     [InlineData("analysis.formula = \"ill ~ wrad\"", "\"wrad\"")]
-    [InlineData("run.sites = [ben, carla, dora, emil]", "this site is not listed in the run's run.sites")]
+    [InlineData("run.sites = [ben, carla, dora, emil]", "this site is not listed in the run's settings (run.sites)")]
     [InlineData("data.where = \"age >= 77\"", "which is below the minimum of 5")]
     [InlineData("analysis = null, analysis { kind = k-means }", "has not installed the analysis method \"k-means\"")]
     public void Check_fails_with_the_reason_for_which_the_node_would_decline(string change, string reason)

@@ -93,7 +93,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     {
         _clock.Now -= TimeSpan.FromHours(2);
         MalformedInputException refused = Assert.Throws<MalformedInputException>(() => Issue("hospital-a"));
-        Assert.Contains("Set the clock", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Correct the clock", refused.Message, StringComparison.Ordinal);
     }
 
     [Theory]

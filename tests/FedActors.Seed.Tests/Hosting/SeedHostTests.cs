@@ -68,7 +68,7 @@ public sealed class SeedHostTests : IDisposable
         Assert.Equal((Reasons.StoreUnavailable, true), (health.Reason, health.Retryable));
         Assert.Contains("postgres://fed@db:5432/x", health.Detail, StringComparison.Ordinal);
         Assert.Contains("since", health.Detail, StringComparison.Ordinal);
-        Assert.Contains("tried again", health.Detail, StringComparison.Ordinal);
+        Assert.Contains("The seed node retries", health.Detail, StringComparison.Ordinal);
         using HttpResponseMessage members = await http.GetAsync(AdminPaths.Members, TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, members.StatusCode);
 
