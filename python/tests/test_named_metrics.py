@@ -66,7 +66,7 @@ class NamedMetricsTests(InFolder):
 
     def test_a_missing_metric_and_one_that_is_no_number_are_each_told_once(self):
         missing = command("run", "run.conf", "--out", "missing", "--set", "run.best-by=dice")
-        self.assertEqual(missing.count("run.best-by = dice has nothing to compare: the evaluation gives perplexity"), 1)
+        self.assertEqual(missing.count("run.best-by = dice has nothing to compare: the evaluation returns only perplexity"), 1)
         bad = command("run", "run.conf", "--out", "bad", "--set", "model.settings.bad=nan")
         self.assertEqual(bad.count('"bad" of evaluate is not a finite number'), 1)
         self.assertNotIn("NaN", bad)

@@ -34,7 +34,7 @@ public sealed class PolicyClusterTests
         Assert.Equal((0, ""), seed.End());
         Assert.All(others.Append(strict), node => Assert.Equal((0, ""), node.End()));
 
-        Assert.Contains("rule cohort-min: run allowed: a sum of 3 updates may be released", trouble, StringComparison.Ordinal);
+        Assert.Contains("rule cohort-min: run allowed: a sum of as few as 3 updates may be released", trouble, StringComparison.Ordinal);
         Assert.Empty(cluster.Log.All(line => line.Who == seed && line.Sentence.Contains("a sum of", StringComparison.Ordinal)));
         using FederationStore store = cluster.OpenStore();
         AuditReport report = StoreAudit.Check(store, "allowed");

@@ -38,7 +38,7 @@ public sealed class CodedUpdate : IEncodedUpdate
         }
 
         return isWhole && file.ReadByte() < 0 ? update : throw new MalformedInputException(sourceName,
-            "the file is not the compressed update that was saved.");
+            "the file's header or length does not match the compressed update that was saved.");
     }
 
     public void WriteTo(Stream destination)

@@ -134,7 +134,8 @@ public sealed record SitePolicy
     {
         int least = Math.Min(Math.Min(terms.Cohort, terms.UploadsMin), masks?.SurvivorsMin ?? int.MaxValue);
         return least >= CohortMin ? null
-            : Refusal("cohort-min", terms, $"a sum of {least} updates may be released (cohort {terms.Cohort}, run.uploads-min {terms.UploadsMin})", $"{CohortMin} or more");
+            : Refusal("cohort-min", terms, $"a sum of as few as {least} updates may be released (cohort {terms.Cohort}, "
+                + $"run.uploads-min {terms.UploadsMin})", $"{CohortMin} or more");
     }
 
     private PolicyRefusal? JudgePrivacy(ClientMessage.TrainTask task, RunTerms terms, bool asksForNoise)

@@ -26,8 +26,8 @@ internal sealed class QFedAvg(IStrategySettings settings) : Strategy
     private const double StepBoundMin = 1e-9;
 
     private readonly double _serverRate = settings.ServerRate(1);
-    private readonly double _q = settings.Number("q", 1, 0, 100, "0 weights all sites equally; larger values favour sites with "
-        + "a high loss, and learn more slowly.");
+    private readonly double _q = settings.Number("q", 1, 0, 100, "The fairness exponent: 0 weights all sites equally; larger "
+        + "values favour sites with a high loss, but slow down learning.");
 
     public override string Name => "qfedavg";
 

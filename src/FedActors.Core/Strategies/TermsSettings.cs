@@ -12,7 +12,7 @@ internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : I
         if (_read >= terms.Settings.Count || terms.Settings[_read].Name != name)
         {
             throw new ArgumentException($"The task's strategy {terms} lacks the setting {name}, or has it in another position; "
-                + "the seed node may run a different release.");
+                + "the seed node may be running a different release.");
         }
 
         double value = terms.Settings[_read++].Value;

@@ -36,7 +36,7 @@ internal static class RegionOptions
             + "use mean"
         : run.Versions is not null ? "run.mode is asynchronous, but a region's sum belongs to a round; use rounds"
         : run.Privacy is not null ? "privacy accounting depends on which sites are sampled and how many are in the sum, but a "
-            + "region decides that itself; use privacy.mechanism = none"
+            + "region selects its own sites; use privacy.mechanism = none"
         : run.Late == LateUpdatePolicy.Carry ? "run.late = carry discounts late updates, but the weights in a region's sum are "
             + "fixed; use refuse"
         : null;

@@ -56,8 +56,9 @@ internal static class RoundNamedMetrics
         string[] names = [.. (result.Evaluation?.Metrics ?? metrics.Named).Tested().Select(metric => metric.Name)];
         string cause = metrics.Named.Trained().Any(metric => metric.Name == goal!.Name)
             ? "the metric comes only from task.report, which covers local training"
-            : names.Length > 0 ? $"the evaluation gives {string.Join(", ", names)}" : "the evaluation returns no metrics";
-        return $"run.best-by = {goal!.Name} has nothing to compare: {cause}. Return it from the script's evaluate= on test data"
-            + $"{(result.Evaluation is null ? " and allow it in each site's node.policy.metrics" : "")}, or correct the name.";
+            : names.Length > 0 ? $"the evaluation returns only {string.Join(", ", names)}" : "the evaluation returns no metrics";
+        return $"run.best-by = {goal!.Name} has nothing to compare: {cause}. Return the metric from the script's evaluate= "
+            + $"function on test data{(result.Evaluation is null ? " and allow it in each site's node.policy.metrics" : "")}, "
+            + "or correct the name.";
     }
 }

@@ -261,12 +261,12 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     private void RequireVersions(VersionOptions versions)
     {
-        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "none in an asynchronous run: sites have no deadline to size their "
-            + "tasks for");
+        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "none in an asynchronous run: task sizing needs a deadline, and "
+            + "such a run has none");
         Require(Privacy is null, "privacy.mechanism", Privacy?.Mechanism,
             "none in an asynchronous run: the order of arrival decides which updates count, and a site may count twice");
         Require(Rule is null || !versions.Mixes, "aggregation.rule", Rule?.Name,
-            "mean if every update produces a version: there are no other updates to compare it with");
+            "mean if every update produces a version: a robust rule needs several updates to compare");
         Require(Encryption is null || !versions.Mixes, "aggregation.encryption", Encryption?.Kind,
             "none if every update produces a version: a single update cannot be hidden");
         Require(!versions.Mixes || (!Local.GradientOnly && Local.Compression == UpdateCompression.None), "mode", "fedasync",

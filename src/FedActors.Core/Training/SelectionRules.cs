@@ -25,8 +25,8 @@ public static class SelectionRules
             : withheld is not null ? $"which needs each site's loss, but {withheld} sites do not report their loss; set "
                 + "selection.name = fedcs or uniform."
             : kind != SelectionKind.Poisson ? null
-            : run.Encryption is not null ? "but with aggregation.encryption other than none, the cohort must have the fixed "
-                + "size that secure aggregation was set up for; set selection.name = uniform."
+            : run.Encryption is not null ? "but with aggregation.encryption other than none, secure aggregation requires a "
+                + "cohort of fixed size; set selection.name = uniform."
             : run.OverSelection != 1 ? $"which uses every sampled site, but run.over-selection = {run.OverSelection} uses only "
                 + "the first to answer; set over-selection = 1."
             : null;

@@ -41,7 +41,7 @@ internal sealed class ContributionMeter(
                 + "effect than one update"
             : !task.Strategy.HasGlobalModel ? $"with {task.Strategy.Name} (strategy.name), some layers stay at the sites, and a "
                 + "model cannot be evaluated without them"
-            : task.Evaluator is null ? "there are no test examples to evaluate models on"
+            : task.Evaluator is null ? "there are no test examples for evaluating the models"
             : null;
         return obstacle is null
             ? new ContributionMeter(options.Run, task.Strategy, task.Evaluator!, models, new PoolRangeRunner(options.ThreadCount))

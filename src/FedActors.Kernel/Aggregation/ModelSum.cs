@@ -119,7 +119,7 @@ internal sealed class ModelSum : IClosedSum
         }
 
         RegionShare share = RegionBody.ShareOf(body);
-        if ((share.Weight != weight ? $"the region's sum has weight {share.Weight}, but weight {weight} was offered"
+        if ((share.Weight != weight ? $"the region's sum has weight {share.Weight}, but its update declared weight {weight}"
             : share.Validate(weight)) is { } flaw)
         {
             return new FoldOutcome(FoldResult.TotalWeightOutOfRange, flaw);

@@ -224,7 +224,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         {
             // A new aggregator has requested different work under the same key. The output of the current training could be
             // mistaken for the result of the new task.
-            Decline("still training for a different task with the same key");
+            Decline("the site is still training on a different task with the same key");
         }
         else
         {
@@ -502,8 +502,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         UpdateReceipt signed = receipt.Signed.Receipt;
         if (signed.Client != client || !receipt.IsIncluded)
         {
-            Report($"discarded a receipt for {signed.Client} in round {receipt.Round}: it belongs to another site or is not "
-                + "included in the round's receipts");
+            Report($"discarded a receipt for {signed.Client} in round {receipt.Round}: the receipt belongs to another site or "
+                + "is not included in the round's receipts");
             return;
         }
 

@@ -214,7 +214,7 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         if (weight < 1 || weight > WeightMax)
         {
             throw new ArgumentOutOfRangeException(nameof(weight), weight,
-                $"The weight is {weight}; it must be from 1 to {WeightMax}, the maximum that the ring was sized for.");
+                $"The weight is {weight}; it must be from 1 to {WeightMax}, the maximum that the ring supports.");
         }
 
         if (ringLength != ((long)elements + 1) * ElementLength)

@@ -21,7 +21,7 @@ internal sealed class ReceiptCollector(string runId, ReceiptDemand demand)
             ? "the update arrived without a receipt, but run.receipts = required; the site needs a certificate and a release "
                 + "that signs receipts"
         : note.Seal is { } seal && model is { } asked && seal.Model != asked
-            ? $"the receipt names model {seal.Model.Short}, but the task started from {asked.Short}"
+            ? $"the receipt refers to model {seal.Model.Short}, but the task started from {asked.Short}"
         : null;
 
     public SignedReceipt? ReceiptOf(TaskKey key, ClientId client, UpdateNote note) =>

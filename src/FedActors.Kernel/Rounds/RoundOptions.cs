@@ -213,7 +213,7 @@ public record RoundOptions
         Require(ExamplesMax is >= 1 and < 1L << 29, "examples-max", ExamplesMax, "1 to 536870911");
         if (Versions is { } versions)
         {
-            Require(versions.Validate() is null, "mode", versions.Validate() ?? "", "settings within their range");
+            Require(versions.Validate() is null, "mode", versions.Validate() ?? "", "settings within their permitted ranges");
             Require(UploadsMin <= versions.BufferSize, "uploads-min", UploadsMin, $"1 to the buffer size {versions.BufferSize}");
             Require(OverSelection == 1, "over-selection", OverSelection, "1 in an asynchronous run: every selected site's "
                 + "update is used");

@@ -15,7 +15,8 @@ internal sealed class FastFourier
 
     public FastFourier(int length)
     {
-        Invariant.Require(length >= 2 && BitOperations.IsPow2(length), "length is a power of two");
+        Invariant.Require(length >= 2 && BitOperations.IsPow2(length), "the length of a Fourier transform must be a power of "
+            + "two");
         Length = length;
         _cosines = new double[length];
         _sines = new double[length];

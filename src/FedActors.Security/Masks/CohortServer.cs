@@ -85,7 +85,7 @@ internal abstract class CohortServer
     {
         Participant participant = RequireSender(shares.Slot, SecAggStage.Sharing, shares.Context);
         SecAggRule.ForeignMessage.Require(
-            shares.Cohort == Cohort.Cohort, $"Slot {shares.Slot} shared its secrets for another list of keys.");
+            shares.Cohort == Cohort.Cohort, $"Slot {shares.Slot} used a different list of keys when it shared its secrets.");
         IReadOnlyList<int> neighbours = ReceiversOf(shares.Slot);
         SecAggRule.UnknownSlot.Require(
             shares.Shares.Select(share => share.Slot).SequenceEqual(neighbours),

@@ -76,7 +76,7 @@ internal sealed class PairMasks : IDisposable
     {
         lock (_gate)
         {
-            refusal = _isDisposed ? "its keys were replaced" : _secrets is null ? Agree(admit) : null;
+            refusal = _isDisposed ? "the site's keys were replaced" : _secrets is null ? Agree(admit) : null;
             if (refusal is not null)
             {
                 return null;
@@ -92,7 +92,7 @@ internal sealed class PairMasks : IDisposable
             }
             else if (!MemoryMarshal.AsBytes(body.AsSpan()).SequenceEqual(MemoryMarshal.AsBytes(_last!.Value.Body.AsSpan())))
             {
-                refusal = $"its keys were already used to mask another answer in round {_last.Value.Round}";
+                refusal = $"the site's keys were already used to mask another answer in round {_last.Value.Round}";
                 return null;
             }
 

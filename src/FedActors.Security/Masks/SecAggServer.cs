@@ -171,8 +171,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         }
 
         throw new SecAggException(
-            SecAggRule.BadShare, $"The revealed shares of slot {owner.Keys.Slot} do not reconstruct the secret that it "
-                + "committed to, so some are invalid. The attempt was aborted.");
+            SecAggRule.BadShare, $"The revealed shares of slot {owner.Keys.Slot} do not reconstruct the committed secret, so "
+                + "some shares are invalid. The attempt was aborted.");
     }
 
     private static AgreementKey? MatchingKey(ReadOnlySpan<byte> secret, Participant owner)

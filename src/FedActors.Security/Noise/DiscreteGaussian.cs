@@ -117,7 +117,8 @@ internal sealed class DiscreteGaussian
         uint rest = 0;
         for (int i = 0; ; i++)
         {
-            Invariant.Require(i < TriesMax, "a remainder is accepted within 10,000 tries");
+            Invariant.Require(i < TriesMax, "sampling a remainder must succeed within 10,000 tries; the source of randomness "
+                + "is broken");
             rest = _bits.NextBelow(_scale);
             if (rest == 0 || IsBelow(rest * _inverseScale, rest, _scale))
             {
@@ -133,7 +134,8 @@ internal sealed class DiscreteGaussian
                 break;
             }
 
-            Invariant.Require(++quotient < TriesMax, "a quotient ends within 10,000 trials");
+            Invariant.Require(++quotient < TriesMax, "sampling a quotient must finish within 10,000 trials; the source of "
+                + "randomness is broken");
         }
 
         return rest + (quotient * _scale);

@@ -35,7 +35,8 @@ internal static class ExactExponential
         }
 
         throw new InvariantBrokenException(
-            "A comparison of a random number with exp(-x) is undecided after 2048 bits; the random number generator is broken.");
+            "Noise cannot be sampled because the random number generator is broken: a comparison of a random number with "
+            + "exp(-x) was still undecided after 2048 bits.");
     }
 
     /// <summary>Returns integer lower and upper bounds for exp(-numerator / denominator) * 2^precision.</summary>

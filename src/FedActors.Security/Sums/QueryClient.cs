@@ -24,12 +24,12 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
             ? $"{QueryWork.Refused}the site has approved {(isMasked ? "masked" : "unmasked")} answers, but the task requests "
                 + "the opposite"
         : !isMasked ? null
-        : secrets is null || trust is null ? $"{QueryWork.Refused}the site has no identity to sign its key with"
+        : secrets is null || trust is null ? $"{QueryWork.Refused}the site cannot sign its key because it has no signing identity"
         : terms.Cohort is < SecAggSetting.CohortMin or > SecAggSetting.CohortEnd || (uint)task.Key.Slot >= terms.Cohort
             ? $"{QueryWork.Refused}secure aggregation needs {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, "
                 + "including this one"
         : query.Keys is null || (query.Keys == _masks?.Keys && terms.Cohort == _masks.Sites) ? null
-        : "the site does not have the keys that the task refers to";
+        : "the site does not have the keys that the task requires";
 
     /// <summary>
     /// Whether the task begins a new attempt. A new aggregator restarts attempt numbers at 1 and cannot use its predecessor's

@@ -89,7 +89,8 @@ internal static class ChaosRunner
     {
         ChaosVerdict second = ChaosRun.Of(world);
         return second.StateHash == first.StateHash ? null : FailureOf(world, new Violation(
-            "same-seed-same-world", $"two runs gave state hashes {first.StateHash:x16} and {second.StateHash:x16}, {first.Events} and {second.Events} events"));
+            "same-seed-same-world", $"two runs of the same world differed: state hashes {first.StateHash:x16} and "
+                + $"{second.StateHash:x16}, after {first.Events} and {second.Events} events"));
     }
 
     private static bool Breaks(ChaosWorld world, string invariant) => ChaosRun.Of(world).Violation?.Invariant == invariant;

@@ -56,8 +56,8 @@ internal sealed class CommitChecker : WorldChecker
             RoundRecord record = disk[i];
             Require(
                 "one-chain", record.Round.Value == i + 1 && record.Previous == previous && record.Epoch.Value >= epoch,
-                $"record {i + 1} on disk is round {record.Round} of epoch {record.Epoch} after epoch {epoch}; its predecessor's "
-                + $"hash is {previous.Short}, but it refers to {record.Previous.Short}");
+                $"record {i + 1} on disk is round {record.Round} of epoch {record.Epoch} and refers to predecessor "
+                + $"{record.Previous.Short}; the previous record has epoch {epoch} and hash {previous.Short}");
             (previous, epoch) = (record.Hash, record.Epoch.Value);
         }
 
@@ -90,7 +90,7 @@ internal sealed class CommitChecker : WorldChecker
         // A stale leader may still learn that its last record was durable, but it must not add a new one.
         Require(
             "epochs-rise", record.Round.Value <= _newestAcknowledged || record.Epoch.Value >= _lastEpoch,
-            $"round {record.Round} was committed in epoch {record.Epoch} after epoch {_lastEpoch} had committed");
+            $"round {record.Round} was committed in epoch {record.Epoch} after a commit in the later epoch {_lastEpoch}");
         _lastEpoch = Math.Max(_lastEpoch, record.Epoch.Value);
         _newestAcknowledged = Math.Max(_newestAcknowledged, record.Round.Value);
     }

@@ -44,7 +44,7 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
             + $"{quorum}");
         Require(
             "buffer", Options.Versions is not { } versions || found <= versions.BufferSize,
-            $"version {record.Round} was made of {found} updates; its buffer has room for {Options.Versions!.BufferSize}");
+            $"version {record.Round} contains {found} updates, but its buffer has room for only {Options.Versions!.BufferSize}");
     }
 
     /// <summary>
@@ -66,8 +66,8 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
             $"round {record.Round}: {update.Client} is counted with {update.Examples} examples, but it announced {announced}");
         Require(
             "weight-as-examples", !isAsAnnounced || (update.Weight >= 1 && update.Weight <= whole && (!isWhole || update.Weight == whole)),
-            $"round {record.Round}: {update.Client} has weight {update.Weight} for {update.Examples} examples of {update.Key}; "
-            + $"the full weight is {whole}");
+            $"round {record.Round}: the update of {update.Client} ({update.Key}, {update.Examples} examples) has weight "
+            + $"{update.Weight}; the full weight is {whole}");
     }
 
     private void CheckBelongs(RoundRecord record, AcceptedUpdate update)
@@ -82,7 +82,7 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
         bool isPlain = IsOwn(record, update) && update.HandedIn is null;
         Require(
             "in-its-own-round", isPlain || (most > 0 && staleness >= 0 && staleness <= most),
-            $"round {record.Round} counts an update of {update.Client} made for round {update.TrainedFor}; an update may be at "
-            + $"most {most} rounds late");
+            $"round {record.Round} counts an update that {update.Client} trained for round {update.TrainedFor}; an update may "
+            + $"be at most {most} rounds late");
     }
 }

@@ -26,7 +26,7 @@ internal sealed class IsolationChecker : WorldChecker
             };
             run.Folded += (_, order, _) => Require(
                 Invariant, !_trainedFor.TryGetValue(order.Body, out ulong runs) || (runs & bit) != 0,
-                $"run {run.Name} added an update of {order.Client} to round {order.Into} that was trained for run {FirstOf(runs)}");
+                $"round {order.Into} of run {run.Name} includes an update that {order.Client} trained for run {FirstOf(runs)}");
         }
     }
 

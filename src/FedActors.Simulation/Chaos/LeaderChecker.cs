@@ -18,7 +18,7 @@ internal sealed class LeaderChecker : WorldChecker
             {
                 Require(
                     "one-leader-per-epoch", _leaderOfEpoch.TryAdd(epoch.Value, seed.Self),
-                    $"epoch {epoch} is led by {seed.Self}; it was led by {_leaderOfEpoch[epoch.Value]} before");
+                    $"epoch {epoch} has two leaders: first {_leaderOfEpoch[epoch.Value]}, and now {seed.Self}");
             }
         };
         run.Speaks += (process, message) => RequireNotStale(process, "sends", message.GetType().Name);
@@ -45,7 +45,8 @@ internal sealed class LeaderChecker : WorldChecker
         int last = Run.Journal.LastRound;
         Require(
             "goes-on-after-the-last-round", process.Epoch != Cluster.Store.Lease.Epoch || plan.Round.Value == last + 1,
-            $"aggregator {process.Number} leads in epoch {process.Epoch} and starts round {plan.Round}; the journal ends with round {last}");
+            $"aggregator {process.Number}, the leader in epoch {process.Epoch}, started round {plan.Round}, but the journal "
+            + $"ends with round {last}");
         if (IsOverdue(process))
         {
             // After a clock jump or a process pause, a leader steps down within the same instant of virtual time, but possibly

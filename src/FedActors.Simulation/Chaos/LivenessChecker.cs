@@ -62,8 +62,8 @@ internal sealed class LivenessChecker : WorldChecker
         string beside = resting is null ? "" : $"; run {resting.Name} is paused or has ended";
         Require(
             resting is null ? "liveness" : Independent, IsSatisfied || IsSpent || (_hasDiverged && Cluster.HasConcurrentRuns),
-            $"{name}{Committed - _from} of {_goal - _from} rounds within {(int)limit.TotalSeconds} s after all faults ended; "
-            + $"end: {Run.End?.Detail ?? "none"}{beside}");
+            $"{name}only {Committed - _from} of {_goal - _from} rounds were committed within {(int)limit.TotalSeconds} s after "
+            + $"all faults ended; end: {Run.End?.Detail ?? "none"}{beside}");
     }
 
     private bool IsOwnReason(RunEndReason reason) => reason switch

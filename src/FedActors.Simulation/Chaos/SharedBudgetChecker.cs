@@ -19,7 +19,7 @@ internal sealed class SharedBudgetChecker : WorldChecker
                 {
                     SimulatedRun? holder = EarlierRunsOfPopulation(run).FirstOrDefault(other => other.End is null);
                     Require("population-takes-turns", holder is null, $"run {run.Name} started a round before run "
-                        + $"{holder!.Name} had ended");
+                        + $"{holder!.Name} had ended, although they share a privacy population");
                 }
             };
         }

@@ -83,8 +83,8 @@ internal sealed class SumChecker : WorldChecker
         if (!Require(
                 "models-follow-each-other", record.Model == name,
                 $"round {record.Round} started from {record.Model.Short}; round {record.Round.Value - 1} had ended with {name.Short}")
-            || !Require("counted-means-folded", unseen is null, $"round {record.Round} counts {unseen!.Body.Short} of "
-                + $"{unseen.Client}, which was never added to a sum"))
+            || !Require("counted-means-folded", unseen is null, $"round {record.Round} counts update {unseen!.Body.Short} from "
+                + $"{unseen.Client}, but that update was never added to a sum"))
         {
             return null;
         }

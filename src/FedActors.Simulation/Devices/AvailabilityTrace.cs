@@ -14,7 +14,7 @@ internal static class AvailabilityTrace
     {
         if (!File.Exists(path))
         {
-            throw new MalformedInputException(path, "the trace file does not exist; give the path of a CSV file with the header " + Header + ".");
+            throw new MalformedInputException(path, "the trace file does not exist; specify the path of a CSV file with the header " + Header + ".");
         }
 
         var changes = new List<AvailabilityChange>();

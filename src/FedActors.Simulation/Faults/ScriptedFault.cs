@@ -37,8 +37,8 @@ internal sealed record ScriptedFault
         .Set("centre", Whole(), o => o.Centre, (o, v) => o with { Centre = v }, "For a centre- fault: the affected site, "
             + "counted from 0. Alternatively, set share.", usual: "")
         .Set("share", Number(0, 1).OrNull(0), o => o.Share, (o, v) => o with { Share = v },
-            "For a centre- fault: the fraction of the sites that are affected, instead of one site. The random seed chooses "
-            + "them.", usual: "")
+            "For a centre- fault: the fraction of the sites that are affected, instead of one site. The random seed determines "
+            + "which sites.", usual: "")
         .Set("seed", Whole(), o => o.Seed, (o, v) => o with { Seed = v }, "For a seed- fault: the affected seed node, counted "
             + "from 0.")
         .Set("region", Whole().OrNull(0), o => o.Region, (o, v) => o with { Region = v },

@@ -136,8 +136,8 @@ internal static class ScenarioReader
         if (!options.Strategy.Create(options.Run.Local).TrainsPlainly && kind is AttackKind.Alie or AttackKind.Ipm or AttackKind.Copycat)
         {
             throw section.Error("kind", $"found {SettingType.Kebab(kind)}, whose attackers must know the honest updates, but "
-                + $"with strategy.name = {options.Strategy.Name} those depend on each site's private state; use sign-flip, "
-                + $"gaussian, label-flip or model-replacement.");
+                + $"with strategy.name = {options.Strategy.Name} the updates depend on each site's private state; use "
+                + $"sign-flip, gaussian, label-flip or model-replacement.");
         }
 
         if (options.DrawsUpdates && kind is AttackKind.LabelFlip or AttackKind.ModelReplacement)

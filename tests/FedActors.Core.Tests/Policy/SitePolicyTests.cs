@@ -193,7 +193,7 @@ public sealed class SitePolicyTests
     {
         string detail = (Open with { CohortMin = 10 }).Judge(Task(), null, _memory)!.Detail;
 
-        Assert.Equal("run mnist-1: a sum of 4 updates may be released (cohort 5, run.uploads-min 4); this site allows 10 or more", detail);
+        Assert.Equal("run mnist-1: a sum of as few as 4 updates may be released (cohort 5, run.uploads-min 4); this site allows 10 or more", detail);
     }
 
     private static ClientMessage.TrainTask Task(Func<RunTerms, RunTerms>? change = null)

@@ -52,7 +52,7 @@ public sealed class QueryClientTests : IDisposable
         site.Take(new ClientInput.FromAggregator(new ClientMessage.Answer(site.Task.Key, UpdateAnswer.RefusedInvalid)));
 
         Assert.Null(site.Answer(site.Next(2, Second, attempt: 3), 8));
-        Assert.Equal("its keys were already used to mask another answer in round 2", site.Declined);
+        Assert.Equal("the site's keys were already used to mask another answer in round 2", site.Declined);
     }
 
     [Theory]

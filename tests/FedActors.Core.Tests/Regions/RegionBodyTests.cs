@@ -30,7 +30,7 @@ public sealed class RegionBodyTests
 
     [Theory]
     [InlineData(0, 3, FoldResult.TotalWeightOutOfRange, "1 to")]
-    [InlineData(1, 5, FoldResult.TotalWeightOutOfRange, "was offered")]
+    [InlineData(1, 5, FoldResult.TotalWeightOutOfRange, "its update declared weight")]
     [InlineData(2 + Dimension - Numbers - 1, long.MaxValue / 2, FoldResult.ValueOutOfRange, "1 invalid element")]
     [InlineData(2 + Dimension - 1, long.MinValue, FoldResult.NumberOutOfRange, "scalar 2 of 2")]
     public void Region_cannot_claim_what_its_centres_cannot_reach(int place, long forged, FoldResult verdict, string word)
