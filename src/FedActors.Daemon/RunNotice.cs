@@ -69,8 +69,8 @@ internal abstract record RunNotice
 
     public sealed record QuorumMissing(int Able, int Needed) : RunNotice
     {
-        public override string Cause => $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), but only {Able} "
-            + "can be delivered";
+        public override string Cause => $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), but the "
+            + $"available nodes can deliver only {Able}";
 
         public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
@@ -187,8 +187,8 @@ internal abstract record RunNotice
     {
         public override string Cause => $"the sites' tables are incompatible: {Reason}";
 
-        public override string Next => "fix the table mentioned in the message and restart its node; the other nodes will "
-            + "wait. `fedactors data show FILE` shows how a node reads a table";
+        public override string Next => "fix the incompatible table and restart its node; the other nodes will wait. `fedactors "
+            + "data show FILE` shows how a node reads a table";
     }
 
     public sealed record ColumnsAreAdded : RunNotice
@@ -291,7 +291,7 @@ internal abstract record RunNotice
         {
             RunEndReason.Failed => $"Fix the cause and restart the leader: the run resumes with round {end.CommittedRounds + 1}.",
             RunEndReason.RoundsDone or RunEndReason.TargetReached or RunEndReason.NoImprovement or RunEndReason.TimeSpent when isStarted =>
-                "To train its model further, export it and start a run with that file as model.from.",
+                "To train its model further, export the model and start a new run with model.from set to the exported file.",
             RunEndReason.RoundsDone => Raise("raise run.rounds"),
             RunEndReason.TargetReached => Raise("change run.target-accuracy or run.target-loss"),
             RunEndReason.NoImprovement => Raise("raise run.patience"),

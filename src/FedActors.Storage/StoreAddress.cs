@@ -95,7 +95,7 @@ internal abstract record StoreAddress
         string[] user = [.. uri.UserInfo.Split(':', 2).Select(Uri.UnescapeDataString)];
         if (database.Length == 0 || database.Contains('/') || user[0].Length == 0)
         {
-            throw new MalformedInputException(source, $"\"{shown}\" must name a user and one database. {Form}");
+            throw new MalformedInputException(source, $"\"{shown}\" must specify a user and one database. {Form}");
         }
 
         (string schema, string? tls) = ParseSettings(uri.Query, shown, source);

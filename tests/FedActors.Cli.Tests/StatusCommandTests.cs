@@ -83,7 +83,7 @@ public sealed class StatusCommandTests
         Assert.Contains("sites: 2 of 2 sites took part, each 7 times", lines);
         Assert.EndsWith("on 96 test rows of 2 sites, the model of round 7", RunLine(centres with { MetricsCentres = 2, MetricsRound = 7 }));
         Assert.EndsWith(
-            "on 96 test rows of 1 of 2 sites (bonn), the model of round 6 (model export gives round 7)",
+            "on 96 test rows of 1 of 2 sites (bonn), the model of round 6 (`model export` returns the model of round 7)",
             RunLine(centres with { MetricsCentres = 1, MetricsSites = ["bonn"], MetricsRound = 6, ExportedRound = 7 }));
 
         static string RunLine(CentresSummary centres) => StatusCommand.Lines(Leading, Now, centres)[1];

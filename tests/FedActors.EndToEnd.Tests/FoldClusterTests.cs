@@ -24,7 +24,7 @@ public sealed class FoldClusterTests
             $"node.policy.approval={(site == 0 ? "manual" : "automatic")}",
         ]))];
         nodes[0].Until("decision", line => line.GetProperty("decision").GetString() == "waiting");
-        Assert.Contains("to cross-validate it", OperatorCommand.Run(["site", "pending", .. manual]).ReplaceLineEndings(" "));
+        Assert.Contains("cross-validated", OperatorCommand.Run(["site", "pending", .. manual]).ReplaceLineEndings(" "));
         cluster.Proxy().Delay = TimeSpan.FromMilliseconds(20);
         OperatorCommand.Run(["site", "approve", "hospitals", .. manual]);
 

@@ -150,8 +150,8 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
 
     private Task ShowAsync(HttpContext context, SiteLogQuery query, string? problem)
     {
-        string? absent = site.Exists() ? null : "No records found: the node has not run yet, or it uses a different node.state "
-            + "than this page.";
+        string? absent = site.Exists() ? null : "No records found: the node has not run yet, or the node and this page use "
+            + "different node.state directories.";
         IReadOnlyList<RequestStatus> requests = site.Requests();
         SiteLogEntry[] entries = [.. query.Read(site.State)];
         string? noEffect = site.NoEffect(requests);

@@ -22,8 +22,8 @@ internal static class PrivacyPlanText
         JsonSerializer.Serialize(plan, ReportJson.Default.PrivacyPlan));
 
     public static PlanText Of(ExamplePlan plan) => new(
-        $"{plan.Rounds} rounds of {plan.Steps} steps each at a site with {plan.Examples} examples, {plan.Batch:0.##} in a "
-        + $"batch, delta {plan.Delta:0.###e+0}, clip {plan.Clip:0.####}",
+        $"{plan.Rounds} rounds of {plan.Steps} steps each at a site with {plan.Examples} examples, batch size "
+        + $"{plan.Batch:0.##}, delta {plan.Delta:0.###e+0}, clip {plan.Clip:0.####}",
         [(plan.WantedEpsilon is { } wanted ? $"noise multiplier {plan.NoiseMultiplier:0.0000} for epsilon {wanted:0.####}" : Costs(plan.NoiseMultiplier, plan.Epsilon, plan.Accountant))
             + $"; the site adds the noise in every step ({plan.Mechanism})"],
         plan.Accountant,
@@ -77,7 +77,7 @@ internal static class PrivacyPlanText
 
         string whole = $"noise on the whole update of {plan.Dimension} parameters: norm {Times(plan.Clip / signal)}, ";
         yield return signal >= 1
-            ? whole + $"the clip bound is {Times(signal)} times that"
+            ? whole + $"the clip bound is {Times(signal)} times this norm"
             : whole + $"{Times(1 / signal)} times the clip bound; a cohort of {even:0} of "
                 + $"{Math.Ceiling(even * plan.Population / plan.Cohort):0} sites (the same sampling rate) would reduce the "
                 + "noise to the clip bound. Fewer parameters, fewer rounds or a larger epsilon also help.";
@@ -95,7 +95,8 @@ internal static class PrivacyPlanText
     private static string Costs(double noise, double epsilon, string accountant) => $"noise multiplier {noise:0.0000} costs epsilon {epsilon:0.0000} ({accountant})";
 
     private static string OnCoordinate(string of, double stddev, double signal, bool lacksDimension) =>
-        $"noise on each coordinate of the {of}: standard deviation {stddev:0.###e+0}, the clip bound is {Times(signal)} times that"
+        $"noise on each coordinate of the {of}: standard deviation {stddev:0.###e+0}; the clip bound is {Times(signal)} times "
+        + "this value"
         + (lacksDimension ? " (pass --dimension to see the noise on the whole vector)" : "");
 
     private static PlanFigure Signal(double coordinate, double? vector, string whole) =>

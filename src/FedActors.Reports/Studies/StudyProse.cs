@@ -41,8 +41,8 @@ internal static class StudyProse
                 + (study.IsMasked ? " The seed node sees the totals before the threshold is applied." : ""));
         if (isCluster)
         {
-            yield return ("Approval", "Each site accepted the run's description under its own policy before it sent anything "
-                + "about its data.");
+            yield return ("Approval", "Each site accepted the run's description under its own policy before it sent any "
+                + "information about its data.");
         }
 
         if (isCluster && facts.Permissions.HasFlag(SitePermissions.EventTimes))

@@ -53,7 +53,8 @@ internal static class LeakCheck
             : metrics.Accuracy >= High ? $"accuracy {Figures.Percent(metrics.Accuracy)}" : $"loss {Figures.Loss(metrics.Loss)}";
         string rows = MetricText.Rows(measuredOn ?? "train", metrics.Examples > 0 ? metrics.Examples : null)!;
         string finding = $"the model of round {round} is nearly perfect, with {figure} on {rows}";
-        string check = $"is known only after \"{schema.Label.Name}\" or is derived from it, exclude it with";
+        string check = $"is known only after the label \"{schema.Label.Name}\" is known, or is derived from the label, exclude "
+            + "the column with";
         if (reliance is null)
         {
             return new LeakWarning(finding, "A column may leak the label", $"if a column {check} `data.ignored = [NAME]` in the "

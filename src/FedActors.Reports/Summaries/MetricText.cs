@@ -70,7 +70,7 @@ internal static class MetricText
     /// The round of the exported model, which is mentioned if it is not the evaluated model's round.
     /// </param>
     public static string Model(int round, int? exported = null) => (round == 0 ? "the initial model" : $"the model of round {round}")
-        + (exported is { } other && other != round ? $" (model export gives round {other})" : "");
+        + (exported is { } other && other != round ? $" (`model export` returns the model of round {other})" : "");
 
     /// <summary>Describes the rows and the model that a summary's metrics refer to, or returns null if unknown.</summary>
     public static string? Basis(RunSummary summary) => Rows(summary.MeasuredOn, summary.Metrics?.Examples) is not { } rows ? null

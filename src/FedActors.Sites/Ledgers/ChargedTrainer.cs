@@ -30,13 +30,13 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
         if (!AddsNoise)
         {
             return Refused(task, "the run requires training.example-privacy, but this program's trainer is not an "
-                + "IPrivateTrainer, which clips each example's gradient and adds noise");
+                + "IPrivateTrainer, so it cannot clip each example's gradient and add noise");
         }
 
         if (!(privacy.NoiseMultiplier > 0) || Examples < 1)
         {
             return Refused(task, $"the task requests a noise multiplier of {privacy.NoiseMultiplier} on {Examples} examples, "
-                + "which gives no privacy");
+                + "but example-level privacy requires both numbers to be above 0");
         }
 
         int steps = task.Local.GradientOnly ? 1 : task.Local.StepsOn(Examples);

@@ -46,7 +46,8 @@ internal static class RequestSummary
             ("Rows", Rows(request)),
             ("Columns", Columns(request)),
             ("Method", Method(run.Method) + (run.Validation is not { Count: var folds } ? ""
-                : $"; first trains it {folds} more times, each without one fold of the training rows, to cross-validate it")),
+                : $"; the model is first cross-validated by training it {folds} more times, each time leaving out one fold of "
+                    + "the training rows")),
             .. run.Method.Script is { } inputs ? [("Script", $"this site's script receives {inputs}")]
             : Array.Empty<(string, string)>(),
             (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),

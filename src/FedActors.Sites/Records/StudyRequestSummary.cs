@@ -74,7 +74,7 @@ internal static class StudyRequestSummary
 
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
         {
-            yield return "statistics of this site alone, because the run groups by site, uses the site as a model term or "
+            yield return "this site's individual statistics, because the run groups by site, uses the site as a model term or "
                 + "leaves one site out";
         }
 

@@ -51,7 +51,8 @@ internal static class StudyPolicy
             or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null })
         {
             return ("privacy-required",
-                $"{(plan.TrainsTrees ? "trees" : "analyses")} are exact, but the site requires differential privacy in "
+                $"{(plan.TrainsTrees ? "trees" : "analyses")} are computed without noise, but the site requires differential "
+                + "privacy in "
                 + (rules.ExampleBudget is null ? "node.policy.privacy" : "node.example-privacy"));
         }
 

@@ -43,7 +43,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
             || draw.RunId != record.RunId || draw.Round != record.Round || draw.Attempt != record.Attempt)
         {
             notes.Damage(record.RunId, record.Round, $"the record references entry {charge.LedgerVersion} of the privacy ledger "
-                + $"of {charge.Population}, which does not belong to this round; the ledger has {draws.Count} entries.");
+                + $"of {charge.Population}, but that entry is missing or does not belong to this round; the ledger has "
+                + $"{draws.Count} entries.");
             return;
         }
 

@@ -42,7 +42,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 
         if (gone > 0)
         {
-            notes.Note(null, null, $"{gone} models were replaced by newer ones during the audit.");
+            notes.Note(null, null, $"{gone} models were not checked, because newer models replaced them during the audit.");
         }
     }
 

@@ -50,7 +50,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
             + "in the record.");
         notes.Require(
             words.Key.Round != record.Round || words.Model == record.Model, record.RunId, record.Round,
-            $"the receipt of {words.Client} names model {words.Model.Short}; the round started from {record.Model.Short}.");
+            $"the receipt of {words.Client} refers to model {words.Model.Short}, but the round started from model "
+            + $"{record.Model.Short}.");
         if (!receipt.Seal.Certificate.AsSpan().SequenceEqual(LocalSites.CertificateOf(words.Client)))
         {
             notes.Require(

@@ -47,7 +47,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
         }
 
         notes.Require(
-            RoundRecordJson.Write(record).AsSpan().SequenceEqual(entry.Json.Span), runId, entry.Round, "the record is not in canonical form, so it was written by hand.");
+            RoundRecordJson.Write(record).AsSpan().SequenceEqual(entry.Json.Span), runId, entry.Round,
+            "the record is not in canonical form, so it was written or edited outside FedActors.");
         return record;
     }
 

@@ -112,8 +112,8 @@ internal static class StoreAudit
         long known = Math.Max(greatest.Value, terms.Count == 0 ? 0 : terms.Keys.Max());
         if (lease.Epoch.Value < known)
         {
-            notes.Warning(null, null, $"the lease has epoch {lease.Epoch}, but epoch {known} was used: the lease row was "
-                + $"deleted or rolled back. The next leader gets {known + 1}.");
+            notes.Warning(null, null, $"the lease has epoch {lease.Epoch}, but epoch {known} was already used: the lease row "
+                + $"was deleted or rolled back. The next leader will use epoch {known + 1}.");
         }
     }
 }

@@ -12,6 +12,6 @@ internal static class StoreFactory
     {
         StoreAddress.Sqlite sqlite => new SqliteStore(sqlite, options ?? new StoreOptions()),
         StoreAddress.Postgres postgres => new PostgresStore(postgres, options ?? new StoreOptions()),
-        _ => throw new ArgumentException($"There is no store for the address {address}.", nameof(address)),
+        _ => throw new ArgumentException($"The store address {address} is not supported.", nameof(address)),
     };
 }

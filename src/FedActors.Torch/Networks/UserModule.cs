@@ -16,14 +16,15 @@ internal static class UserModule
     {
         Type[] modules = [.. Load(path).GetExportedTypes().Where(type => type is { IsAbstract: false, ContainsGenericParameters: false } && type.IsAssignableTo(typeof(nn.Module<Tensor, Tensor>)))];
         Type type = Array.Find(modules, type => type.FullName == name || type.Name == name) ?? throw new ArgumentException(
-            $"{Path.GetFileName(path)} has no public class {name} that is a torch.nn.Module<Tensor, Tensor>; it has {(modules.Length == 0 ? "none at all" : string.Join(", ", modules.Select(type => type.FullName)))}");
+            $"{Path.GetFileName(path)} has no public class {name} that is a torch.nn.Module<Tensor, Tensor>; "
+            + $"{(modules.Length == 0 ? "the assembly has no such classes" : "it has " + string.Join(", ", modules.Select(type => type.FullName)))}");
         try
         {
             int outputs = start.Classes > 0 ? start.Classes : start.Targets;
             object? made = type.GetConstructor([typeof(int), typeof(int)]) is { } sized ? sized.Invoke([start.Features, outputs])
                 : type.GetConstructor([]) is { } plain ? plain.Invoke([])
                 : throw new ArgumentException(
-                    $"{type.FullName} has no public constructor that takes no arguments or (int features, int outputs)");
+                    $"{type.FullName} needs a public constructor that takes either no arguments or (int features, int outputs)");
             return (nn.Module<Tensor, Tensor>)made is var module && module.parameters().Any() ? module
                 : throw new ArgumentException($"{type.FullName} has no parameters to train: its constructor must end with "
                     + "RegisterComponents()");

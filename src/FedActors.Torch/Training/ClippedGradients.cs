@@ -57,8 +57,8 @@ internal sealed class ClippedGradients : IDisposable
             if (mixes || (module.named_parameters(recurse: false).Any(own => tensors.StartOf(own.parameter) is not null) && (module is not nn.Module<Tensor, Tensor> layer || ParametersOf(layer) is null)))
             {
                 return $"{(name.Length > 0 ? name : "the network itself")} ({type}) "
-                    + $"{(mixes ? "mixes the examples of a batch" : "has trainable parameters of its own")}; only Linear, and "
-                    + "Conv2d with one group and zero padding, are supported";
+                    + $"{(mixes ? "mixes the examples of a batch" : "has trainable parameters of its own")}; the supported "
+                    + "layers are Linear, and Conv2d with one group and zero padding";
             }
         }
 

@@ -23,7 +23,7 @@ public sealed class StudyPolicyTests
     [InlineData($"{Listed}, metrics = [columns]", "policy: metrics: ")]
     [InlineData($"{Listed}, encryption-required = true", "policy: encryption-required")]
     [InlineData($"{Listed}, cohort-min = 3", "policy: cohort-min")]
-    [InlineData($"{Listed}, privacy.epsilon-max = 8", "policy: privacy-required: analyses are exact")]
+    [InlineData($"{Listed}, privacy.epsilon-max = 8", "policy: privacy-required: analyses are computed without noise")]
     public void A_policy_admits_only_the_analyses_that_it_lists_and_its_other_rules_apply(string policy, string? refusal)
     {
         string? told = Validate(policy.Length == 0 ? "" : $"node.policy {{ {policy} }}", SitePermissions.None);

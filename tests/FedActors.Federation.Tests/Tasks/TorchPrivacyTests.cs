@@ -70,7 +70,7 @@ public sealed class TorchPrivacyTests
     {
         var error = Assert.Throws<MalformedInputException>(() => TaskOf("Normed", ", training.example-privacy.noise-multiplier = 1"));
 
-        Assert.Contains("norm (LayerNorm) has trainable parameters of its own; only Linear, and Conv2d", error.Message);
+        Assert.Contains("norm (LayerNorm) has trainable parameters of its own; the supported layers are Linear, and Conv2d", error.Message);
     }
 
     private static FederatedTask TaskOf(string network, string more = "") => TorchTaskTests.TaskOf(Texts.Options(

@@ -93,9 +93,9 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.WaitingForMembers(0, 5));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
-        Assert.Equal("waiting for nodes: a round needs 5 updates (run.uploads-min), but only 2 can be delivered", Status().Run!.Detail);
+        Assert.Equal("waiting for nodes: a round needs 5 updates (run.uploads-min), but the available nodes can deliver only 2", Status().Run!.Detail);
         _state.Queue.Hear(new RunEvent.MemberUnfit(new ClientId(1), default, "too little memory"));
-        Assert.EndsWith("but only 1 can be delivered. client-1 is connected but cannot be selected: too little memory", Status().Run!.Detail, StringComparison.Ordinal);
+        Assert.EndsWith("but the available nodes can deliver only 1. client-1 is connected but cannot be selected: too little memory", Status().Run!.Detail, StringComparison.Ordinal);
         _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(2), default, 3));
         Assert.Null(Status().Run!.Detail);

@@ -42,8 +42,8 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     [InlineData("update privacy_draws set noise_multiplier = 2 where version = 2", "damage: run run: round 2: the record has noise multiplier 1.1 and sampling rate 0.1; the ledger has 2 and 0.1.")]
     [InlineData("update privacy_draws set noise_multiplier = 0.5 where version = 1", "damage: run run: round 2: the record has epsilon ")]
     [InlineData("update privacy_draws set version = 3 where version = 2", "damage: the privacy ledger of hospitals has entry 3 instead of entry 2: entries are missing.")]
-    [InlineData("delete from privacy_draws where version = 2", "damage: run run: round 2: the record references entry 2 of the privacy ledger of hospitals, which does not belong to this round; the ledger has 1 entries.")]
-    [InlineData("update privacy_draws set round = 7 where version = 1", "damage: run run: round 1: the record references entry 1 of the privacy ledger of hospitals, which does not belong to this round;")]
+    [InlineData("delete from privacy_draws where version = 2", "damage: run run: round 2: the record references entry 2 of the privacy ledger of hospitals, but that entry is missing or does not belong to this round; the ledger has 1 entries.")]
+    [InlineData("update privacy_draws set round = 7 where version = 1", "damage: run run: round 1: the record references entry 1 of the privacy ledger of hospitals, but that entry is missing or does not belong to this round;")]
     public void What_was_changed_by_hand_is_found(string meddling, string finding)
     {
         Commit(Charge(1), signs: true);

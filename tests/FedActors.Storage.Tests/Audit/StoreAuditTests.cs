@@ -112,7 +112,7 @@ public sealed class StoreAuditTests : IDisposable
     [InlineData("update runs set initial_model = zeroblob(32)", "damage: run run: round 1: the round starts from model")]
     [InlineData("update runs set configuration = zeroblob(32)", "damage: run run: round 1: the round's configuration digest is")]
     [InlineData("delete from runs", "warning: run run: the run has committed rounds but is not in the list of runs.")]
-    [InlineData("delete from lease", "warning: the lease has epoch 0, but epoch 1 was used: the lease row was deleted or rolled back. The next leader gets 2.")]
+    [InlineData("delete from lease", "warning: the lease has epoch 0, but epoch 1 was already used: the lease row was deleted or rolled back. The next leader will use epoch 2.")]
     [InlineData("update rounds set committed_at = 1 where round = 3", "note: run run: round 3: the round's commit time is earlier than")]
     public void What_was_changed_by_hand_is_found(string meddling, string finding)
     {
