@@ -5,7 +5,7 @@ namespace FedActors.Computations;
 /// nodes of every release support that format. To add a new kind of sum over sites, implement
 /// <see cref="IComputation{TState, TQuery}"/> instead of using this class.
 /// </summary>
-/// <param name="length">The length of an answer.</param>
+/// <param name="length">The number of float32 values that the site contributes in each round.</param>
 internal sealed class AddingTrainer(int length, int rounds, long examples, AddingTrainer.Answer answer) : ITrainer
 {
     /// <summary>Writes the site's contribution to a round. Rounds are numbered from 1.</summary>

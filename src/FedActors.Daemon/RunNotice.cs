@@ -228,8 +228,8 @@ internal abstract record RunNotice
     {
         public override string Cause => $"waiting for the parent run: {Reason}";
 
-        public override string Next => "nothing, if the parent run has not begun; otherwise contact its operators. The region "
-            + "joins automatically";
+        public override string Next => "wait if the parent run has not started yet; otherwise contact its operators. The region "
+            + "joins automatically when the parent run is available";
     }
 
     /// <summary>This federation is a region, and is waiting for the next round of its parent run.</summary>

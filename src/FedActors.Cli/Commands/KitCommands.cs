@@ -172,8 +172,8 @@ internal static class KitCommands
 
         if (!parsed.WantsJson && settings is { RunFile: { } run, CopiesRun: false })
         {
-            ErrorLine.Warn([$"{run} refers to other files, so the kit includes it by path instead of copying it. Move the kit "
-                + "and the file together, or write the settings into the kit."]);
+            ErrorLine.Warn([$"{run} was not copied into the kit, because it refers to other files; the kit only records its path. "
+                + "Move it and those files together with the kit, or write the settings into the kit's configuration file."]);
         }
     }
 

@@ -121,11 +121,11 @@ internal static class ModelExportCommand
         byte[] bytes = isXGBoost ? XGBoostJson.Write(trees) : format == Onnx ? TreeOnnx.Write(trees) : trees.ToBytes();
         DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
         IEnumerable<string> renamed = trees.Model.Features.Zip(XGBoostJson.FeatureNames(trees.Model))
-            .Where(each => each.First.Name != each.Second).Select(each => $"\"{each.First.Name}\" is \"{each.Second}\"");
+            .Where(each => each.First.Name != each.Second).Select(each => $"\"{each.First.Name}\" to \"{each.Second}\"");
         if (isXGBoost && string.Join(", ", renamed) is { Length: > 0 } names)
         {
-            Console.Error.WriteLine(Screen.Printable("note: XGBoost forbids [, ] and < in column names, so in the exported "
-                + $"model {names}"));
+            Console.Error.WriteLine(Screen.Printable("note: XGBoost does not allow '[', ']' or '<' in feature names, so the "
+                + $"export renames {names}"));
         }
 
         Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,

@@ -270,6 +270,6 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Require(Encryption is null || !versions.Mixes, "aggregation.encryption", Encryption?.Kind,
             "none if every update produces a version: a single update cannot be hidden");
         Require(!versions.Mixes || (!Local.GradientOnly && Local.Compression == UpdateCompression.None), "mode", "fedasync",
-            "this mode only if sites send whole models in float32");
+            "another mode: fedasync needs whole float32 models, so sites can neither send only gradients nor compress updates");
     }
 }

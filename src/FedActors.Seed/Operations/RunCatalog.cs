@@ -16,7 +16,9 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
     public RegisteredRun? Find(string run) => Store.Runs.Find(run);
 
-    /// <summary>Whether the name belongs to an internal sub-run that sums columns or scores.</summary>
+    /// <summary>
+    /// Whether the name identifies an internal sub-run, which sums column statistics or test scores, or trains a validation fold.
+    /// </summary>
     public static bool IsOfTotals(string run) => SubRuns.IsSubRun(run);
 
     /// <summary>Returns how a run ended, or null if it is not known to have ended.</summary>

@@ -4,7 +4,7 @@ namespace FedActors.Simulation.Scenarios;
 /// Demonstrates privacy attacks on the models that a federated run publishes after each round, with and without client-level
 /// privacy.
 /// </summary>
-/// <param name="pictures">The sites' images: one set per run.</param>
+/// <param name="pictures">The image sets to attack. Each membership inference trial uses one set.</param>
 /// <param name="seed">
 /// The random seed for models, runs and noise. Reproducible noise is acceptable here because there is no real data to protect.
 /// </param>
