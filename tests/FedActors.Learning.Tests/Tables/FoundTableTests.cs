@@ -225,6 +225,51 @@ public sealed class FoundTableTests : IDisposable
         long RowsOf(string text) => Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile.Rows;
     }
 
+    [Fact]
+    public void A_row_of_sums_is_skipped_although_most_columns_are_sparse()
+    {
+        int[][] rows = [.. Enumerable.Range(0, 30).Select(row => (int[])[20 + row, 7 * row, .. Enumerable.Range(0, 40).Select(flag => row % 10 == flag ? 1 : 0)])];
+        string text = $"age,cost,{string.Join(',', Enumerable.Range(0, 40).Select(flag => $"f{flag}"))},y\n"
+            + string.Concat(rows.Select((row, i) => $"{string.Join(',', row)},{i % 2}\n"))
+            + string.Join(',', Enumerable.Range(0, 42).Select(column => rows.Sum(row => row[column]))) + ",\n";
+
+        Assert.Equal(30, Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile.Rows);
+    }
+
+    [Fact]
+    public void A_doubling_series_keeps_its_last_rows()
+    {
+        string text = "n,bytes,y\n" + string.Concat(Enumerable.Range(0, 25).Select(k => $"{1 << k},{8 << k},{k % 2}\n"));
+
+        Assert.Equal(25, Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile.Rows);
+    }
+
+    [Theory]
+    [InlineData("country,gdp,y\nDJI,3,a\nETH,126,b\nKEN,113,a\nSOM,10,b\n", "y", 4)]
+    [InlineData("land,gdp,y\nDJI,3,a\nETH,126,b\nKEN,113,a\nSom,242,\n", "y", 3)]
+    [InlineData("0,1,2\n1,0,0\n0,1,2\n2,2,1\n0,1,2\n", "2", 4)]
+    public void A_data_row_that_resembles_a_total_or_the_header_is_kept(string text, string label, int rows) =>
+        Assert.Equal(rows, Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = label, HasHeader = true }).Profile.Rows);
+
+    [Theory]
+    [InlineData("account_balance", "age", false)]
+    [InlineData("Invoice Amount", "age", false)]
+    [InlineData("number_of_steps", "age", false)]
+    [InlineData("num_reads", "age", false)]
+    [InlineData("X", "Y", false)]
+    [InlineData("X", "age", true)]
+    [InlineData("account_no", "age", true)]
+    [InlineData("num_contrat", "age", true)]
+    [InlineData("invoice", "age", true)]
+    public void Distinct_integers_are_skipped_only_if_the_name_suggests_an_identifier(string name, string next, bool isSkipped)
+    {
+        string text = $"{name},{next},class\n" + string.Concat(Enumerable.Range(0, 30).Select(i => $"{1000 + (137 * i)},{i % 11},{i % 2}\n"));
+
+        TableProfile profile = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "class" }).Profile;
+
+        Assert.Equal(isSkipped, profile.Find(name)!.PassedOver is not null);
+    }
+
     [Theory]
     [InlineData("time,temp,speed,y\n-,°C,rpm,-\n1.5,30,900,ok\n2.5,61,910,nok\n2.7,33,905,ok\n", 3)]
     [InlineData("time;temp;speed;y\ns;°C;rpm;\n1,5;30;900;ok\n2,5;61;910;nok\n2,7;33;905;ok\n", 3)]

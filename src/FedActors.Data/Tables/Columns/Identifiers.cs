@@ -13,9 +13,16 @@ internal static partial class Identifiers
         "fax", "iban",
     ];
 
-    public static bool Names(string column) => NamesCodes(column) || WordsOf(column).Any(word => Words.Contains(word)
-        || word.EndsWith("nr", StringComparison.Ordinal) || word.EndsWith("nummer", StringComparison.Ordinal) || word.EndsWith("number", StringComparison.Ordinal))
-        || column.EndsWith("Id", StringComparison.Ordinal) || column.EndsWith("ID", StringComparison.Ordinal);
+    private static readonly HashSet<string> Quantities =
+    [
+        "amount", "amt", "balance", "value", "total", "sum", "limit", "price", "cost", "fee", "income", "revenue", "volume", "size",
+        "count", "days", "duration", "betrag", "saldo", "summe", "wert",
+    ];
+
+    /// <summary>Whether the column's name suggests an identifier, such as account_no, but not account_balance.</summary>
+    public static bool Names(string column) => !NamesQuantity(WordsOf(column))
+        && (NamesCodes(column) || WordsOf(column).Any(IsIdentifierWord)
+            || column.EndsWith("Id", StringComparison.Ordinal) || column.EndsWith("ID", StringComparison.Ordinal));
 
     /// <summary>
     /// Whether the column's name suggests that it holds codes instead of measurements. If so, a text value among the numbers is
@@ -60,6 +67,13 @@ internal static partial class Identifiers
     /// </summary>
     public static bool AreNumbers(IReadOnlyCollection<CategoryCount> values, long rows) =>
         rows < values.Count * RowsOfEachMax && values.All(value => value.Count < RowsOfOneMax && value.Value.Any(char.IsAsciiDigit));
+
+    private static bool IsIdentifierWord(string word) => Words.Contains(word) || word.EndsWith("nr", StringComparison.Ordinal)
+        || word.EndsWith("nummer", StringComparison.Ordinal) || word.EndsWith("number", StringComparison.Ordinal);
+
+    // Counts have names such as number_of_steps or num_reads. In the singular, as in num_client, "num" means an identifier.
+    private static bool NamesQuantity(string[] words) =>
+        Quantities.Contains(words[^1]) || words is ["number" or "num" or "no" or "nr", "of", _, ..] or ["num", .., [.., 's']];
 
     private static string LettersOf(string column) => string.Concat(Wording.Key(column).Where(char.IsLetter));
 

@@ -6,7 +6,7 @@ namespace FedActors.Data.Tables.Layout;
 /// </summary>
 internal sealed class HeaderNames(string source, TableOptions options, char delimiter, IReadOnlyList<SampledRow> rows)
 {
-    private const int UnitsMin = 2, UnitRowsMin = 3;
+    private const int UnitsMin = 2, UnitRowsMin = 3, NumberedColumnsMax = 8;
 
     /// <param name="place">The index of the first header line among the sampled rows.</param>
     /// <param name="hasRowNames">Whether the rows start with a row name that has no header field.</param>
@@ -42,9 +42,14 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
 
         TellApart(names);
         SampledRow? units = rows.SkipWhile(row => row.Line <= header.Line).FirstOrDefault() is { } next && HoldsUnits(next) ? next : null;
+
+        // In a narrow table with pandas' default names 0, 1, 2, ..., a row that equals the header is more likely to be data.
+        bool isNumbered = names.Length <= NumberedColumnsMax && names.Index().All(name => name.Item == $"{name.Index}");
         return new TableLayout
         {
-            Delimiter = delimiter, HeaderLine = header.Line, LinesBefore = units?.Line ?? header.Line, HasUnits = units is not null, Names = names, Header = header.Cells.Length == names.Length && names.Length > 1 ? header.Cells : null, Unnamed = unnamed, HasRowNames = hasRowNames,
+            Delimiter = delimiter, HeaderLine = header.Line, LinesBefore = units?.Line ?? header.Line, HasUnits = units is not null,
+            Names = names, Unnamed = unnamed, HasRowNames = hasRowNames,
+            Header = header.Cells.Length == names.Length && names.Length > 1 && !isNumbered ? header.Cells : null,
         };
     }
 

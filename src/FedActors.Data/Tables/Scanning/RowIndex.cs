@@ -20,7 +20,7 @@ internal static partial class RowIndex
     {
         HashSet<string> wanted = [.. options.Categorical.Concat(options.Numeric).Concat(options.Categories.Keys).Append(options.Label ?? "").Select(Wording.Key)];
         int leading = 0;
-        while (leading < columns.Count && (scan.Layout.Unnamed.Contains(leading) || LooksLikeIndex(columns[leading], scan.Columns[leading])))
+        while (leading < columns.Count && (scan.Layout.Unnamed.Contains(leading) || (!IsCoordinate(columns, leading) && LooksLikeIndex(columns[leading], scan.Columns[leading]))))
         {
             leading++;
         }
@@ -29,6 +29,10 @@ internal static partial class RowIndex
             (place < leading || stored?.Contains(column.Name) == true || GeneratedIndex.IsName(column.Name)) && column.Present > 0 && !wanted.Contains(Wording.Key(column.Name))
                 ? column with { PassedOver = column.PassedOver ?? Reason, Doubt = null } : column)];
     }
+
+    /// <summary>Whether a column is the X of a pair X, Y of measurements. A last column named Y is usually the label.</summary>
+    private static bool IsCoordinate(IReadOnlyList<ColumnProfile> columns, int place) =>
+        columns[place].Name == "X" && place + 2 < columns.Count && columns[place + 1] is { Name: "Y", Kind: ColumnKind.Number };
 
     /// <summary>
     /// A column named X may also be a measurement, so check the values too: mostly distinct whole numbers, none missing.

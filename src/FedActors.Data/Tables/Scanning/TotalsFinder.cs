@@ -3,7 +3,8 @@ namespace FedActors.Data.Tables.Scanning;
 /// <summary>Finds the totals and remarks that reports and spreadsheets put at the end of a table.</summary>
 internal sealed class TotalsFinder
 {
-    private const int WordMax = 24, RowsMin = 2, EmptyMax = 2, SummedMin = 8, OddMax = 10, NumbersPerSumMax = 8;
+    private const int WordMax = 24, RowsMin = 2, EmptyMax = 2, SummedMin = 8, OddMax = 10, OthersPerSumMax = 7;
+    private const double Tolerance = 1e-5;
 
     private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> Words = new HashSet<string>(StringComparer.OrdinalIgnoreCase)
     {
@@ -11,6 +12,10 @@ internal sealed class TotalsFinder
         "suma", "soma", "total general", "total geral", "totaal", "som", "razem", "celkem", "totalt", "yhteensä", "összesen", "итого", "всего", "合计", "合計", "总计", "average", "averages", "avg", "mean",
         "means", "mittelwert", "durchschnitt", "moyenne", "media", "promedio", "média", "gemiddelde", "średnia", "průměr", "среднее", "平均",
     }.GetAlternateLookup<ReadOnlySpan<char>>();
+
+    // Words for a total that are also common values, such as the country code SOM or the sector Media.
+    private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> AmbiguousWords =
+        new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "som", "soma", "suma", "media" }.GetAlternateLookup<ReadOnlySpan<char>>();
 
     private readonly List<(long Line, string Text, bool IsTotal, string[]? Odd)> _last = [];
     private bool _isWordOfRows;
@@ -52,11 +57,11 @@ internal sealed class TotalsFinder
     /// <param name="last">The last row's values by column, followed by its line number, as in <see cref="CachedRows"/>.</param>
     public static TableEnd? FindSums(IReadOnlyList<ColumnScan?> columns, ReadOnlySpan<float> last)
     {
-        int filled = 0, sums = 0, gaps = 0;
+        int sums = 0, others = 0, gaps = 0;
         string? text = null;
         for (int i = 0; i < columns.Count; i++)
         {
-            if (columns[i] is not { IsDone: false, WantsWords: false, Words: null } column)
+            if (columns[i] is not { IsDone: false, WantsWords: false, Words: null, Numbers.Count: > 0 } column)
             {
                 continue;
             }
@@ -64,21 +69,23 @@ internal sealed class TotalsFinder
             RunningMoments numbers = column.Numbers;
             float value = last[i];
             double above = (numbers.Moments().Mean * numbers.Count) - value;
-
-            // Require several non-zero values, because with only a few, the last value could equal the sum of the others by
-            // chance.
-            bool isSum = Math.Abs(above - value) <= Math.Abs(value) * 1e-5 && column.Sample.Count(other => Math.Abs(other) > 0) >= SummedMin;
-            (filled, gaps) = float.IsNaN(value) ? (filled, gaps + 1) : (filled + 1, gaps);
-            sums += isSum ? 1 : 0;
-
-            // The sample may contain the last row itself.
-            if (isSum && text is null && column.Sample.Count(other => Math.Abs(other) >= Math.Abs(value)) <= 1)
+            if (float.IsNaN(value))
             {
-                text = $"{column.Name} {value.ToString("0.##", NumberFormatInfo.InvariantInfo)}";
+                gaps++;
+            }
+            else if (Math.Abs(above - value) > Math.Abs(value) * Tolerance)
+            {
+                others++;
+            }
+            else if (column.Sample.Count(other => Math.Abs(other) > 0) >= SummedMin)
+            {
+                // A column with few non-zero values counts neither way, because it often matches by chance.
+                sums++;
+                text ??= StandsOut(value, column.Sample) ? $"{column.Name} {value.ToString("0.##", NumberFormatInfo.InvariantInfo)}" : null;
             }
         }
 
-        return text is not null && (sums > 1 || gaps > 0) && sums * NumbersPerSumMax >= filled
+        return text is not null && (sums > 1 || gaps > 0) && others <= sums * OthersPerSumMax
             ? new TableEnd(BitConverter.SingleToInt32Bits(last[^1]), [text], SumUp: true) : null;
     }
 
@@ -117,6 +124,17 @@ internal sealed class TotalsFinder
         return _last.Count <= OddMax;
     }
 
+    /// <summary>
+    /// Whether a value exceeds all others in magnitude, and does not merely continue a doubling series, in which every value is
+    /// nearly the sum of the earlier ones.
+    /// </summary>
+    /// <param name="sample">The column's sample, which may contain the value itself.</param>
+    private static bool StandsOut(float value, List<float> sample) =>
+        sample.Count(other => Math.Abs(other) >= Math.Abs(value)) <= 1 && !(HasShare(sample, value, 2) && HasShare(sample, value, 4));
+
+    private static bool HasShare(List<float> sample, float value, int divisor) =>
+        sample.Exists(other => Math.Abs((other * divisor) - value) <= Math.Abs(value) * Tolerance);
+
     private bool Add(CellRows rows, bool isCategory, string[]? odd)
     {
         int place = 0;
@@ -131,7 +149,7 @@ internal sealed class TotalsFinder
             return false;
         }
 
-        bool isTotal = char.IsLetter(first[0]) && first.Length <= WordMax && Words.Contains(first.TrimEnd(" :.")) && (!isCategory || HasGap(rows));
+        bool isTotal = char.IsLetter(first[0]) && first.Length <= WordMax && Words.Contains(first.TrimEnd(" :.")) && (!(isCategory || AmbiguousWords.Contains(first)) || HasGap(rows));
         if (!isTotal && !(IsRemark(first) && IsAlone(rows, place)))
         {
             return false;
