@@ -58,7 +58,7 @@ public sealed class GlmReferenceTests
     public void Masks_let_a_hospital_with_one_healthy_patient_take_part_unless_site_is_a_term()
     {
         Assert.Equal(Fit("heart-logistic").Terms, Fit("heart-logistic", cellMin: 5, isMasked: true).Terms);
-        Assert.Contains("not masked", Assert.Throws<DisclosureException>(() => Fit("heart-logistic", cellMin: 5)).Message);
+        Assert.Contains("secure aggregation is off", Assert.Throws<DisclosureException>(() => Fit("heart-logistic", cellMin: 5)).Message);
         Assert.Contains("the term site", Assert.Throws<DisclosureException>(
             () => Fit("heart-logistic-site-intercepts", cellMin: 5, isMasked: true)).Message);
     }

@@ -103,7 +103,7 @@ public sealed class KaplanMeierTests
     }
 
     [Theory]
-    [InlineData("arm", "0.5", false, "the sum is not masked")]
+    [InlineData("arm", "0.5", false, "secure aggregation is off")]
     [InlineData("country", "0.5", true, "in one group")]
     [InlineData("arm", "0.001", true, "more than 500 intervals")]
     public void Small_cells_that_masks_do_not_hide_and_fine_grids_need_permission(

@@ -66,8 +66,9 @@ internal static class EarlierModel
         (float Min, float Max) left = RequireMonotone(tree, node.Left, problem), right = RequireMonotone(tree, node.Left + 1, problem);
         return problem.Monotone[node.Feature] switch { > 0 => left.Max <= right.Min, < 0 => left.Min >= right.Max, _ => true }
             ? (Math.Min(left.Min, right.Min), Math.Max(left.Max, right.Max))
-            : throw new AnalysisException("the earlier model was not trained with this run's monotone constraint on "
-                + $"\"{problem.Features[node.Feature].Name}\". Remove the constraint or model.from.") { Setting = "from" };
+            : throw new AnalysisException("the earlier model violates this run's monotone constraint on "
+                + $"\"{problem.Features[node.Feature].Name}\". Remove the constraint, or remove the model.from "
+                + "setting.") { Setting = "from" };
     }
 
     private static (int Feature, int[] Levels) Place(StudyColumn old, StudyColumn[] features)

@@ -113,8 +113,8 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
                 + "in total across all sites (node.policy.cell-min). Merge it with another class, or exclude its rows with "
                 + "data.where."
             : TestRows == 0 && problem.Options.BestBy is not null
-            ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that the "
-                + "policies of at least three sites allow test scores."
+            ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that at least three "
+                + "sites list \"test-scores\" in node.policy.metrics."
             : null;
     }
 }

@@ -39,7 +39,8 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
         if (!data.Permits(SitePermissions.EventTimes))
         {
             throw new DisclosureException(
-                "a common baseline needs sums for each event time, but event-times is not among the site's permissions");
+                "a common baseline hazard needs sums for each event time, but the site has not granted the \"event-times\" "
+                + "permission");
         }
 
         if (query.Step == CoxStep.Census)

@@ -15,8 +15,8 @@ internal sealed class CoxMethod : IPredictiveMethod
             + "true."),
         new("ties", "How tied event times are handled: efron (the default) or breslow."),
         new("baseline",
-            "Whether each site has its own baseline hazard (site, the default) or all sites share one (common). A common "
-            + "baseline needs the grid setting and the sites' permission (event-times)."),
+            "The baseline hazard: \"site\" (the default) gives each site its own; \"common\" shares one across all sites. "
+            + "\"common\" requires the grid setting and the \"event-times\" permission from every site."),
         new("grid", "The interval width of the time grid. Times are rounded up to multiples of this width."),
     ];
 

@@ -73,7 +73,7 @@ internal static class CoxResult
         if (NamesOf("collinear") is { Length: > 0 } collinear)
         {
             yield return $"Dropped as collinear with earlier terms or constant within strata: {collinear}."
-                + (isBySite ? " A term that differs only between sites needs baseline = common." : "");
+                + (isBySite ? " To estimate a term that is constant within each site, set baseline = common." : "");
         }
 
         if (NamesOf("separation") is { Length: > 0 } infinite)

@@ -23,7 +23,8 @@ internal sealed record NewtonFit(
             && (Best is null || logLikelihood >= Best.LogLikelihood - (1e-11 * (1 + Math.Abs(Best.LogLikelihood))));
 
     public NewtonFit Halve() => Best is null
-        ? throw new AnalysisException("the offset is too large for exp(). It must be a log hazard ratio.") { Setting = "formula" }
+        ? throw new AnalysisException("the offset() term is so large that its exponential overflows. Specify the offset on the "
+            + "log hazard scale.") { Setting = "formula" }
         : this with { Trial = [.. Trial.Zip(Best.Coefficients, (far, near) => (far + near) / 2)], Evaluations = Evaluations + 1 };
 
     /// <param name="constant">

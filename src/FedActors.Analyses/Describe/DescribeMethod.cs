@@ -9,8 +9,8 @@ internal sealed class DescribeMethod : IAnalysisMethod
     [
         new("columns", "The columns to describe. The default is the columns that the run's other analyses use, or all columns "
             + "if there is no other analysis."),
-        new("by", "The column that divides the rows into groups, or the word site to group by site. The table shows each group "
-            + "and the total."),
+        new("by", "The column that divides the rows into groups, or \"site\" to group by site. The table shows each group and "
+            + "the total."),
     ];
 
     public AnalysisNeeds Needs(AnalysisSettings settings)

@@ -38,8 +38,8 @@ internal sealed class DescribeTable
             Tables = [new ResultTable(title, ["", .. _groups.Select(Heading)], rows) { Note = note }],
             Summaries = [.. _summaries.SelectMany(own => own)],
             Warnings = withholds && !_plan.Study.IsMasked && _plan.Study.Sites.Count > 1 && _plan.Study.CellMin > 1
-                ? ["Without secure aggregation, a statistic is withheld if one site contributes few rows to it, and quartiles "
-                    + "over several sites are withheld."]
+                ? ["Without secure aggregation, a statistic is withheld if any site contributes too few rows to it. Quartiles "
+                    + "that combine several sites are also withheld."]
                 : null,
         };
     }

@@ -8,7 +8,8 @@ internal sealed class Formula
         (Text, Right) = (text.Trim(), right);
         if (isSurvival != left.IsCall("Surv"))
         {
-            throw left.Error(isSurvival ? $"expected Surv(time, event) before ~, found {left}." : "Surv() needs kind = cox.");
+            throw left.Error(isSurvival ? $"expected Surv(time, event) before ~, found {left}." :
+                "Surv() can be used only in a survival analysis, such as kind = cox.");
         }
 
         if (isSurvival)
@@ -62,8 +63,8 @@ internal sealed class Formula
     {
         if (eventLevel is not null && Event is not null)
         {
-            throw new AnalysisException("the formula already specifies the event. Specify it either in the formula or in this "
-                + "setting.") { Setting = "event" };
+            throw new AnalysisException("the formula already specifies the event. Specify the event in the formula or in this "
+                + "setting, but not in both.") { Setting = "event" };
         }
 
         IEnumerable<FormulaNode> factors = Right.Descendants.Concat(Outcome.Descendants).Where(Variable.IsFactor).Concat(Strata);

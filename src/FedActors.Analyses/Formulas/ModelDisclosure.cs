@@ -71,8 +71,8 @@ internal static class ModelDisclosure
     private static bool ChecksTotals(ModelFrame frame) => frame.Study is { IsMasked: true, CellMin: > 1 };
 
     private static string? WhyAttributable(ModelFrame frame, ISiteData data, int[][] levels) =>
-        !data.IsMasked ? "the sums are not masked. Use secure aggregation with three or more sites, merge rare values, or use "
-            + "fewer terms"
+        !data.IsMasked ? "secure aggregation is off. Use secure aggregation with three or more sites, merge rare values, or "
+            + "use fewer terms"
         : frame.Variables.Where(
             (variable, index) => levels[index].Length == 1 || variable.Column == frame.Study.Find(Study.SiteColumn))
             .FirstOrDefault() is { } own

@@ -120,7 +120,7 @@ internal sealed class TermList
     {
         if (place != Place.Added)
         {
-            throw node.Error($"{node.Text}() can only be added with +, outside interactions.");
+            throw node.Error($"{node.Text}() must be added to the formula with + and cannot be part of an interaction.");
         }
 
         if (node.Text == "offset")

@@ -23,8 +23,8 @@ internal static class Transform
 
         if (expression.Columns.Count() != 1 || expression.Descendants.Count(IsNonlinear) > 1)
         {
-            throw expression.Error($"{expression} is not supported: a term may use one column once, with one function or power. "
-                + "Write a product as a:b, or add a computed column to the tables.");
+            throw expression.Error($"{expression} is not supported: a term may contain only one column, used once, and at most "
+                + "one function or power. Write a product as a:b, or add a computed column to the tables.");
         }
     }
 

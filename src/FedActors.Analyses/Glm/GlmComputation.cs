@@ -49,7 +49,8 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         double link = options.Family.Link(census.OutcomeSum / census.Rows);
         return !double.IsFinite(link)
             ? throw options.Formula.Outcome.Error($"{(census.OutcomeSum == 0 ? "no" : "every")} analysed row has an event "
-                + $"({frame.OutcomeLabel}), so there is nothing to estimate. Check the outcome column and the filter.")
+                + $"({frame.OutcomeLabel}), so there is nothing to estimate. Check the outcome column and any data.where "
+                + "filter.")
             : new GlmState(GlmStage.Start)
             {
                 Census = census,

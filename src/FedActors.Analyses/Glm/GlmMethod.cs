@@ -12,8 +12,8 @@ internal sealed class GlmMethod : IPredictiveMethod
         new("formula", "The model in R's notation, such as \"disease ~ age + sex + age:sex\"."),
         new("family", "The outcome's distribution: binomial (logistic regression), gaussian (linear regression) or poisson "
             + "(counts and rates)."),
-        new("event", "The outcome value that counts as the event, for family = binomial. The default is 1 or yes, or the "
-            + "second level if the outcome has two other text values."),
+        new("event", "The outcome value that counts as the event, for family = binomial. The default is 1 or \"yes\". For any "
+            + "other pair of text values, the default is the second level."),
         new("robust", "Whether standard errors are robust (sandwich, HC0). The default is false."),
         new("ridge", "The strength of the ridge (L2) penalty. The sum of squared coefficients, excluding the intercept, is "
             + "multiplied by this value and added to the deviance. The default is 0."),

@@ -133,7 +133,8 @@ internal sealed class GlmSummary
                 ? $"Complete separation: the outcome is predicted perfectly, mainly by {Causes(direction)}. No estimate is finite"
                 : $"Quasi-complete separation: the outcome of some rows is predicted perfectly by {Causes(direction)}. "
                     + $"There is no finite estimate for {NamesOf("separation")}")
-                + ", so standard errors and intervals are not reported. Merge levels, remove the term, or set ridge.";
+                + ", so standard errors and intervals are not reported. Merge levels, remove the term, or add a penalty with "
+                + "the \"ridge\" setting.";
         }
 
         double pearson = Fit.Pearson / ResidualDegreesOfFreedom;

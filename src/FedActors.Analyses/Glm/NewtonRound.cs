@@ -47,8 +47,8 @@ internal sealed class NewtonRound
 
     public GlmState Next() => _state.Iterations > IterationsMax
         ? throw new AnalysisException(
-            $"the fit did not converge in {IterationsMax} iterations. Check the terms for extreme values, check that any offset "
-            + "is on the link scale, as in offset(log(time)), or set ridge.")
+            $"the fit did not converge in {IterationsMax} iterations. Check the terms for extreme values, and check that any "
+            + "offset is on the link scale, as in offset(log(time)). Alternatively, add a penalty with the \"ridge\" setting.")
         : _state.Stage == GlmStage.Start ? Start() : Step();
 
     private NullModel Next(NullModel model)

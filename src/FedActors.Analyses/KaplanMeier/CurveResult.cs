@@ -135,7 +135,7 @@ internal sealed class CurveResult
         if (_plan.Grid is null)
         {
             yield return $"No time grid was specified, so times are rounded up to multiples of {_grid.Width}. This affects the "
-                + "medians and the log-rank test; set grid to choose the width.";
+                + "medians and the log-rank test; use the \"grid\" setting to choose another width.";
         }
 
         if (_plan.Times.Where(time => _grid.TimeOf((long)_grid.IntervalOf(time)) != time).ToList() is { Count: > 0 } between)

@@ -106,11 +106,11 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
             ? $"the grid has more than {IntervalsWithoutPermission} intervals"
             : (data.IsMasked && !isAlone) || !counts.Any(count => CellSuppression.IsFew(count, data.CellMin)) ? null
             : $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and "
-                + (data.IsMasked ? "all the site's rows are in one group, which secure aggregation may not "
-                    + "hide" : "the sum is not masked");
+                + (data.IsMasked ? "all the site's rows are in one group, so that group's totals could reveal them despite "
+                    + "secure aggregation" : "secure aggregation is off");
         if (reason is not null)
         {
-            throw new DisclosureException($"{reason}. Use a wider grid, or ask the site to add event-times to its permissions");
+            throw new DisclosureException($"{reason}. Use a wider grid, or ask the site to grant the \"event-times\" permission");
         }
     }
 }

@@ -15,8 +15,8 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         new("event", "The value in the event column that indicates an event. It can be omitted if that value is 1, yes or "
             + "true."),
         new("grid",
-            "The interval width of the time grid. Times are rounded up to multiples of this width. The default is a round "
-            + "number that is at least a tenth of the mean follow-up time."),
+            "The interval width of the time grid. Times are rounded up to multiples of this width. The default is at least a "
+            + "tenth of the mean follow-up time, rounded up to a convenient number."),
         new("times", "The times at which survival is tabulated."),
         new("interval", "The scale of the confidence intervals: log (the default) or log-log."),
     ];

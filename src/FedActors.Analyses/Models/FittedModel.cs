@@ -54,8 +54,8 @@ internal sealed class FittedModel
     public Schema Schema => Card.Schema!;
 
     /// <summary>A phrase that describes the predicted value.</summary>
-    public string Meaning => Family is null ? "the log hazard ratio relative to a row with mean numeric values and reference "
-        + "levels"
+    public string Meaning => Family is null ? "the log hazard ratio relative to a baseline row, which has every numeric "
+        + "variable at its mean and every category at its reference level"
         : Family == Family.Binomial ? $"the probability of {Frame.OutcomeLabel}{(Frame.Response.Event is null ? " = 1" : "")}"
         : $"the mean of {Frame.OutcomeLabel}";
 

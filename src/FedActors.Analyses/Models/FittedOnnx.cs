@@ -25,7 +25,8 @@ internal sealed class FittedOnnx
     /// <exception cref="MalformedInputException">The model has no input columns.</exception>
     public static byte[] Write(FittedModel model) => model.Schema.Columns.Count > 0 ? new FittedOnnx(model).Write()
         : throw new MalformedInputException(
-            "ONNX", "the model has only an intercept, so an ONNX graph would have no input. Use fedactors predict.");
+            "ONNX", "the model has only an intercept, so an ONNX graph would have no input. To get predictions, run `fedactors "
+                + "predict` instead.");
 
     /// <summary>
     /// Returns the inputs that must be float64, such as timestamps, because rounding them to float32 would change the

@@ -101,6 +101,6 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     /// <exception cref="AnalysisException">The column has too many distinct numbers.</exception>
     internal StudyColumn AsGroups(string setting) =>
         Levels is not null && (!HoldsNumbers || Levels.Count <= 20 || Name == Study.SiteColumn) ? this
-        : throw new AnalysisException($"\"{Name}\" has too many distinct values to form groups. If they are codes, add the "
-            + "column to data.csv.categorical; otherwise use a categorical column.") { Setting = setting };
+        : throw new AnalysisException($"\"{Name}\" has too many distinct values to form groups. If the values are category "
+            + "codes, add the column to data.csv.categorical; otherwise group by another column.") { Setting = setting };
 }

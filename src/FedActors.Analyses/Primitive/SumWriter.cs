@@ -53,8 +53,8 @@ public sealed class SumWriter
                 && answer.AsSpan(field.Offset, field.Length).ContainsAnyInRange(1, data.CellMin - 1))
             {
                 throw new DisclosureException(
-                    $"\"{field.Name}\" has a count below node.policy.cell-min = {data.CellMin}, which cannot be sent "
-                    + "because the sum is not masked");
+                    $"\"{field.Name}\" has a count below node.policy.cell-min = {data.CellMin}. Such a count cannot be sent "
+                    + "without secure aggregation");
             }
 
             double[] values = _values.GetValueOrDefault(field, []);

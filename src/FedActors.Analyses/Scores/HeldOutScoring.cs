@@ -93,8 +93,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         if (sites.Absent > 0)
         {
             long all = Math.Max(study.Sites.Count, sites.Absent + sites.Scoring);
-            notes.Add($"The rows of {sites.Absent} of {all} sites are not scored. Possible causes: the site's "
-                + "node.policy.metrics does not include test-scores or requires noise, the site has fewer rows of a class than "
+            notes.Add($"The rows of {sites.Absent} of {all} sites are not scored. Possible causes: a site's node.policy.metrics "
+                + "does not list \"test-scores\", its policy requires noise, one of its classes has fewer rows than "
                 + "node.policy.cell-min, or the model has diverged.");
         }
 
@@ -107,8 +107,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         if (result.AucErrorMax is { } error && (isCoarse || error > ErrorWorthANote))
         {
             notes.Add(isCoarse
-                ? "The AUC and the curves are approximate: without secure aggregation, each site averages its predictions in "
-                    + "groups whose minimum size is node.policy.cell-min."
+                ? "The AUC and the curves are approximate: without secure aggregation, each site averages its predictions over "
+                    + "groups of at least node.policy.cell-min rows."
                 : $"The AUC is computed from bins, and is within {ScoreIntervals.Text(error)} of its exact value.");
         }
 

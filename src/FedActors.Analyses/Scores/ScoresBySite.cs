@@ -67,7 +67,8 @@ internal static class ScoresBySite
                 break;
             }
 
-            shown[at] = new(sites[at].Site, null) { Note = "Withheld, because the total would reveal another site's scores." };
+            shown[at] = new(sites[at].Site, null) { Note = "Withheld, because these scores and the total together would reveal "
+                + "another site's scores." };
         }
 
         foreach (int at in smallestFirst.Where(at => shown[at].Events is not null))

@@ -61,7 +61,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         string? whole = offered.FirstOrDefault(column => column.Split(' ', '-', '+', '/', ':', '*', '(').Contains(name));
         near = near.Length == 0 && whole is not null ? $" For the column \"{whole}\", write `{whole}` in backquotes." : near;
         string problem = table.Profile.Find(name) is not null
-            ? "which is excluded by a data setting (ignored, columns, key or group). Change that setting to use the column."
+            ? "which is excluded by the \"ignored\", \"columns\", \"key\" or \"group\" data setting. Change that setting to "
+                + "use the column."
             : $"but there is no such column.{near} The table has {Cells.List(offered)}.";
         return new DataRequestException(
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",

@@ -103,8 +103,8 @@ internal static class ParticipantCount
             ? $"the column \"{column.Name}\" has a level that no site may disclose, because no site has at least "
                 + $"{study.CellMin} complete rows with that level (node.policy.cell-min). Disclosed levels: "
                 + $"{(levels.Count == 0 ? "none" : Cells.List(levels))}. Declare all levels in the run file, as in "
-                + $"{(study.Label is null ? "analysis" : "model.trees")}.levels {{ \"{column.Name}\" = [...] }}, or select the "
-                + "rows with data.where."
+                + $"{(study.Label is null ? "analysis" : "model.trees")}.levels {{ \"{column.Name}\" = [...] }}, or use "
+                + "data.where to keep only rows with a disclosed level."
             : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but at one or more sites it also "
                 + "contains a few values of another type. Each site can check how the column is read with `fedactors data show "
                 + "FILE`.");

@@ -130,12 +130,12 @@ internal sealed class StudySource : IQuerySource
 
         JsonElement next = _computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
         return JsonMarshal.GetRawUtf8Value(next).SequenceEqual(JsonMarshal.GetRawUtf8Value(now))
-            ? throw new AnalysisException("its state is unchanged after a round, so it would ask the same query forever. The "
-                + "state must keep its progress in public properties or fields, and Ask must return null when the analysis is "
-                + "complete.")
+            ? throw new AnalysisException("the analysis state is unchanged after a round, so the same query would be repeated "
+                + "forever. The state must keep its progress in public properties or fields, and the Ask method must return "
+                + "null when the analysis is complete.")
             : step.State.Rounds >= _roundsMax[i]
-            ? throw new AnalysisException($"it has not finished after {_roundsMax[i]} rounds. Ask must return null when the "
-                + "analysis is complete.")
+            ? throw new AnalysisException($"the analysis has not finished after {_roundsMax[i]} rounds. Its Ask method must "
+                + "return null when the analysis is complete.")
             : next;
     });
 
@@ -147,8 +147,8 @@ internal sealed class StudySource : IQuerySource
         // several sites.
         long sites = sums.Integers(StudyComputations.SitesField)[0];
         return sites >= _study.Sites.Count && sites <= int.MaxValue ? sums : throw new MalformedInputException(
-            "study", $"the summed answers do not account for the study's {_study.Sites.Count} sites, so an answer is damaged. "
-                + "Start the run again.");
+            "study", $"the site count in the summed answers does not match the study's {_study.Sites.Count} sites, so an answer "
+                + "is corrupt. Start the run again.");
     }
 
     private SumLayout LayoutOf(JsonElement?[] queries)

@@ -29,6 +29,6 @@ internal sealed class SiteStrata(ModelFrame frame)
     /// <summary>Returns a warning if any stratum has rows at more than one site; otherwise null.</summary>
     public string? Read(SumReader total) => total.Integers("strata").Count(sites => sites > 1) is > 0 and var divided
         ? $"Strata are formed within each site: {divided} of the strata of {_strata.Names} {(divided == 1 ? "has" : "have")} "
-            + "rows at several sites, and each site's rows are treated as a separate stratum. A pooled analysis would not "
-            + "split strata by site." : null;
+            + "rows at several sites, and each site's rows are treated as a separate stratum. Results may therefore differ "
+            + "from an analysis of the pooled data." : null;
 }

@@ -43,6 +43,6 @@ internal sealed record TimeGrid(double Width)
     public int Intervals(double bound, int countsEach) =>
         IntervalOf(bound) + 1 is var intervals && intervals * countsEach <= CountsMax
         ? (int)intervals : throw new AnalysisException(
-            $"a grid of width {Width} up to time {bound} needs {intervals * countsEach:F0} counts; the limit is {CountsMax}. "
-            + "Use a wider grid, or fewer groups or strata.") { Setting = "grid" };
+            $"a grid of width {Width} up to time {bound} would require each site to send {intervals * countsEach:F0} counts; "
+            + $"the limit is {CountsMax}. Use a wider grid, or fewer groups or strata.") { Setting = "grid" };
 }

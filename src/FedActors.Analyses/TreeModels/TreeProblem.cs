@@ -91,9 +91,10 @@ internal sealed class TreeProblem
     {
         IReadOnlyList<double> weights = Options.ClassWeights;
         string? problem = weights.Count == 0 && !Options.BalancesClasses ? null
-            : Classes == 0 ? "regression has no classes to weight."
+            : Classes == 0 ? "class weights cannot be used with regression, which has no classes."
             : weights.Count > 0 && (weights.Count != Classes || weights.Any(weight => weight is < 1e-6 or > 1e6))
-            ? $"expected {Classes} weights from 0.000001 to 1000000, for {Cells.List(Label.Levels!)}." : null;
+            ? $"expected {Classes} weights from 0.000001 to 1000000, one for each of the classes "
+                + $"{Cells.List(Label.Levels!)}." : null;
         if (problem is not null)
         {
             throw new AnalysisException(problem) { Setting = "class-weights" };

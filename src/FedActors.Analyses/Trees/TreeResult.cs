@@ -72,9 +72,9 @@ internal static class TreeResult
                 var classes => $"the {classes.Count} classes of {problem.Label.Name} with the softmax loss.",
             },
             $"{Trees(outcome.Kept)}{(problem.Outputs > 1 ? " per class" : "")} of depth at most {options.Depth} "
-                + $"{(outcome.Kept == 1 ? "was" : "were")} "
-                + $"{(earlier > 0 ? $"added to the {earlier} of an earlier model" : "grown")}, with a learning rate of "
-                + $"{options.LearningRate}, an L2 penalty of {options.L2} and up to {options.Bins} bins per numeric feature.",
+            + $"{(outcome.Kept == 1 ? "was" : "were")} "
+            + $"{(earlier > 0 ? $"added to the {Trees(earlier)} of an earlier model" : "grown")}, with a learning rate of "
+            + $"{options.LearningRate}, an L2 penalty of {options.L2} and up to {options.Bins} bins per numeric feature.",
             options is { RowShare: 1, ColumnShare: 1 } ? null
                 : $"Each tree used {options.RowShare:0.#%} of the rows and {options.ColumnShare:0.#%} of the features.",
             options.BalancesClasses ? "The classes were weighted so that each had the same total "
@@ -112,27 +112,27 @@ internal static class TreeResult
 
         if (problem.LeafRowsMin > problem.Options.MinRows)
         {
-            yield return $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the sites' highest "
-                + "node.policy.cell-min. To get the same model from fedactors run, set "
-                + $"model.trees.min-rows = {problem.LeafRowsMin}.";
+            yield return $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the highest node.policy.cell-min "
+                + "among the sites. To reproduce this model locally with `fedactors run`, set model.trees.min-rows = "
+                + $"{problem.LeafRowsMin}.";
         }
 
         if (test is null && problem.Options.TestShare > 0)
         {
-            yield return "There are no test scores: too few rows are held out, or too few sites have test-scores in "
+            yield return "There are no test scores: too few rows are held out, or too few sites list \"test-scores\" in "
                 + "node.policy.metrics.";
         }
 
         if (test is not null && outcome.Labels.MostRowsRepeat)
         {
             yield return "Most rows are duplicates of another row at the same site. Identical rows are held out together, so "
-                + "the test rows may be unrepresentative. Check the scores with validation.folds.";
+                + "the test rows may be unrepresentative. To check the scores by cross-validation, set validation.folds.";
         }
 
         if ((test?.Auc ?? test?.R2)?.Estimate >= LeakScoreMin && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])
         {
-            yield return $"The test scores are nearly perfect and depend mainly on the column \"{first.Feature}\". If it is "
-                + "known only after the outcome, add it to data.ignored.";
+            yield return $"The test scores are nearly perfect and depend mainly on the column \"{first.Feature}\". If that "
+                + "column is recorded only after the outcome is known, add it to data.ignored.";
         }
     }
 }

@@ -57,12 +57,12 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
     {
         long[] rows = total.Integers("rows");
         string? obstacle = total.Integers(SmallCells)[0] > 0
-            ? "at a site, a fold has fewer rows than node.policy.cell-min, either in total or for one class or level, and "
-                + "comparing the fits with and without the fold would reveal those rows. Use fewer folds"
+            ? "at a site, a fold has fewer rows than node.policy.cell-min, either in total or for one class or level. "
+                + "Comparing the models fitted with and without that fold would reveal those rows. Use fewer folds"
                 + (study.IsMasked ? "" : ", or use secure aggregation, which needs at least three sites")
             : total.Integers(SingleFold)[0] > 0 || (study.IsMasked && total.Integers("sites").Contains(1))
-            ? "a fold would isolate rows from a single site, whose sums would be revealed despite secure aggregation. Spread "
-                + "each site's rows over the folds, or use validation.leave-one-site-out if the sites permit it"
+            ? "a fold would isolate rows from a single site, which would reveal that site's sums despite secure aggregation. "
+                + "Spread each site's rows over the folds, or use validation.leave-one-site-out if the sites permit it"
             : rows.Any(size => IsFew(size, study.CellMin))
             ? $"a fold has fewer than {study.CellMin} rows (node.policy.cell-min). Use fewer folds"
             : rows.Count(size => size > 0) < 2 ? "all rows are in one fold. Check data.csv.group and validation.fold-column"

@@ -56,8 +56,8 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
         {
             Name = "model", Kind = "model", Validation = [result],
             Method = "The model was trained in rounds on the sites' rows, once for each fold with that fold held out. This "
-                + "report's statements about sums and secure aggregation apply to the scores; model updates follow the run's "
-                + "own settings.",
+                + "report's statements about sums and secure aggregation apply only to how the scores were computed; the "
+                + "protection of model updates depends on the run's settings.",
         };
         return JsonSerializer.SerializeToUtf8Bytes(
             new StudyResult(study, new Participants(result.All.Rows ?? 0, null), [model]) { IsOfTraining = true },

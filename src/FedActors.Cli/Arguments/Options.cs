@@ -11,7 +11,7 @@ internal static class Options
     public static readonly Option<string[]> Set =
         SettingChanges("Override a setting in the file, for example --set run.cohort=20. The last value for a setting wins.");
 
-    public static readonly Option<string?> Run = Text("--run", "NAME", "The name of the run. Default: the current run of the "
+    public static readonly Option<string?> Run = Text("--run", "NAME", "The name of the run. Default: the current run in the "
         + "queue.");
 
     public static readonly Option<string?> Report = Text("--report", "DIR", "Write a report to this directory: an HTML page "

@@ -7,11 +7,12 @@ internal static class CheckCommand
 
     public static Command Build()
     {
-        var file = new Argument<string>("FILE.conf") { Description = "A run file that includes data, or a node's node.conf." };
+        var file = new Argument<string>("FILE.conf") { Description = "A run file with data settings, or a node's node.conf." };
         Option<string?> run = Options.Text(
-            "--run", "FILE", "With a node.conf: the run file, which defines the model, training settings and deadline, or the "
-                + "analyses.");
-        Option<string?> dataSet = Options.Text("--data-set", "NAME", "With a node.conf: the entry of node.data-sets to check.");
+            "--run", "FILE", "The run file to check against when FILE.conf is a node.conf. The run file defines either the "
+                + "analyses or the model, training settings and deadline.");
+        Option<string?> dataSet = Options.Text("--data-set", "NAME", "The entry of node.data-sets to check when FILE.conf is a "
+            + "node.conf.");
         Option<int?> centre = new("--centre")
         {
             Description = "The zero-based index of the data partition to check. Default: node.centre, or the largest "
@@ -22,7 +23,8 @@ internal static class CheckCommand
                 + $"{SecondsDefault}.");
         Option<string?> data = Options.Text("--data", "DIR", "Override the data set's directory.");
         return new DocumentedCommand(
-            "check", "Test a site's data and script on one short task. Reports what would be sent and how long a round takes.",
+            "check", "Test a site's data and script on one short task, and report what the site would send and how long a "
+                + "round takes.",
             "fedactors check run.conf", "fedactors check kits/berlin/node.conf --run run.conf --json")
         {
             file, run, dataSet, centre, seconds, data, Options.Set, Options.Json,

@@ -87,8 +87,8 @@ public sealed class StudyRoundTests
     [Theory]
     [InlineData("seed", "the method \"faulty\" failed with InvalidOperationException: row 7")]
     [InlineData("site", "the method \"faulty\" failed at the site: InvalidOperationException")]
-    [InlineData("stuck", "its state is unchanged")]
-    [InlineData("endless", "it has not finished after 10000 rounds")]
+    [InlineData("stuck", "the analysis state is unchanged")]
+    [InlineData("endless", "the analysis has not finished after 10000 rounds")]
     [InlineData("result", "its result contains a value that is infinite")]
     public void A_faulty_method_fails_the_run_under_the_name_of_its_analysis(string fault, string message)
     {
