@@ -70,7 +70,7 @@ internal static class CommandLine
             ClusterTables.BuildMembers(), CentresCommand.Build()),
         new("Use results", ResultsCommand.Build(), ModelCommand.Build(), PredictCommand.Build()),
         new("Approve and audit", SiteCommand.Build(), ReceiptCommand.Build(), VerifyCommand.Build()),
-        new("Develop (with ./fedactors in a clone)",
+        new("Develop FedActors (run ./fedactors in a clone of the repository)",
             AbsentCommands.BuildForLauncher("test", "Build everything and run the tests."),
             AbsentCommands.BuildForLauncher("bench", "Run benchmarks, and compare the results with those of other tools."),
             AbsentCommands.BuildForLauncher("pack", "Build the NuGet packages and the Python wheel."),

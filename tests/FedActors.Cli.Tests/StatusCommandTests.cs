@@ -43,7 +43,7 @@ public sealed class StatusCommandTests
     {
         Assert.Null(RunText.OthersUnderWay(WithConcurrent(Leading.Run!)));
         Assert.Equal(
-            "without --run, this command applies to run trial, which has ended. Still active: quick; select one with --run.",
+            "--run was not given, so this command applies to run trial, which has ended. Still active: quick; select one with --run.",
             RunText.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = "ended" })));
     }
 

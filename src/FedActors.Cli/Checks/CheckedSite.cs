@@ -52,8 +52,8 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
         int part = given ?? Node?.Centre
             ?? Enumerable.Range(0, Math.Min(task.Centres, CentresSummary.RowsMax)).MaxBy(each => task.ExamplesOf(new ClientId(each)));
         return part >= 0 && part < task.Centres ? new ClientId(part)
-            : throw new UsageException($"there is no site {part}: data.centres is {task.Centres}, and sites are numbered from "
-                + "0.");
+            : throw new UsageException($"site {part} does not exist: data.centres is {task.Centres}, and sites are numbered "
+                + "from 0.");
     }
 
     public void Dispose() => Rows?.Dispose();

@@ -39,8 +39,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             Centre = centre.Value,
             Centres = task.Centres,
             Notes = site.Node is null || site.Run is not null ? task.DataLines
-                : [.. task.DataLines, "without --run FILE, the training settings and run.deadline come from this file or from "
-                    + "the defaults"],
+                : [.. task.DataLines, "--run was not given, so the training settings and run.deadline come from the node's "
+                    + "configuration or from the defaults"],
             Examples = task.Processes?.ExamplesMax is null ? trainer.Examples
                 : trainer.SecondsLeft == 0 && !_run.IsEvaluation ? update?.Note.Examples : null,
             TestExamples = tested is { Metrics: not [] } ? tested.Examples : null,
@@ -97,7 +97,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         if (_tests is null)
         {
             Note(isProblem: _run.IsEvaluation, site.Options.Model.IsAdapted
-                ? "the client has no separate evaluation step, so the final model is not evaluated at this site."
+                ? "the Flower or NVFlare script has no separate evaluation step, so the final model is not evaluated at this site."
                 : "the site has no test examples, so it cannot evaluate models. Set data.test-share, "
                     + "or pass test= or evaluate= to fedactors.tasks.");
             return null;
@@ -134,8 +134,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             bool isLate = patience >= _run.Deadline;
             Note(isLate, $"the task did not finish within {Figures.Seconds(patience.TotalSeconds)}"
                 + (isLate ? ", so it would miss run.deadline. Raise run.deadline or train less in each round."
-                    : " and could not be stopped early, which requires a loop over task.batches(). Allow more time with "
-                        + "--seconds."));
+                    : " and could not be stopped early; only a loop over task.batches() can be interrupted. Allow more time "
+                        + "with --seconds."));
             return null;
         }
     }
@@ -183,8 +183,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
 
         if (note.TrainLoss > 10 * tested?.MeasuredLoss && note.TrainLoss > 10)
         {
-            _warnings.Enqueue($"the training loss is {note.TrainLoss:G3}, and the test loss before training was {tested!.Loss:G3}. "
-                + "Training may diverge: lower the learning rate.");
+            _warnings.Enqueue($"the training loss is {note.TrainLoss:G3}, but the test loss before training was only "
+                + $"{tested!.Loss:G3}. Training may be diverging: lower the learning rate.");
         }
     }
 
@@ -199,8 +199,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         }
         else if (seconds is null)
         {
-            _warnings.Enqueue($"{found}; the remaining time cannot be estimated because the length of the data is unknown. "
-                + "Raise --seconds to run a whole task.");
+            _warnings.Enqueue($"{found}; the remaining time cannot be estimated because the number of batches is unknown. Raise "
+                + "--seconds so that the check can time a whole round.");
         }
         else if (least > deadline / 2 && !_run.TaskSizing.Enabled)
         {

@@ -95,7 +95,8 @@ internal sealed class ClusterConnection : IDisposable
         }
 
         return status.Run?.RunId ?? Ask(client => client.RunsAsync()).LastOrDefault(run => !run.IsConcurrent)?.RunId
-            ?? throw new UsageException("the cluster has no run yet. fedactors status shows what the cluster is waiting for.");
+            ?? throw new UsageException("the cluster has no run yet. Use `fedactors status` to see what the cluster is waiting "
+                + "for.");
     }
 
     /// <summary>Submits a run, either to the queue or to start immediately as a concurrent run.</summary>

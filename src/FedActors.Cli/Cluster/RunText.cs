@@ -9,7 +9,7 @@ internal static class RunText
     /// </summary>
     public static string? OthersUnderWay(SeedStatus status) =>
         status.Run is { Phase: "ended" } present && status.Concurrent.Where(run => run.Phase != "ended").ToArray() is [_, ..] others
-            ? $"without --run, this command applies to run {present.RunId}, which has ended. Still active: "
+            ? $"--run was not given, so this command applies to run {present.RunId}, which has ended. Still active: "
                 + $"{string.Join(", ", others.Select(run => run.RunId))}; select one with --run."
             : null;
 

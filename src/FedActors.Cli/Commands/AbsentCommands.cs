@@ -5,7 +5,7 @@ internal static class AbsentCommands
 {
     public static Command BuildSeed() => BuildForHost(
         "seed",
-        "Run a seed node, which serves the sites' nodes as leader or standby.",
+        "Run a seed node: the server that the sites' nodes connect to, either as the leader or as a standby.",
         Options.Text("--store", "STORE", "The store: sqlite:DIRECTORY or a postgres:// address."),
         Options.Text("--listen", "ADDRESS", "The address and port to listen on."),
         Options.Several("--upstream", "URL", "The https address of a seed node of the parent run."),

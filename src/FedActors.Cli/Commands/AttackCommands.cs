@@ -67,10 +67,10 @@ internal static class AttackCommands
             ["membership"] = JsonAnswer.List(rows, row => new JsonObject { ["setting"] = row.Setting }
                 .And("epsilon", row.Epsilon).And("accuracy", row.Accuracy).Trials("loss", row.ByLoss).Trials("ratio", row.ByLikelihoodRatio).And("attack", Verdict(row.Succeeds))),
         }, head, cells,
-            $"Means over {ModelsEach} models, with 95 % intervals. Guessing has an AUC of 0.5 and a true-positive rate (TPR) of "
-            + "1 % at a false-positive rate (FPR) of 1 %. An attack succeeds if either AUC interval is entirely above "
-            + $"{Figure(MembershipTrials.AucBound, "0.0")}, and fails if both are below. Epsilon is reported for delta = 0.001. "
-            + "Attacks on a run try to detect whether a site took part.");
+            $"Values are means over {ModelsEach} models, with 95 % intervals. Guessing has an AUC of 0.5 and a true-positive "
+            + "rate (TPR) of 1 % at a false-positive rate (FPR) of 1 %. An attack succeeds if either AUC interval is entirely "
+            + $"above {Figure(MembershipTrials.AucBound, "0.0")}, and fails if both are below that value. Epsilon is reported "
+            + "for delta = 0.001. Attacks on a run try to detect whether a site took part.");
     }
 
     private static JsonObject Trials(this JsonObject json, string attack, MembershipTrials trials) => json

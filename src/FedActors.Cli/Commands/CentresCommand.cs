@@ -58,8 +58,8 @@ internal static class CentresCommand
 
         if (centres is { MeasuredOn: null, Metrics: null, NamedMetrics: null })
         {
-            Console.Out.WriteLine("No site has reported test scores. A site needs at least node.policy.cell-min test rows and "
-                + "a policy that allows test-accuracy.");
+            Console.Out.WriteLine("No site has reported test scores. A site reports them only if it has at least "
+                + "node.policy.cell-min test rows and its policy allows the metric \"test-accuracy\".");
         }
     }
 }

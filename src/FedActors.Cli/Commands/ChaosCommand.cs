@@ -13,8 +13,8 @@ internal static class ChaosCommand
     {
         Option<int?> seeds = Options.Count("--seeds", "The number of simulations, each with a different random seed. Default: "
             + $"{SeedsDefault}, or 1 with --seed.");
-        Option<ulong?> seed = Options.Seed("The random seed of the first simulation. Without --seeds, replays that simulation "
-            + "and prints its options and faults.");
+        Option<ulong?> seed = Options.Seed("The random seed of the first simulation. Without --seeds, only that simulation is "
+            + "run, and its options and faults are printed.");
         Option<int?> runs = Options.Count(
             "--runs", $"The number of concurrent runs in each simulation, 1 to {ConcurrentWorlds.RunsMax}. By default, half of "
                 + "the simulations have more than one run.");
@@ -91,7 +91,7 @@ internal static class ChaosCommand
 
         if (summary.Failures.Count > 0)
         {
-            ErrorLine.Print($"{summary.Failures.Count} of {summary.Seeds} seeds broke an invariant; first violation: "
+            ErrorLine.Print($"{summary.Failures.Count} of {summary.Seeds} simulations violated an invariant; first violation: "
                 + $"{summary.Failures[0].Invariant}. Replay it: {Replay(summary.Failures[0].Seed)}");
             return ExitCode.Failed;
         }
@@ -103,7 +103,8 @@ internal static class ChaosCommand
     {
         foreach (ChaosFailure failure in summary.Failures)
         {
-            Console.Out.WriteLine($"\nseed {failure.Seed} broke {failure.Invariant}: {Screen.Printable(failure.Detail)}");
+            Console.Out.WriteLine($"\nthe simulation with random seed {failure.Seed} violated {failure.Invariant}: "
+                + $"{Screen.Printable(failure.Detail)}");
             Console.Out.WriteLine($"  faults needed to reproduce the failure ({failure.Faults.Count} of "
                 + $"{failure.FaultsBefore}):");
             foreach (string fault in failure.Faults)
@@ -119,8 +120,9 @@ internal static class ChaosCommand
         Console.Out.WriteLine($"\n{summary.Seeds} seeds from {summary.FirstSeed}: {summary.Seeds - summary.Failures.Count - spent} held, {summary.Failures.Count} failed; " +
             (spent == 0 ? "" : $"{spent} stalled because a round reached the limit of {SeenRun.RevealsMax} unmasking attempts; ") +
             $"{summary.Repeated} ran twice and gave the same state");
-        Console.Out.WriteLine($"{summary.Rounds} rounds, {summary.Events} events, {Figures.Seconds(summary.VirtualSeconds)} virtual in " +
-            $"{Figures.Seconds(summary.WallSeconds)} real, {summary.Seeds / Math.Max(summary.WallSeconds, 1e-9):0} seeds/s");
+        Console.Out.WriteLine($"{summary.Rounds} rounds, {summary.Events} events, {Figures.Seconds(summary.VirtualSeconds)} of "
+            + $"virtual time in {Figures.Seconds(summary.WallSeconds)} of real time, "
+            + $"{summary.Seeds / Math.Max(summary.WallSeconds, 1e-9):0} seeds/s");
         Console.Out.WriteLine(faults.Length == 0 ? "no faults" : $"faults: {faults}");
     }
 

@@ -100,7 +100,7 @@ internal static class ClusterTables
 
     internal static int Committed(ClusterConnection connection, string run) =>
         connection.Ask(client => client.RunsAsync()).FirstOrDefault(row => row.RunId == run)?.Committed
-        ?? throw new UsageException($"there is no run '{run}'; fedactors runs lists them.");
+        ?? throw new UsageException($"there is no run '{run}'; use `fedactors runs` to list the runs.");
 
     private static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
 

@@ -7,9 +7,9 @@ internal static class DataShowCommand
 {
     public static Command Build()
     {
-        var file = new Argument<string>("FILE") { Description = "A table: delimited text, an Excel workbook, a Parquet file or "
-            + "a folder of Parquet parts, optionally in a gzip, tar or ZIP archive. Can also be a folder of images with one "
-            + "subfolder for each class, or text files if a data.text setting is given with --set." };
+        var file = new Argument<string>("FILE") { Description = "A table (delimited text, an Excel workbook, a Parquet file or "
+            + "a folder of Parquet parts, optionally in a gzip, tar or ZIP archive), or a folder of images with one subfolder "
+            + "for each class. To read text files instead, pass a data.text.* setting with --set." };
         Option<string?> label = Options.Text("--label", "COLUMN", "The column to predict.");
         return new DocumentedCommand("show", "Show how a table or a folder of images is read, list any anomalies, and suggest "
             + "settings for the run file.",

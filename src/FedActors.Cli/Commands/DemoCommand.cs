@@ -13,8 +13,8 @@ internal static class DemoCommand
         Option<string?> output = Options.Text("--out", "DIR", "The directory for the model and the process logs; an earlier "
             + "demo's files are replaced. Default: runs/demo.");
         return new DocumentedCommand("demo",
-            "Watch a real cluster on this machine for half a minute: two runs continue while a node joins, another is killed, "
-            + "and the seed node is killed.", "fedactors demo") { output, Options.Json }
+            "Run a real cluster on this machine for half a minute. Two runs continue while one node joins, another node is "
+            + "killed, and the seed node is killed.", "fedactors demo") { output, Options.Json }
             .Does(parsed => Run(parsed.GetValue(output) ?? Path.Combine("runs", "demo"), parsed.WantsJson));
     }
 

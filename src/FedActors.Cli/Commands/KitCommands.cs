@@ -15,7 +15,7 @@ internal static class KitCommands
 
     public static Command BuildIssue()
     {
-        Option<string> role = Options.Required("--role", "ROLE", "node, seed or operator.");
+        Option<string> role = Options.Required("--role", "ROLE", "The member's role: node, seed or operator.");
         role.CompletionSources.Add("node", "seed", "operator");
         Option<string> name = Options.Required("--name", "NAME", "The member's name: a-z, 0-9 and hyphen, at most 63 characters.");
         Option<string> to = Options.Required("--to", "DIR", "The kit directory: either a new directory, or the one in which "
@@ -23,10 +23,10 @@ internal static class KitCommands
         Option<string[]> hosts = Options.Several("--host", "HOST", "A host name or address at which nodes reach the seed "
             + "node."), seeds = Options.Several("--seed", "URL",
             "The https address of a seed node. It is written to the kit's settings.");
-        Option<int?> number = new("--number") { Description = "The node's number. Default: the lowest unused "
-            + "number.", HelpName = "N" };
-        Option<string?> csr = Options.Text("--csr", "FILE", "The site's signing request, so that the private key never leaves "
-            + "the site. Default: generate a key here.");
+        Option<int?> number = new("--number") { Description = "The number that identifies the node in the federation. Default: "
+            + "the lowest unused number.", HelpName = "N" };
+        Option<string?> csr = Options.Text("--csr", "FILE", "The site's certificate signing request. With this option, the "
+            + "private key never leaves the site. Default: generate a key on this machine.");
         Option<string?> run = Options.Text("--run", "FILE", "A run file to include in the kit's settings, for testing on one "
             + "machine.");
         Option<string?> partition = Options.Text("--partition", "I/N", "For testing: the node trains on part I of N of the "
@@ -36,7 +36,7 @@ internal static class KitCommands
         Option<string?> listen = Options.Text("--listen", "ADDRESS", "The address and port that the seed node listens on. "
             + "Default: 0.0.0.0:7443.");
         Option<string?> advertise = Options.Text("--advertise", "URL", "The https address that the seed node advertises. "
-            + "Default: its first --host and its port.");
+            + "Default: the first --host value with the --listen port.");
         return new DocumentedCommand("issue", "Issue a certificate and write the kit for a node, seed node or operator.",
             "fedactors provision issue --ca ca --role seed --name seed-1 --host seed-1.example.org --host 10.0.0.5 --to kits/seed-1",
             "fedactors provision issue --ca ca --role seed --name seed-2 --host seed-2.example.org --store postgres://fed@db.example.org/fed --listen [::]:7443 --to kits/seed-2",
@@ -95,11 +95,11 @@ internal static class KitCommands
     {
         Option<string> name = Options.Required("--name", "NAME", "The member's name.");
         Option<string> to = Options.Required("--to", "DIR", "The kit to renew in place, or a new directory for the renewed "
-            + "files, which you then copy over the kit.");
+            + "files, which you then copy into the kit.");
         Option<string?> csr = Options.Text("--csr", "FILE", "A signing request for a new key that the site has generated. "
             + "Default: keep the current key.");
         Option<bool> newKey = Options.Flag("--new-key", "Generate a new key here and put it into the kit.");
-        return new DocumentedCommand("renew", "Renew a member's certificate with the same name and number. A running process "
+        return new DocumentedCommand("renew", "Renew a member's certificate, keeping its name and number. A running process "
             + "loads the new certificate without a restart.",
             "fedactors provision renew --ca ca --name hospital-a --to kits/hospital-a")
         {
@@ -172,8 +172,9 @@ internal static class KitCommands
 
         if (!parsed.WantsJson && settings is { RunFile: { } run, CopiesRun: false })
         {
-            ErrorLine.Warn([$"{run} was not copied into the kit, because it refers to other files; the kit only records its path. "
-                + "Move it and those files together with the kit, or write the settings into the kit's configuration file."]);
+            ErrorLine.Warn([$"{run} was not copied into the kit, because it refers to other files; the kit only records its "
+                + "path. When you move the kit, also move the run file and the files it refers to, or write the settings into "
+                + "the kit's configuration file."]);
         }
     }
 
@@ -191,8 +192,9 @@ internal static class KitCommands
         Write(() => KitDirectory.Renew(to, kit), to, kit);
         Print(parsed, to, kit,
             $"{Who(kit.Entry)} of '{kit.Federation}': renewed in {to}, valid until {kit.Entry.NotAfter:u}.",
-            kit.Key is null ? "The key is unchanged. Copy these files over the kit at the site; no restart is needed."
-                : $"{SiteKit.KeyFile} is new and secret: copy the files over the kit at the site; no restart is needed.");
+            kit.Key is null ? "The key is unchanged. Copy the renewed files into the kit at the site; no restart is needed."
+                : $"{SiteKit.KeyFile} is a new private key; keep it secret. Copy the renewed files into the kit at the site; no "
+                    + "restart is needed.");
     }
 
     /// <summary>Writes the kit. If that fails, the error names the issued certificate so that it can be revoked.</summary>

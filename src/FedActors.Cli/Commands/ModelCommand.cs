@@ -65,7 +65,7 @@ internal static class ModelCommand
         {
             IEnumerable<string> others = tensors.Where(tensor => !tensor.IsParameter).Select(tensor => $"{tensor.Name} ({tensor.Type})");
             Console.Out.WriteLine(Screen.Printable("These tensors cannot be parameters, because their type is not F32, F16, "
-                + $"BF16 or F64: {string.Join(", ", others)}. To use the model in a run, save it without them."));
+                + $"BF16 or F64: {string.Join(", ", others)}. To use the model in a run, save it without these tensors."));
         }
 
         ModelCard card = ModelCard.Read(notes, path);
@@ -115,8 +115,8 @@ internal static class ModelFirstCommand
         Argument<string> configuration = Options.ConfigurationFile("FILE.conf");
         Option<string> to = Options.Required("--to", "FILE", "The file to write. Set model.from to this file in the seed "
             + "nodes' configuration.");
-        return new DocumentedCommand("first", "Write the initial model of a run that your script trains. Seed nodes load the "
-            + "model from this file.",
+        return new DocumentedCommand("first", "Write the initial model for a run that is trained by your script. Seed nodes "
+            + "load the model from the resulting file.",
             "fedactors model first node.conf --to first.safetensors")
         {
             configuration, to, Options.Set,
@@ -150,7 +150,7 @@ internal static class ModelFirstCommand
             if (whole.Tensors.Count > shape.Tensors.Count)
             {
                 Console.Out.WriteLine("The file also contains "
-                    + $"{Figures.Count(whole.Tensors.Count - shape.Tensors.Count, "tensor")} that will not be sent.");
+                    + $"{Figures.Count(whole.Tensors.Count - shape.Tensors.Count, "tensor")} that will not be sent in updates.");
             }
 
             if (TensorRoles.Read(whole.Notes, file) is { OmitsBase: true })

@@ -16,9 +16,9 @@ internal static class ModelExportCommand
             + "recent models are kept. Default: the best round if run.best-by is set, otherwise the last "
             + "round.", HelpName = "N" };
         Option<string> to = Options.Required("--to", "FILE", "The output file, or the output folder if --format is peft.");
-        Option<string?> format = Options.Text("--format", "FORMAT", "The output format: safetensors; onnx, which takes a "
-            + "table's raw columns as inputs; xgboost, XGBoost's JSON for boosted trees; or peft, for the adapter of a peft "
-            + "model. Default: inferred from the file extension.");
+        Option<string?> format = Options.Text("--format", "FORMAT", "The output format: \"safetensors\", \"onnx\" (takes a "
+            + "table's raw columns as inputs), \"xgboost\" (XGBoost's JSON, for boosted trees) or \"peft\" (the adapter of a "
+            + "peft model). Default: inferred from the file extension.");
         format.AcceptOnlyFromAmong(Safetensors, Onnx, XGBoost, Peft);
         return new DocumentedCommand("export", "Export a committed model from a running cluster, or convert a model file. An "
             + "interrupted download resumes.",
@@ -129,7 +129,7 @@ internal static class ModelExportCommand
         }
 
         Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,
-            isXGBoost ? "Use it: docs/TREES.md has an example in Python" : null);
+            isXGBoost ? "To use the model, see the Python example in docs/TREES.md" : null);
     }
 
     private static UsageException NotTrees() =>
@@ -155,9 +155,8 @@ internal static class ModelExportCommand
             [var only] => only,
             [] => throw new UsageException($"run {facts.Run} did not fit a model; "
                 + $"{CommandText.Of("results", "--run", facts.Run)} shows its result."),
-            var several => throw new UsageException($"run {facts.Run} fitted {several.Count} models. "
-                + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")} writes them all, and --model FILE exports "
-                + "one."),
+            var several => throw new UsageException($"run {facts.Run} fitted {several.Count} models. Save them all with "
+                + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")}, then export one with --model FILE."),
         };
 
     /// <summary>Fetches the trained tensors and adds the frozen tensors from the run's initial model.</summary>
@@ -243,7 +242,7 @@ internal static class ModelExportCommand
                 + $"in {Figures.Count(last, "round")}; --round {last} fetches the last model.");
         }
 
-        Console.Out.WriteLine(next ?? (isOnnx ? "Use it: docs/PREDICTIONS.md has an example in "
-            + "Python" : $"Show it: {CommandText.Of("model", "show", file)}"));
+        Console.Out.WriteLine(next ?? (isOnnx ? "To use the model, see the Python example in "
+            + "docs/PREDICTIONS.md" : $"Show it: {CommandText.Of("model", "show", file)}"));
     }
 }

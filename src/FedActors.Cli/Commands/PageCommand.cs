@@ -15,8 +15,8 @@ internal static class PageCommand
     public static Command Build()
     {
         Option<int?> port = Options.Port("--port", "The dashboard's port on this machine. Default: any free port.");
-        return new DocumentedCommand("page", "Open the dashboard of a running cluster. With a node's kit, open the site's page "
-            + "with its requests and disclosure log.",
+        return new DocumentedCommand("page", "Open the dashboard of a running cluster. With a node's kit, open that site's "
+            + "page instead, which shows approval requests and the disclosure log.",
             "fedactors page --kit kits/olga", "fedactors page --kit kits/anna --no-browser")
         {
             Options.Run, NoBrowser, port, ClusterConnection.Chosen, Options.Set,
@@ -41,7 +41,7 @@ internal static class PageCommand
                 ErrorLine.Warn([$"{trouble} The dashboard will show the run as soon as a seed node responds."]);
             }
 
-            Console.Out.WriteLine($"{relay.Link} opens the dashboard. The link works once, within "
+            Console.Out.WriteLine($"{relay.Link} opens the dashboard. The link works once and expires after "
                 + $"{PageRelay.LinkLife.TotalMinutes:0} minutes. Ctrl-C closes the dashboard.");
             Open(relay.Link, parsed);
             stop.Token.WaitHandle.WaitOne();

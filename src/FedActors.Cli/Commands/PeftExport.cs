@@ -13,9 +13,10 @@ internal static class PeftExport
         if (model.Roles is not { Adapter: { } adapter } roles)
         {
             throw new MalformedInputException(
-                source, "the file does not contain a peft adapter. Pass fedactors.tasks a peft model with one active adapter, "
-                    + "and write a cluster's initial model with \"fedactors model first\". For a model that is already "
-                    + "trained, or for prompt tuning, call fedactors.load(model, FILE).save_pretrained(FOLDER).");
+                source, "the file does not contain a peft adapter. For future runs, pass a peft model with one active adapter "
+                    + "to fedactors.tasks and, on a cluster, create the initial model with \"fedactors model first\". To get "
+                    + "the adapter from this file, or if you use prompt tuning, call fedactors.load(model, "
+                    + "FILE).save_pretrained(FOLDER) in Python.");
         }
 
         if (adapter.Lacks.Except(roles.Buffers).ToArray() is [_, ..] trained)

@@ -5,8 +5,8 @@ internal static class PlannedCircumstances
     private const string Central = "central", Distributed = "distributed", Skellam = "skellam", DpSgd = "dp-sgd";
 
     private static readonly Option<string?> Mechanism = Options.Text("--mechanism", $"{Central}|{Distributed}|{Skellam}|{DpSgd}",
-        "Where noise is added: at the aggregator (central, the default); at each site under secure aggregation, as discrete "
-        + "Gaussian (distributed) or Skellam noise; or in every training step (dp-sgd).");
+        "Where noise is added. \"central\" (the default): at the aggregator. \"distributed\" (discrete Gaussian noise) or "
+        + "\"skellam\" (Skellam noise): at each site, under secure aggregation. \"dp-sgd\": in every training step.");
 
     private static readonly Option<int?> Rounds = Options.Count("--rounds", "The number of rounds in which a model is "
         + "released."), Cohort = Options.Count("--cohort",
@@ -14,21 +14,22 @@ internal static class PlannedCircumstances
     private static readonly Option<int?> Population = Options.Count("--population", "The total number of "
         + "sites."), Dimension = Options.Count("--dimension",
         "The number of model parameters.");
-    private static readonly Option<double?> Delta = Options.Positive("--delta", "The acceptable probability that the guarantee "
-        + "fails; must be less than 1/population (dp-sgd: 1/examples).");
-    private static readonly Option<double?> Clip = Options.Positive("--clip", "The bound on the norm of an update (dp-sgd: of "
-        + "an example's gradient). Default: 1.");
+    private static readonly Option<double?> Delta = Options.Positive("--delta", "The acceptable probability that the privacy "
+        + "guarantee fails. Must be less than 1 divided by --population (by --examples for dp-sgd).");
+    private static readonly Option<double?> Clip = Options.Positive("--clip", "The norm to which each update is clipped (for "
+        + "dp-sgd, each example's gradient). Default: 1.");
     private static readonly Option<string?> Accountant = Options.Text("--accountant", "pld|rdp",
-        "The privacy accountant: pld (tight; the default) or rdp (fast; required for skellam and dp-sgd).");
+        "The privacy accountant: \"pld\" (tighter bounds; the default) or \"rdp\" (faster; required for --mechanism skellam "
+        + "and dp-sgd).");
     private static readonly Option<double?> Dropouts = Options.Rate("--dropout-rate", "The fraction of sites that may drop out "
         + "of a round, with --mechanism distributed or skellam. Default: 0.2.");
     private static readonly Option<double?> Colluders = Options.Rate("--corruption-rate", "The fraction of sites that may "
         + "reveal their noise to the aggregator, with --mechanism distributed or skellam. Default: 0.1.");
-    private static readonly Option<int?> Examples = Options.Count("--examples", "The number of examples at a site, with "
-        + "dp-sgd."), Batch = Options.Count("--batch-size",
-        "The number of examples in a step, with dp-sgd. Default: 10.");
-    private static readonly Option<int?> Epochs = Options.Count("--epochs", "The number of epochs in a round, with dp-sgd. "
-        + "Default: 1.");
+    private static readonly Option<int?> Examples = Options.Count("--examples", "With --mechanism dp-sgd, the number of "
+        + "examples at a site."), Batch = Options.Count("--batch-size",
+        "With --mechanism dp-sgd, the number of examples in a step. Default: 10.");
+    private static readonly Option<int?> Epochs = Options.Count("--epochs", "With --mechanism dp-sgd, the number of epochs in a "
+        + "round. Default: 1.");
 
     static PlannedCircumstances()
     {

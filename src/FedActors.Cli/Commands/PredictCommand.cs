@@ -21,8 +21,8 @@ internal static class PredictCommand
             + "configuration used to train the model.");
         Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
             + "survival probability at this time.");
-        Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output the columns that contribute most to "
-            + "each outcome in each row, and the SHAP value of every column.");
+        Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output each column's SHAP value, and the "
+            + "columns that contribute most to each prediction.");
         return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each image.",
             "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv", "fedactors predict --model runs/photos/model.safetensors --data photos")
         {
@@ -60,7 +60,8 @@ internal static class PredictCommand
     private static double[] TimesOf(string[] texts, Func<FittedModel?> model) =>
         texts.Length == 0 ? []
         : model()?.Cox?.Baseline is not [.., { Time: var end }]
-        ? throw new UsageException("--time needs a Cox model with one baseline hazard: fit it with baseline = common and no strata.")
+        ? throw new UsageException("--time needs a Cox model with one baseline hazard: fit the model with baseline = "
+            + "\"common\" and no strata.")
         : [.. texts.Select(text => double.TryParse(text, NumberStyles.Float, provider: null, out double time) && time >= 0 && time <= end
             ? time : throw new UsageException($"--time is {text}; expected a number from 0 to {end}, the last time covered by "
                 + "the baseline hazard.")).Distinct()];

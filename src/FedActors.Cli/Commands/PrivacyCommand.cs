@@ -16,8 +16,8 @@ internal static class PrivacyCommand
     {
         Option<double?> epsilon = Options.Positive("--epsilon", "The privacy budget of the whole run; smaller is more private.");
         return Finish(new DocumentedCommand(
-            "plan", "Compute the noise for a budget or a run file, the epsilon spent after each round, and the effect on the "
-                + "updates.", PlanExample,
+            "plan", "Compute the noise needed for a privacy budget or a run file. Also show the epsilon spent after each round "
+                + "and how the noise affects the updates.", PlanExample,
             "fedactors privacy plan --mechanism distributed --rounds 50 --cohort 100 --population 100 --epsilon 8 --delta 1e-3 --dimension 7850 --corruption-rate 0.1",
             "fedactors privacy plan --mechanism dp-sgd --rounds 20 --examples 6000 --batch-size 60 --epsilon 3 --delta 1e-5",
             "fedactors privacy plan --config hocon/scenarios/private.conf")
@@ -113,7 +113,8 @@ internal static class PlannedFile
         if (parsed.GetValue(Examples) ? !hasExamples : run.Privacy is null && !hasExamples)
         {
             throw new UsageException($"{file} does not enable {(parsed.GetValue(Examples) ? "example-level " : "")}privacy; set "
-                + "privacy.mechanism (for sites) or training.example-privacy.noise-multiplier (for examples).");
+                + "privacy.mechanism (to protect whole sites) or training.example-privacy.noise-multiplier (to protect "
+                + "individual examples).");
         }
 
         if (run.Privacy is not null && !parsed.GetValue(Examples))

@@ -63,8 +63,9 @@ internal static class ProvisionCommand
     private static DocumentedCommand BuildRotate()
     {
         Option<int?> days = Options.Count("--days", "The new root certificate's lifetime in days. Default: 3650.");
-        return new DocumentedCommand("rotate", "Start a root rotation: a new root signs all new certificates, and the old one "
-            + "remains trusted until retire-root.", "fedactors provision rotate --ca ca")
+        return new DocumentedCommand("rotate", "Start replacing the root certificate: a new root signs all new certificates, "
+            + "and the old root remains trusted until you run `fedactors provision "
+            + "retire-root`.", "fedactors provision rotate --ca ca")
         {
             Authority, days, Options.Json,
         }.Does(parsed =>
@@ -81,8 +82,8 @@ internal static class ProvisionCommand
 
     private static DocumentedCommand BuildRetireRoot()
     {
-        Option<bool> force = Options.Flag("--force", "Retire the root even if members still depend on it, which locks them "
-            + "out. Use this if its key was stolen.");
+        Option<bool> force = Options.Flag("--force", "Retire the old root even if it signed certificates that members still "
+            + "use; those members are locked out. Use this option if the old root's key was stolen.");
         return new DocumentedCommand("retire-root", "Finish a root rotation: stop trusting the old root and delete its "
             + "key.", "fedactors provision retire-root --ca ca")
         {

@@ -17,16 +17,16 @@ internal static class ReceiptCommand
 
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Roots];
 
-    public static Command Build() => new DocumentedCommand("receipt", "Verify the receipts that a node keeps for its counted "
-        + "updates.", Example) { BuildVerify() };
+    public static Command Build() => new DocumentedCommand("receipt", "Verify the receipts that a node keeps as proof that its "
+        + "updates were counted.", Example) { BuildVerify() };
 
     private static DocumentedCommand BuildVerify()
     {
         var file = new Argument<string>("FILE") { Description = "A receipt file from a node's state directory." };
         Option<string?> record = Options.Text("--record", "FILE", "The round's record from the store, to compare with the "
             + "receipt.");
-        return new DocumentedCommand("verify", "Verify the site's signature, the proof, the countersignature and, if --record "
-            + "is given, the round's record.", Example)
+        return new DocumentedCommand("verify", "Verify a receipt: the site's signature, the proof that the update was counted, "
+            + "and the aggregator's countersignature. With --record, also compare the receipt with the round's record.", Example)
         {
             file, Chosen, record, Options.Json,
         }.Does(parsed =>

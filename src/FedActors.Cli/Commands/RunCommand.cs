@@ -8,10 +8,12 @@ internal static class RunCommand
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
-        Option<string?> output = Options.Text("--out", "DIR", "The directory for the rounds and models. Default: runs/NAME.");
-        Option<string?> store = Options.Text("--store", "STORE", "Keep the rounds in this store (sqlite:DIRECTORY) instead of "
-            + "the --out directory. Runs in one store with the same privacy.population share a privacy budget.");
-        Option<bool> resume = Options.Flag("--resume", "Resume after the last committed round in --out.");
+        Option<string?> output = Options.Text("--out", "DIR", "The directory for the round records and models. Default: "
+            + "runs/NAME, where NAME is the run's name.");
+        Option<string?> store = Options.Text("--store", "STORE", "Keep the round records in this store (sqlite:DIRECTORY) "
+            + "instead of the --out directory. Runs that use the same store and the same privacy.population value share a "
+            + "privacy budget.");
+        Option<bool> resume = Options.Flag("--resume", "Resume the run in the --out directory after its last committed round.");
         Option<string?> progress = Options.Text(
             "--progress", "FILE",
             "Write one line of JSON to this file for each committed round or tree, for programs that follow the run.");
@@ -32,7 +34,7 @@ internal static class RunCommand
                 : parsed.GetValue(progress) is null || TreeSettings.AreIn(root)
                 ? new LocalStudySession(parsed, parsed.GetValue(progress)).Execute(request, root)
                 : throw new UsageException("--progress reports the scores of a training run and does not apply to an analysis "
-                    + "run. Use --json.");
+                    + "run. Use --json for machine-readable results.");
         });
     }
 }
