@@ -143,7 +143,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Mistake("issue --ca ca --name a --to kits/a", ExitCode.Usage, "--role");
         Mistake("issue --ca ca --role node --name a --store sqlite:x --to kits/a", ExitCode.Usage, "applies only to seed nodes");
         Mistake("issue --ca ca --role seed --name a --host x --store mysql:x --to kits/a", ExitCode.Usage, "not a store address");
-        Mistake("issue --ca ca --role seed --name a --host x --store postgres://u:secret@h/d --to kits/a", ExitCode.Usage, "not secret");
+        Mistake("issue --ca ca --role seed --name a --host x --store postgres://u:secret@h/d --to kits/a", ExitCode.Usage, "saved unprotected");
         Mistake("issue --ca ca --role seed --name a --host x --listen localhost --to kits/a", ExitCode.Usage, "0.0.0.0:7443");
         Mistake("issue --ca ca --role seed --name a --host x --advertise https://y:1 --to kits/a", ExitCode.Usage, "Add --host y");
         Mistake("renew --ca ca --name b --to kits/b", ExitCode.Usage, "no certificate has been issued to");

@@ -6,11 +6,12 @@ internal static class RunControlCommands
     private static readonly Option<bool> Yes = Options.Flag("--yes", "Stop the run without asking for confirmation.");
 
     private static readonly Option<int?> MembersMin = Options.Count(
-        "--members-min", "Change run.members-min, so that the run continues after sites have left permanently.");
+        "--members-min", "Change run.members-min, the minimum number of sites, so that the run can continue after sites have "
+            + "left permanently.");
 
     private static readonly Option<int?> UploadsMin = Options.Count(
-        "--uploads-min", "Change run.uploads-min, the minimum number of updates in a round. Not allowed with encryption or "
-            + "privacy.mechanism.");
+        "--uploads-min", "Change run.uploads-min, the minimum number of updates in a round. Not allowed if the run uses "
+            + "aggregation.encryption or privacy.mechanism.");
 
     private static readonly Option<string[]> Without = Options.Several(
         "--without", "SITE", "Stop an analysis run and restart it under a new name without this site. The other sites may "
@@ -66,8 +67,8 @@ internal static class RunControlCommands
         {
             throw new UsageException(
                 "fedactors stop ends a run permanently: committed rounds are kept, the current round is abandoned, and the run "
-                + "cannot be resumed. There is no terminal to prompt for confirmation: add --yes, and --run NAME for a run "
-                + "other than the current one. To suspend a run instead, use fedactors pause.");
+                + "cannot be resumed. There is no terminal to prompt for confirmation, so add --yes to confirm. To stop a run "
+                + "other than the current one, also add --run NAME. To suspend a run instead, use fedactors pause.");
         }
 
         using ClusterConnection connection = ClusterConnection.Open(parsed);
@@ -92,8 +93,8 @@ internal static class RunControlCommands
         WishOrder order = connection.Ask(client => client.WishAsync(run, wanted));
         if (order != wanted)
         {
-            throw new UsageException($"run {run} was resumed, but its seed nodes run an earlier release and cannot change the "
-                + "quorum. Upgrade them.");
+            throw new UsageException($"run {run} was resumed, but --members-min and --uploads-min were ignored because the seed "
+                + "nodes run an earlier release. Upgrade the seed nodes.");
         }
 
         if (parsed.WantsJson)

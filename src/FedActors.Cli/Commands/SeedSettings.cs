@@ -8,8 +8,8 @@ internal static class SeedSettings
     public static string? Store(string? text, PeerRole role) =>
         Given("--store", text, role) is not { } store ? null
         : Options.Store(store) is not StoreAddress.Postgres { Password: not null } ? store
-        : throw new UsageException("--store contains a password, but a kit's settings are not secret. Remove the password; the "
-            + "seed node reads it from PGPASSWORD or PGPASSFILE.");
+        : throw new UsageException("--store contains a password, which would be saved unprotected in the kit's settings. "
+            + "Remove the password; the seed node reads it from PGPASSWORD or PGPASSFILE.");
 
     public static string? Listen(string? text, PeerRole role) =>
         Given("--listen", text, role) is not { } listen ? null

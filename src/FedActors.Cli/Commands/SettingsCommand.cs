@@ -20,7 +20,8 @@ internal static class SettingsCommand
             [.. new[] { ReferenceConfiguration.Run, ReferenceConfiguration.Seed, ReferenceConfiguration.Node, ScenarioSettings.Reference }.SelectMany(file => file.Entries).Select(entry => (entry.Name, entry))];
         if (wanted is null)
         {
-            return [.. top.SelectMany(each => Lines(each.Path, each.Entry)), "", "fedactors settings PATH explains a section's settings."];
+            return [.. top.SelectMany(each => Lines(each.Path, each.Entry)), "", "To see the settings in a section, run "
+                + "fedactors settings PATH."];
         }
 
         (string Path, SettingEntry Entry)[] all = [.. top.SelectMany(each => WithInner(each.Path, each.Entry))];
@@ -30,7 +31,7 @@ internal static class SettingsCommand
         if (found.Length == 0)
         {
             string nearest = Names.Nearest(wanted.ToLowerInvariant().Replace('_', '-'), all.Select(each => each.Path).Concat(all.Select(each => each.Entry.Name))) is { } name ? $" Did you mean {name}?" : "";
-            throw new UsageException($"there is no setting {wanted}.{nearest} fedactors settings lists the sections.");
+            throw new UsageException($"there is no setting {wanted}.{nearest} Run fedactors settings to list the sections.");
         }
 
         return found.SelectMany(each => Lines(each.Path, each.Entry).Concat(each.Entry.Inner.SelectMany(inner => Lines($"{each.Path}.{inner.Name}", inner))));

@@ -31,8 +31,8 @@ internal static class SimulateCommand
             ScenarioTable? table = ScenarioTable.Find(path, overrides);
             if (table is not null && parsed.GetValue(Options.TensorBoard) is { } directory)
             {
-                throw new UsageException($"--tensorboard is {directory}, but {path} is a table of runs, which keeps only final "
-                    + "results. Simulate a single run, or use --report.");
+                throw new UsageException($"--tensorboard is {directory}, but {path} compares several runs and keeps only their "
+                    + "final results. Simulate a single run, or use --report.");
             }
 
             string repeat = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
@@ -78,7 +78,8 @@ internal static class SimulateCommand
             NextSteps = summary =>
             [
                 $"{Repeat(summary.Seed)}   repeat the run, with identical results",
-                $"{Repeat(summary.Seed, "--report", $"runs/{scenario.Name}-report")}   with charts",
+                $"{Repeat(summary.Seed, "--report", $"runs/{scenario.Name}-report")}   repeat the run and write a report with "
+                + "charts",
                 // "fedactors run" does not support regions. Regions are either simulated or deployed as separate clusters.
                 .. scenario.Cluster.Regions > 0 ? Array.Empty<string>() : [$"{CommandText.Of(["run", path, .. CommandText.Changes(overrides)])} "
                     + "  the same configuration in real time"],

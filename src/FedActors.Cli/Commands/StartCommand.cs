@@ -6,7 +6,7 @@ internal static class StartCommand
     public static Command Build()
     {
         var file = new Argument<string>("FILE.conf") { Description =
-            "The run file. Its name setting must differ from the names of the cluster's other runs." };
+            "The run file. Its \"name\" setting must differ from the names of the cluster's other runs." };
         Option<bool> now = Options.Flag("--now", "Start immediately, concurrently with the active runs, instead of queueing.");
         Option<bool> wait = Options.Flag("--wait", "Wait for an analysis run to finish, and print its result as fedactors "
             + "results does.");

@@ -8,7 +8,7 @@ internal static class StatisticsCommand
     private const int WordsShown = 4;
 
     public static Command Build() => new DocumentedCommand("statistics", "Show row counts, missing values, means, standard "
-        + "deviations, quantiles and classes pooled over all sites' tables. Only sums leave a site.",
+        + "deviations, quantiles and classes, pooled over all sites' tables. Sites send only sums, never rows.",
         "fedactors data statistics --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
         string name = connection.RunOf(parsed);
@@ -57,10 +57,10 @@ internal static class StatisticsCommand
             + "label, and quantiles are estimated from a histogram"));
         if (found.CellMin > 1)
         {
-            Console.Out.WriteLine($"No statistic is based on fewer than {found.CellMin} rows (node.policy.cell-min). Withheld "
-                + "rows count as missing, and values in the sparse tails of a distribution are moved towards its centre. Each "
-                + "site omits extreme values that would dominate a standard deviation. A count is withheld if it differs from "
-                + "an earlier run's count by less than this threshold.");
+            Console.Out.WriteLine($"No statistic is based on fewer than {found.CellMin} rows (node.policy.cell-min). To protect "
+                + "individuals, withheld values are counted as missing, rare high or low values are moved towards the middle "
+                + "of the distribution, and outliers that would dominate a standard deviation are omitted. A count is also "
+                + "withheld if it differs from an earlier run's count by less than this threshold.");
         }
     }
 

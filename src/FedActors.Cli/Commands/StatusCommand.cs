@@ -177,8 +177,8 @@ internal static class StatusCommand
             if (queued is [_, ..])
             {
                 lines.Add($"queued: {string.Join(", ", queued)}"
-                    + (run.Phase == "ended" ? "" : $"; the next run begins when {run.RunId} has ended. `fedactors stop` ends "
-                        + "the current run now"));
+                    + (run.Phase == "ended" ? "" : $"; the next run begins when {run.RunId} has ended. To end the current run "
+                        + "now, use `fedactors stop`"));
             }
         }
 

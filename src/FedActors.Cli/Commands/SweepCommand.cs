@@ -10,18 +10,19 @@ internal static class SweepCommand
             + "path=value,value,... or a range path=low..high, such as 1..5 or 2s..60s. Append :log to sample a range "
             + "logarithmically.");
         (tries.Required, tries.DefaultValueFactory) = (true, null);
-        Option<string?> search = Options.Text("--search", "HOW", "The search method: grid tries every combination; random "
-            + "samples combinations; halving trains many trials briefly, then continues with the best third. Default: grid, or "
-            + "random with a range or --trials.");
+        Option<string?> search = Options.Text("--search", "HOW", "The search method: \"grid\" tries every combination; "
+            + "\"random\" samples combinations; \"halving\" trains many trials briefly, then continues with the best third. "
+            + "Default: \"random\" if a range or --trials is given, otherwise \"grid\".");
         search.AcceptOnlyFromAmong(SweepPlan.Grid, SweepPlan.Drawn, SweepPlan.Halving);
         Option<int?> trials = Options.Count("--trials", "The number of combinations to sample with --search random or halving. "
             + $"Default: {SweepPlan.TrialsUsual}.");
         Option<string?> by = Options.Text("--by", "MEASURE", "The metric that ranks the trials: "
-            + $"{string.Join(", ", ModelMeasures.Names)}. Default: run.best-by, otherwise accuracy, or loss for regression.");
+            + $"{string.Join(", ", ModelMeasures.Names)}. Default: the run.best-by setting; if that is not set, accuracy for "
+            + "classification and loss for regression.");
         by.AcceptOnlyFromAmong([.. ModelMeasures.Names]);
-        var changes = new ChangeOptions("Override the random seed of the trials and of the sampling.");
-        Option<string?> kit = Options.Text("--kit", "DIR", "An operator's kit. The trials then run on that cluster, one after "
-            + "another, instead of in simulation.");
+        var changes = new ChangeOptions("Override the random seed that is used to run the trials and to sample their settings.");
+        Option<string?> kit = Options.Text("--kit", "DIR", "An operator's kit. With this option, the trials run one after "
+            + "another on the kit's cluster instead of in simulation.");
         return new DocumentedCommand("sweep", "Search for the best settings, in simulation or on a running cluster.",
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.01,0.1,1 --try training.epochs=1,5",
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.001..1:log --search halving --trials 27 --report runs/rates",
@@ -40,13 +41,13 @@ internal static class SweepCommand
             if (cluster is not null && (overrides.DataDirectory ?? (object?)overrides.Threads) is not null)
             {
                 throw new UsageException("--data and --threads apply only to simulations: with --kit, each node has its own "
-                    + "data and threads. Remove them.");
+                    + "data and threads. Remove these options.");
             }
 
             if (cluster is not null && parsed.GetValue(Options.TensorBoard) is not null)
             {
-                throw new UsageException("with --kit, the seed nodes write the TensorBoard files. Start them with "
-                    + "--tensorboard DIR, and remove the option here.");
+                throw new UsageException("with --kit, the seed nodes write the TensorBoard files. Start the seed nodes with "
+                    + "--tensorboard DIR, and remove the option from this command.");
             }
 
             SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Ineffective(

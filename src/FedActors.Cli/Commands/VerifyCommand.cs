@@ -7,11 +7,11 @@ internal static class VerifyCommand
 {
     public static Command Build()
     {
-        Option<string> store = Options.Required("--store", "STORE", "sqlite:DIRECTORY or postgres://USER@HOST:PORT/DATABASE. "
-            + "The store may be in use.");
+        Option<string> store = Options.Required("--store", "STORE", "The store to verify: sqlite:DIRECTORY or "
+            + "postgres://USER@HOST:PORT/DATABASE. It can be verified while a seed node is using it.");
         Option<string?> run = Options.Text("--run", "NAME", "Verify only this run.");
-        return new DocumentedCommand("verify", "Verify a store: the chain of records, leadership, models, receipts and privacy "
-            + "charges. Metrics are recomputed if possible.", "fedactors verify --store sqlite:kits/seed-1/store")
+        return new DocumentedCommand("verify", "Check a store's integrity: its chain of records, leader changes, models, "
+            + "receipts and privacy accounting. Metrics are recomputed if possible.", "fedactors verify --store sqlite:kits/seed-1/store")
         {
             store, run, ReceiptCommand.Chosen, Options.Json,
         }.Does(parsed =>

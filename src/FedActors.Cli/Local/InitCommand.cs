@@ -7,8 +7,8 @@ internal static class InitCommand
     {
         var sites = new Argument<string[]>("SITE[=FILE]")
         {
-            Description = "A site's name (a-z, 0-9 and hyphen) and its table, which is referenced rather than copied. If no "
-                + "files, label or analysis are given, the sites use synthetic data.",
+            Description = "A site's name (a-z, 0-9 and hyphen) and, optionally, the file that contains its table. The file is "
+                + "read in place, not copied. Without files, --label or --analysis, the sites use synthetic data.",
             Arity = ArgumentArity.OneOrMore,
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "

@@ -89,7 +89,8 @@ internal sealed class InitPlan
         if (hasOwnData && (hasFiles || isStudy))
         {
             throw new UsageException($"{_runFile ?? "--set"} specifies a data source for the run, but in this federation each "
-                + "site has its own table. Remove data.source and data.csv from the run, and give the tables as SITE=FILE.");
+                + "site has its own table. Remove data.source and data.csv from the run's settings, and give the tables as "
+                + "SITE=FILE.");
         }
 
         if (hasFiles && !isStudy && _runFile is null && !stated.HasValue("data.label"))

@@ -37,7 +37,8 @@ internal sealed record InitSite(string Name, string? File)
 
         if (SiteNames.Require("a site's name", site.Name) is LocalFederation.SeedName or LocalFederation.OperatorName)
         {
-            throw new UsageException($"the name {site.Name} is reserved for a kit that init writes. Give the site another name.");
+            throw new UsageException($"the name {site.Name} is reserved for the seed node's or the operator's kit. Give the "
+                + "site another name.");
         }
 
         return site.File is null || Path.Exists(site.File) ? site

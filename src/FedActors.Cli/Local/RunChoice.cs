@@ -18,11 +18,12 @@ internal static class RunChoice
     private static readonly Option<string?> Analysis = Options.Text("--analysis", "KIND", "Compute statistics instead of "
         + "training: describe (a table of all columns), glm (regression), cox or kaplan-meier (survival).");
 
-    private static readonly Option<string?> Formula = Options.Text("--formula", "FORMULA", "With glm, cox or kaplan-meier: the "
-        + "model in R's notation, such as 'outcome ~ age + sex' or 'Surv(months, died) ~ treatment'.");
+    private static readonly Option<string?> Formula = Options.Text("--formula", "FORMULA",
+        "With --analysis glm, cox or kaplan-meier: the model in R's notation, such as 'outcome ~ age + sex' or 'Surv(months, "
+        + "died) ~ treatment'.");
 
     private static readonly Option<string?> Family = Options.Text("--family", "FAMILY",
-        "With glm: binomial (logistic regression), gaussian (linear regression) or poisson (counts).");
+        "With --analysis glm: binomial (logistic regression), gaussian (linear regression) or poisson (counts).");
 
     private static readonly Option<string?> RunFile = Options.Text("--run", "FILE.conf",
         "Use your own run file, for example with several analyses or a Python script.");

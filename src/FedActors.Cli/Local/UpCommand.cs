@@ -27,7 +27,8 @@ internal static class UpCommand
         };
         return new DocumentedCommand(
             "up",
-            "Start the federation that init created, open its dashboard, and save each run's result. Run it again to resume.",
+            "Start the federation that fedactors init created, open its dashboard, and save each run's result. Repeat the "
+            + "command to resume a stopped federation.",
             "fedactors up study",
             "fedactors up study --exit-when-run-ends")
         {
@@ -96,8 +97,8 @@ internal static class UpCommand
         }
         catch (IOException error) when (!DiskRoom.IsUsedUp(error) && !DiskRoom.IsReadOnly(error))
         {
-            throw new UsageException($"the federation in {federation.Root} is already running. Stop the other fedactors up, or "
-                + $"open its dashboard: {CommandText.Of("page", "--kit", federation.OperatorKit)}");
+            throw new UsageException($"the federation in {federation.Root} is already running. Stop the other \"fedactors up\" "
+                + $"process, or open the dashboard: {CommandText.Of("page", "--kit", federation.OperatorKit)}");
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         string start = CommandText.Of("start", "NEXT.conf", "--kit", federation.OperatorKit);
         Print(["", isStaying
             ? $"The federation keeps running until you press Ctrl-C. To start another run, copy {federation.RunFile}, change "
-                + $"its name and settings, and run: {start}"
+                + $"the run's name and settings in the copy, and run: {start}"
             : $"For the dashboard or further runs: {CommandText.Of("up", federation.Root)}"]);
     }
 

@@ -13,8 +13,9 @@ internal static class ClusterCard
             ModelCard card = ModelCard.ReadJson(told.RootElement.GetRawText(), $"the schema of run {place.RunId}");
             if (card.Schema is { IsScaled: false } schema && !IsAgreed(schema))
             {
-                Say($"each site in run {place.RunId} scales numeric columns using its own rows, so the file cannot record how "
-                    + "features are computed. Allow column-sums in the sites' node.policy.metrics.");
+                Say($"each site in run {place.RunId} scales numeric columns using its own rows, so the model file cannot record "
+                    + "how features are computed. To use one scaling for all sites, add \"column-sums\" to node.policy.metrics "
+                    + "at each site.");
                 card = card with { Schema = null };
             }
 
@@ -22,8 +23,8 @@ internal static class ClusterCard
         }
         catch (ProblemException)
         {
-            Say($"the seed nodes run an earlier release and do not provide the schema of run {place.RunId}; the file contains "
-                + "only the tensors.");
+            Say($"the seed nodes run an earlier release and do not provide the schema of run {place.RunId}; the model file "
+                + "contains only the tensors.");
             return known;
         }
     }

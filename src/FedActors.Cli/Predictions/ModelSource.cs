@@ -6,10 +6,10 @@ namespace FedActors.Cli.Predictions;
 /// <summary>Opens the model named by <c>--model</c>. If <c>--schema</c> is given, that schema is used.</summary>
 internal static class ModelSource
 {
-    private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, or the --out "
-        + "directory of fedactors run that contains it.");
-    private static readonly Option<string?> Given = Options.Text("--schema", "FILE.json", "The model's columns and classes, if "
-        + "its file does not record them. docs/PROTOCOL.md#model-files has an example.");
+    private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, or the "
+        + "directory in which fedactors run saved the model (--out).");
+    private static readonly Option<string?> Given = Options.Text("--schema", "FILE.json", "A JSON file that lists the model's "
+        + "columns and classes, if the model file does not record them. See docs/PROTOCOL.md#model-files for an example.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [Model, Given];
 

@@ -110,8 +110,8 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         if (!_hasWarned && status.Members > least)
         {
             _hasWarned = true;
-            say($"each trial begins with the first {least} of {status.Members} sites to connect, which adds random variation; "
-                + $"use --set run.members-min={status.Members} to wait for all sites");
+            say($"each trial begins with the first {least} of {status.Members} sites to connect, so trials may use different "
+                + $"sites; use --set run.members-min={status.Members} to wait for all sites");
         }
     }
 }

@@ -8,11 +8,11 @@ internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
     /// <returns>The exit code.</returns>
     public int Execute(ScenarioTable table, string path, ScenarioOverrides overrides, string repeat) => Interruptible(stop =>
     {
-        stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; a table of runs cannot be resumed. To repeat it: "
-            + $"{repeat}");
+        stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; a comparison of runs cannot be resumed. To repeat "
+            + $"it: {repeat}");
         (FederationOptions options, _) = Scenario.ReadOptions(path, overrides);
         SettingWarnings.Print(table.Ineffective(path, overrides));
-        SettingWarnings.OfValidation(options, "a table of runs");
+        SettingWarnings.OfValidation(options, "a comparison of runs");
         Say($"{options.Name}: {options.Description}");
         var runs = new List<ComparedRun>();
         PrintRow(table, "", table.Columns.Values);

@@ -89,7 +89,7 @@ internal static class FederationJob
         if (ignored.Length > 0)
         {
             Console.Error.WriteLine($"fedactors: simulator settings do not apply in real time: {string.Join(", ", ignored)} in "
-                + $"{request.File} {(ignored.Length == 1 ? "is" : "are")} ignored; fedactors simulate uses "
+                + $"{request.File} {(ignored.Length == 1 ? "is" : "are")} ignored; only fedactors simulate uses "
                 + $"{(ignored.Length == 1 ? "it" : "them")}.");
         }
     }

@@ -99,10 +99,10 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         bool Tries(string path) => settings.Any(setting => setting.Path == path);
         return settings.GroupBy(setting => setting.Path).FirstOrDefault(same => same.Count() > 1) is { Key: { } twice } ?
             $"--try names {twice} twice; list all its values in one --try."
-            : search == Grid && trials is not null ? "a grid tries every combination: remove --trials, or use --search random "
-                + "or halving."
-            : Tries(rounds) && search == Halving ? $"halving determines how long each trial trains: remove --try {rounds}, or "
-                + "use --search grid or random."
+            : search == Grid && trials is not null ? "--search grid tries every combination: remove --trials, or use --search "
+                + "random or halving."
+            : Tries(rounds) && search == Halving ? "--search halving determines how long each trial trains: remove --try "
+                + $"{rounds}, or use --search grid or random."
             : Tries(rounds) && overrides.Rounds is not null ? $"--rounds applies to all trials, but --try varies {rounds}; "
                 + "remove one of them."
             : Tries("seed") && overrides.Seed is not null ? "--seed applies to all trials, but --try varies the random seed; "

@@ -91,7 +91,8 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         if (job.Options.Run.IsEvaluation && summary is { Loss: null, NamedMetrics: null, Centres.Loss: null })
         {
             ErrorLine.Print($"{job.Name}: the model could not be evaluated. " + (summary.EvaluationProblem
-                ?? "There are no test examples: set data.test-share, or pass test= or evaluate= to fedactors.tasks."));
+                ?? "There are no test examples: set data.test-share, or pass a test= or evaluate= argument to "
+                    + "fedactors.tasks() in the script."));
             return ExitCode.Failed;
         }
 

@@ -53,7 +53,8 @@ internal static class RunEnding
             ContributionsTable(centres)?.Write(console);
             if (centres.RoundsMissed is > 0 and { } missed)
             {
-                Say($"the sites' contributions exclude {Figures.Count(missed, "round")} that could not be measured");
+                Say($"the estimates of the sites' contributions exclude {Figures.Count(missed, "round")} that could not be "
+                    + "measured");
             }
         }
 
@@ -70,7 +71,7 @@ internal static class RunEnding
         if (summary.Epsilon is { } epsilon)
         {
             Say($"privacy spent: epsilon {Figures.Epsilon(epsilon)} at delta "
-                + $"{summary.Delta:0.##E+0}{(job.IsVirtualTime ? " (as in a real run; simulated noise derives from the random seed and protects nothing)" : "")}");
+                + $"{summary.Delta:0.##E+0}{(job.IsVirtualTime ? " (what a real run would spend; simulated noise derives from the random seed and protects nothing)" : "")}");
         }
 
         string own = job.IsVirtualTime ? $"{Figures.Seconds(summary.VirtualSeconds)} virtual in {Figures.Seconds(summary.WallSeconds)} real" : Figures.Seconds(summary.WallSeconds);
@@ -205,8 +206,8 @@ internal static class LossTrend
         double Mean(int back) => losses[^(back * quarter)..^((back - 1) * quarter)].Average();
         double last = Mean(1), before = Mean(2), least = Math.Min(before, Mean(3));
         return !double.IsFinite(last) || last > Math.Max(Rose * least, least + RoseMin)
-            ? $"the loss rose from {Figures.Loss(least)} to {Figures.Loss(last)}: either the steps are too large (lower "
-                + "training.learning-rate) or the model is overfitting (run.best-by = loss keeps the best model)"
+            ? $"the loss rose from {Figures.Loss(least)} to {Figures.Loss(last)}: either the learning rate is too high (lower "
+                + "training.learning-rate) or the model is overfitting (set run.best-by = loss to keep the best model)"
             : last < StillFalls * before
             ? $"the loss was still falling, by {Figures.Percent(1 - (last / before))} in the last {quarter} rounds: more rounds "
                 + "(run.rounds) or epochs (training.epochs) should improve the model"

@@ -72,8 +72,8 @@ internal static class TableScreen
 
         Schema schema = SchemaFit.Of(profile, options);
         yield return "";
-        yield return "For a seed node's run file, if several sites have such tables (optional; by default the sites agree on a "
-            + "schema):";
+        yield return "For a seed node's run file, to declare the columns of the sites' tables (optional; by default the sites "
+            + "agree on a schema):";
         yield return "";
         yield return "data {";
         yield return "  source = declared";
