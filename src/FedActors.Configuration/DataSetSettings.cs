@@ -24,8 +24,8 @@ internal static class DataSetSettings
     private static readonly SettingSection<DataSetRules> ExamplePrivacy = new SettingSection<DataSetRules>()
         .With(Budget, o => o.ExampleBudget ?? new ExampleBudget(0, 1e-5), (o, v) => o with { ExampleBudget = v.EpsilonMax == 0 ? null : v })
         .Set("tell-losses", Flag, o => o.TellsLosses,
-            "Whether training losses and evaluation results leave the node even if a task uses example-level privacy. These "
-            + "values are not protected by noise.");
+            "Whether the node reports training losses and evaluation results even for tasks that use example-level privacy. "
+            + "These values are not protected by noise.");
 
     private static readonly SettingType<IReadOnlyList<string>> PermissionList = Texts.Unless(names =>
         names.Except(PermissionNames.All).FirstOrDefault() is not { } wrong ? null
@@ -34,21 +34,21 @@ internal static class DataSetSettings
 
     private static readonly SettingSection<DataSetRules> Policy = new SettingSection<DataSetRules>()
         .Set("enabled", Flag, o => o.Policy is not null, (o, v) => o with { Policy = v ? o.Policy ?? new SitePolicy() : null },
-            "false disables all rules except cell-min, approval and permissions. If omitted, the policy is enabled as soon as "
-            + "it has any setting other than those three.")
+            "Whether the policy is enforced. The settings cell-min, approval and permissions apply even if this is false. By "
+            + "default, the policy is enabled if it contains any setting other than those three.")
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
-            "The disclosure threshold. A level, class name, count, mean, quantile or test metric that is based on fewer than "
-            + "this many rows never leaves this site unmasked. A row filter is refused if its result differs from that of an "
-            + "earlier filter by fewer than this many rows. The threshold also applies without a policy; 1 disables it. See "
-            + "docs/SITES.md.")
+            "The disclosure threshold. A category level, class name, count, mean, quantile or test metric that is based on "
+            + "fewer than this many rows never leaves this site unmasked. A row filter is refused if the rows it selects "
+            + "differ from those of an earlier filter by fewer than this many. The threshold applies even if the policy is "
+            + "disabled; set it to 1 to turn it off. See docs/SITES.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
-            "manual: each run waits until someone at this site approves it with fedactors site approve. automatic: runs are "
-            + "accepted if they satisfy the other rules.")
+            "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
+            + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
         .Set("permissions", PermissionList, o => PermissionNames.Of(o.Permissions),
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
-            "Allows analyses to compute results in which disclosure thresholds and secure aggregation do not protect "
-            + $"individual rows or sites: {PermissionNames.Explained}. This setting also applies without a policy. Rule: "
-            + "permissions. See docs/ANALYSES.md.")
+            "The higher-risk results that analyses may compute at this site. Disclosure thresholds and secure aggregation do "
+            + $"not protect individual rows or sites in these results: {PermissionNames.Explained}. This setting applies even "
+            + "if the policy is disabled. Violations are reported as \"permissions\". See docs/ANALYSES.md.")
         .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v })
             .In(SettingScope.When("node.policy.enabled = true", use => use.Root.Bool("node.policy.enabled", true)));
 
@@ -60,11 +60,11 @@ internal static class DataSetSettings
         .Section("policy", Policy, o => o, (_, v) => v,
             "The runs and tasks that this node accepts. The policy is checked before any information about the data leaves the "
             + "site. A policy with any setting other than cell-min, approval and permissions allows only what it lists. A run "
-            + "or task that breaks a rule is declined, and only the rule's name is reported. Without a policy, the node "
-            + "accepts every run.")
+            + "or task that breaks a rule is declined, and only the rule's name is reported to the seed node. Without a "
+            + "policy, the node accepts every run.")
         .Then((section, o) => o.Policy is null || IsBounded(o.Policy, o.ExampleBudget) ? o : throw section.Error("policy.privacy.required",
-            $"found {Kebab(o.Policy.PrivacyRequired)} without a limit, so any amount of noise would satisfy the rule; also set "
-            + "one of epsilon-max, total-epsilon-max and noise-min, for example epsilon-max = 8."));
+            $"found \"{Kebab(o.Policy.PrivacyRequired)}\" without a limit, so any amount of noise would satisfy the rule; also "
+            + "set one of epsilon-max, total-epsilon-max and noise-min, for example epsilon-max = 8."));
 
     public static SettingEntry Entry { get; } = new(
         Name,
@@ -87,8 +87,8 @@ internal static class DataSetSettings
             {
                 throw node.Error(Name,
                     $"found the name \"{name}\"; expected up to {NameLengthMax} letters, digits, hyphens and underscores, for "
-                    + "example cardiology. Ignoring case, the name must differ from the other names and from "
-                    + $"{DataSetRules.DefaultName}.");
+                    + $"example cardiology. Names must differ by more than letter case; \"{DataSetRules.DefaultName}\" is "
+                    + "reserved.");
             }
 
             ConfigSection section = all.Section(name);

@@ -39,7 +39,8 @@ internal static class FederationReader
         StudyReader.RequireInstalled(root, options);
         return options.Data.IsTable ? options : throw root.Error("data",
             "found no table. To run in one process, list each site's file in data.csv.files, or specify one file in "
-            + "data.csv.file and its site column in data.csv.key. fedactors start uses the sites' own tables.");
+            + "data.csv.file and its site column in data.csv.key. To use the tables on the sites' nodes instead, run fedactors "
+            + "start.");
     }
 
     /// <summary>Reads a seed node's run settings with the defaults of earlier releases.</summary>

@@ -52,13 +52,14 @@ internal static class HostSettings
         written is "environment" or "none"
         || (Uri.TryCreate(written, UriKind.Absolute, out Uri? address) && address.Scheme == Uri.UriSchemeHttp && address.Host.Length > 0 && address.PathAndQuery == "/")
             ? null
-            : "expected environment, none, or an http address with a host and port, for example http://proxy.example:3128 or "
-                + "http://USER:PASSWORD@proxy.example:3128.");
+            : "expected \"environment\", \"none\", or an http address with a host and port, for example "
+                + "http://proxy.example:3128 or http://USER:PASSWORD@proxy.example:3128.");
 
     public static SettingSection<LogOptions> Log { get; } = new SettingSection<LogOptions>()
         .Set("format", OneOf<LogFormat>(), o => o.Format, "The log format: text, or json with one object per line.")
         .Set("level", OneOf<LogVerbosity>(), o => o.Level,
-            "The log level: error, warning, info or debug. info logs each round or task, and each node that joins or leaves.");
+            "The log level: error, warning, info or debug. At \"info\", the log shows each round or task, and each node that "
+            + "joins or leaves.");
 
     /// <summary>
     /// Rejects unknown settings. Simulator sections are skipped, so that every command can use the same run file.

@@ -97,8 +97,8 @@ internal static class NodeReader
         if (options.Federation.Data.Source == DataSource.Declared && !options.Federation.SyntheticTraining && !hasTrainer)
         {
             throw root.Error("data.source",
-                "found declared, which is only for seed nodes without data. A node needs training examples: use csv, pictures, "
-                + "text, idx or a generator.");
+                "found \"declared\", which is only for seed nodes without data. A node needs training examples: use csv, "
+                + "pictures, text, idx or a generator.");
         }
 
         HostSettings.RejectUnknown(root);
@@ -118,13 +118,14 @@ internal static class NodeSettings
             "The https addresses of one or more seed nodes; required. The node discovers the other seed nodes from the first "
             + "one that responds.")
         .Set("proxy", HostSettings.Proxy, o => o.Proxy,
-            "How the node connects to seed nodes. environment: through the HTTP proxy in HTTPS_PROXY or ALL_PROXY, except for "
-            + "this machine and the hosts in NO_PROXY. An address such as \"http://proxy.example:3128\", optionally with "
-            + "USER:PASSWORD@ before the host: through that proxy, regardless of the environment. none: directly.")
+            "How the node connects to seed nodes. \"environment\" uses the HTTP proxy in HTTPS_PROXY or ALL_PROXY, except for "
+            + "this machine and the hosts in NO_PROXY. \"none\" connects directly. An address such as "
+            + "\"http://proxy.example:3128\", optionally with USER:PASSWORD@ before the host, uses that proxy regardless of "
+            + "the environment.")
         .Set("membership", OneOf<NodeMembership>(), o => o.Membership,
-            "member: the node also joins the seed nodes' Akka.NET cluster, over its existing connection. guest: the node takes "
-            + "part in rounds without joining the cluster. A seed node treats a member as a guest if it runs an earlier "
-            + "release or has reached its member limit.")
+            "Whether the node joins the seed nodes' Akka.NET cluster. \"member\": the node joins over its existing connection. "
+            + "\"guest\": the node takes part in rounds without joining the cluster. A seed node that runs an earlier release "
+            + "or has reached its member limit treats the node as a guest.")
         .Set("state", HostSettings.Place, o => o.State,
             "The node's state directory. It holds each finished update until its round is committed, so that a restarted node "
             + "does not have to train again. If the strategy produces personal models, they are stored in its own-models "
@@ -144,7 +145,8 @@ internal static class NodeSettings
             + "run.")
         .Set("runs-max", Whole(1, 256), o => o.RunsMax,
             "The maximum number of runs in which this node takes part at the same time. Further runs wait until one ends, and "
-            + "the node reports this to the seed nodes. Runs that are declined or awaiting approval do not count.")
+            + "the node reports to the seed nodes that they are waiting. Runs that are declined or awaiting approval do not "
+            + "count.")
         .Set("training-slots", Whole(1, 256), o => o.TrainingSlots,
             "The number of runs that may train on this node at the same time, each with its own threads and memory. A free "
             + "slot goes to the run that has used the least training time. Column statistics, scores and evaluations do not "

@@ -25,27 +25,30 @@ internal static class PolicySettings
 
     private static readonly SettingSection<SitePolicy> Privacy = new SettingSection<SitePolicy>()
         .Set("required", OneOf<PrivacyUnit>(), o => o.PrivacyRequired,
-            "The differential privacy that a run must provide: none, example (hides whether an example was used) or client "
-            + "(hides whether this site took part). Any amount of noise would satisfy this rule, so the node starts only if "
-            + "epsilon-max, total-epsilon-max or noise-min is also set. With required = example, "
-            + "node.example-privacy.epsilon-max is also sufficient. Rule: privacy-required.")
+            "The differential privacy that a run must provide: \"none\", \"example\" (hides whether an example was used) or "
+            + "\"client\" (hides whether this site took part). With \"example\" or \"client\", the node starts only if "
+            + "epsilon-max, total-epsilon-max or noise-min is also set, because otherwise any amount of noise would satisfy "
+            + "the rule. With \"example\", you can set node.example-privacy.epsilon-max instead. Violations are reported as "
+            + "\"privacy-required\".")
         .Set("epsilon-max", Bound, o => o.EpsilonMax,
-            "The maximum epsilon that one run may spend; null sets no limit. Rule: epsilon-max.")
+            "The maximum epsilon that one run may spend; null sets no limit. Violations are reported as \"epsilon-max\".")
         .Set("total-epsilon-max", Bound, o => o.TotalEpsilonMax,
-            "The maximum client-level epsilon that all runs together may spend on this site, at total-delta; null sets no "
-            + "limit. The total is stored in node.state/memory.json. Each noisy sum that includes this node's update counts in "
-            + "full, without privacy amplification by sampling. With this limit, rounds without client-level privacy are "
-            + "refused; any that ran before the limit was set are not counted. Rule: total-epsilon-max.")
+            "The maximum client-level epsilon that all runs together may spend at this site, computed with the delta in "
+            + "total-delta; null sets no limit. The total is stored in node.state/memory.json. Each noisy sum that includes "
+            + "this node's update counts in full, without privacy amplification by sampling. If a limit is set, the node "
+            + "refuses rounds without client-level privacy; earlier rounds of that kind are not counted. Violations are "
+            + "reported as \"total-epsilon-max\".")
         .Set("total-delta", Number(above: 0, below: 1), o => o.TotalDelta,
             "The delta for total-epsilon-max: the probability that the guarantee fails.")
-        .Set("clip-max", Bound, o => o.ClipMax, "The largest clipping norm that a run may use; null allows any. Rule: clip-max.")
+        .Set("clip-max", Bound, o => o.ClipMax, "The largest clipping norm that a run may use; null allows any. Violations are "
+            + "reported as \"clip-max\".")
         .Set("noise-min", Bound, o => o.NoiseMin,
-            "The smallest noise multiplier that a run may use; null allows any. Rule: noise-min.");
+            "The smallest noise multiplier that a run may use; null allows any. Violations are reported as \"noise-min\".");
 
     private static readonly SettingSection<MaskStrength> Masks = new SettingSection<MaskStrength>()
         .Set("collusion-min", Number(0, below: 1), o => o.CollusionMin,
-            "This node's update must stay hidden even if this fraction of a cohort colludes with the aggregator. Higher values "
-            + "require larger cohorts and more neighbours.")
+            "The minimum collusion tolerance: this node's update must stay hidden even if this fraction of a cohort colludes "
+            + "with the aggregator. Higher values require larger cohorts, and each node must share masks with more nodes.")
         .Set("neighbours-min", Whole(), o => o.NeighboursMin,
             "The minimum number of nodes with which this node shares masks. If the cohort is too small for that, the node must "
             + "share masks with all other nodes.")
@@ -56,13 +59,14 @@ internal static class PolicySettings
     private static readonly SettingSection<MetricsPolicy> Released = new SettingSection<MetricsPolicy>()
         .Set("metrics", MetricList, o => [.. Metrics.Where(each => o.Allowed.HasFlag(each)).Select(Kebab)],
             (o, v) => o with { Allowed = Metrics.Where(each => v.Contains(Kebab(each))).Aggregate(SiteMetrics.None, (all, each) => all | each) },
-            "The information that may leave the site in addition to updates. train-loss, global-loss, global-accuracy, "
-            + "examples, steps: the metrics of each round. test-loss, test-accuracy: results on this site's test examples. "
-            + "test-scores: counts of predicted classes and probabilities on the test examples, from which AUC, recall and "
-            + "similar metrics are computed. columns (names, kinds and levels) and column-sums (disclosed only as sums over "
-            + "all sites): needed to agree on a schema. named-metrics: the metrics that a script reports through evaluate= and "
-            + "task.report. Without examples, the node is weighted as if it had one example. The reason for a training failure "
-            + "appears only in the node's own log, unless train-loss is allowed and cell-min is 1.")
+            "The information that may leave the site in addition to updates. \"train-loss\", \"global-loss\", "
+            + "\"global-accuracy\", \"examples\" and \"steps\" are the metrics of each round. \"test-loss\" and "
+            + "\"test-accuracy\" are results on this site's test examples. \"test-scores\" are counts of predicted classes and "
+            + "probabilities on the test examples, used to compute AUC, recall and similar metrics. \"columns\" (names, kinds "
+            + "and levels) and \"column-sums\" (disclosed only as sums over all sites) are needed to build the sites' common "
+            + "schema. \"named-metrics\" are the metrics that a script reports through evaluate= and task.report. If "
+            + "\"examples\" is not listed, the node is weighted as if it had one example. The reason for a training failure "
+            + "leaves the site only if \"train-loss\" is listed and node.policy.cell-min is 1.")
         .Set("metrics-bound", Number(above: 0, max: 1e12), o => o.Bound, "Reported losses are capped at this value.")
         .Set("metrics-noise", Number(0, 1000).Unless(v => v is 0 or >= 0.001 ? null : $"found {v}; expected 0 for no noise, or "
             + "0.001 to 1000. Less noise than that gives no protection."),
@@ -72,39 +76,42 @@ internal static class PolicySettings
 
     public static SettingSection<SitePolicy> Section { get; } = new SettingSection<SitePolicy>()
         .Set("runs", Texts, o => o.Runs,
-            "The names of the allowed runs. * matches any characters and ? matches one. An empty list allows no run. Rule: "
-            + "runs.")
+            "The names of the allowed runs. In a name, * matches any sequence of characters and ? matches one character. An "
+            + "empty list allows no run. Violations are reported as \"runs\".")
         .Set("models", ModelList, o => [.. o.Models.Select(each => $"{each}"), .. o.Dimensions.Select(each => $"{each}")],
             (o, v) => o with { Models = [.. v.Where(IsDigest).Select(Sha256Digest.Parse)], Dimensions = [.. v.Select(DimensionOf).OfType<int>()] },
-            "The allowed models, by SHA-256 digest or by parameter count. With digests, the node joins a run only if the run's "
-            + "current model is listed, and then accepts the models from later rounds. An empty list allows any model. Rule: "
-            + "models.")
+            "The allowed models, by SHA-256 digest or by parameter count. If digests are listed, the node joins a run only if "
+            + "the digest of the run's current model is among them; it then also accepts the models of that run's later "
+            + "rounds. An empty list allows any model. Violations are reported as \"models\".")
         .Set("settings", Texts, o => o.ScriptSettings, (o, v) => o with { ScriptSettings = v },
-            "The model.settings that a run may pass to this site's script. A name, such as loss.gamma, allows numbers, true "
-            + "and false. A text value must be listed as name=value, such as \"optimizer=adam\". * matches any characters. "
-            + "Rule: settings.")
+            "The model.settings that a run may pass to this site's script. Listing a name, such as \"loss.gamma\", allows any "
+            + "numeric or Boolean value for that setting. A text value must be listed as name=value, such as "
+            + "\"optimizer=adam\". The wildcard * matches any characters. Violations are reported as \"settings\".")
         .Set("arguments", Texts, o => o.ScriptArguments, (o, v) => o with { ScriptArguments = v },
-            "The model.arguments that a run may pass to this site's script. Each must be listed, except numbers that follow a "
-            + "listed option such as \"--epochs\". * matches any characters. Rule: arguments.")
+            "The model.arguments that a run may pass to this site's script. Each argument must be listed, except numbers that "
+            + "follow a listed option such as \"--epochs\". The wildcard * matches any characters. Violations are reported as "
+            + "\"arguments\".")
         .Set("analyses", Texts, o => o.Analyses, (o, v) => o with { Analyses = v },
             "The kinds of analysis that a run may compute, such as [describe, glm]. \"*\" allows all installed kinds, and an "
-            + "empty list allows none. Analyses also need columns and examples to be listed in metrics. Rule: analyses.")
+            + "empty list allows none. To allow analyses, node.policy.metrics must also list \"columns\" and \"examples\". "
+            + "Violations are reported as \"analyses\".")
         .Set("cohort-min", Whole(1), o => o.CohortMin,
-            "The minimum number of updates in any sum that includes this node's update. It is compared with the smallest of "
-            + "the round's cohort, run.uploads-min and the number of survivors that secure aggregation requires. Rule: "
-            + "cohort-min.")
+            "The minimum number of updates in any sum that includes this node's update. The round's cohort size, "
+            + "run.uploads-min and the number of sites that secure aggregation needs to complete a round must each be at least "
+            + "this value. Violations are reported as \"cohort-min\".")
         .Section("privacy", Privacy, o => o, (_, v) => v)
         .Set("encryption-required", Flag, o => o.EncryptionRequired,
-            "Whether the node accepts only runs that use secure aggregation (aggregation.encryption). Rule: "
-            + "encryption-required.")
+            "Whether the node accepts only runs that use secure aggregation (aggregation.encryption). Violations are reported "
+            + "as \"encryption-required\".")
         .Section("masks", Masks, o => o.Masks,
-            "The minimum strength of secure aggregation in runs that use it, regardless of the run's configuration. Rule: "
-            + "masks.")
+            "The minimum strength of secure aggregation in runs that use it, regardless of the run's configuration. Violations "
+            + "are reported as \"masks\".")
         .Set("receipts-required", Flag, o => o.ReceiptsRequired,
-            "Whether the node accepts only runs that keep receipts (run.receipts). Rule: receipts-required.")
+            "Whether the node accepts only runs that keep receipts (run.receipts). Violations are reported as "
+            + "\"receipts-required\".")
         .Set("rounds-per-day", Whole(1).OrNull(1), o => o.RoundsPerDay,
             "The maximum number of rounds that the node starts per day (UTC), across all runs and restarts; null sets no "
-            + "limit. Rule: rounds-per-day.")
+            + "limit. Violations are reported as \"rounds-per-day\".")
         .With(Released, o => o.Metrics);
 
     private static bool IsDigest(string name) => name.Length == DigestLength && name.All(char.IsAsciiHexDigit);

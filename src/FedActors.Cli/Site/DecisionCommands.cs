@@ -14,8 +14,8 @@ internal static class DecisionCommands
             + "approved again.");
 
     public static Command BuildReject() =>
-        Build("reject", Verdict.Rejected, "Reject a run at this site. The other sites can continue, and site approve reverses "
-            + "the decision.");
+        Build("reject", Verdict.Rejected, "Reject a run at this site. The other sites can continue without this one. To "
+            + "reverse the decision, run fedactors site approve.");
 
     public static Command BuildWithdraw() =>
         Build("withdraw", Verdict.Withdrawn,
@@ -43,7 +43,8 @@ internal static class DecisionCommands
             [{ } one] when ofRun.Length > 0 && one.Run != name =>
                 throw Refusal($"'{name}' is both a run name and a digest prefix; give more of the digest.", [.. ofRun, one]),
             [{ } one] => one.Allows(verdict) ? one
-                : throw Refusal("only an approved request can be withdrawn; use reject for any other request.", meant),
+                : throw Refusal("only an approved request can be withdrawn; use fedactors site reject for any other "
+                    + "request.", meant),
             [_, ..] => throw Refusal($"'{name}' matches {meant.Length} requests; specify one by its digest.", meant),
             _ when ofRun.Length == 0 => throw Refusal(
                 $"no run is named '{name}', and no digest starts with it ({PrefixDigitsMin} or more digits are needed).", all),
@@ -56,7 +57,7 @@ internal static class DecisionCommands
     {
         var name = new Argument<string?>("RUN-OR-DIGEST")
         {
-            Description = "A run name, or a prefix of a request digest as shown by site pending.",
+            Description = "A run name, or a prefix of a request digest as shown by fedactors site pending.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string?> reason = Options.Text("--reason", "TEXT", "The reason for the decision. It is recorded in the site's "

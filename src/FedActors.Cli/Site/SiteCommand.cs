@@ -35,7 +35,7 @@ internal static class SiteCommand
             if (!site.Exists())
             {
                 ErrorLine.Warn([$"the directory {site.State} does not exist: the node has not run yet, or it uses a different "
-                    + "node.state. Pass this command the same --set options as the node."]);
+                    + "node.state. If the node was started with --set options, repeat them here."]);
             }
 
             action(site, parsed);

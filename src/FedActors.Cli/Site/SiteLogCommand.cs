@@ -21,8 +21,8 @@ internal static class SiteLogCommand
             "--since", "TIME", "Show only entries since this time: 2030-03-01, 2030-03-01T14:30 (UTC), or an age such as 90m, "
                 + "12h or 7d.");
         Option<int?> last = Options.Count("--last", "Show only the newest N entries.");
-        Option<string?> csv = Options.Text("--csv", "FILE", "Export all fields as CSV to this file, or to standard output with "
-            + "-.");
+        Option<string?> csv = Options.Text("--csv", "FILE", "Export all fields as CSV to this file. Use '-' for standard "
+            + "output.");
         return new DocumentedCommand("log", "Show the site's log: each request, its decision, and the values that were "
             + "disclosed.",
             "fedactors site log --kit kits/anna --last 20", "fedactors site log --kit kits/anna --run heart-study --csv left.csv")

@@ -9,8 +9,8 @@ internal static class SiteResultsCommand
     {
         Option<string?> run = Options.Text("--run", "NAME", "Show only this run.");
         return new DocumentedCommand(
-            "results", "Show the results that stayed at this site, such as whether the federated model outperforms one trained "
-                + "on this site alone.",
+            "results", "Show the results that are kept only at this site, such as whether the federated model outperforms one "
+                + "trained on this site alone.",
             "fedactors site results --kit kits/anna", "fedactors site results --kit kits/anna --run heart-study --json")
         {
             run,

@@ -53,7 +53,7 @@ internal sealed class StudyFile
         if (Options.Run.Encryption is not null && regions == 0 && count < SecAggSetting.CohortMin)
         {
             throw Root.Error("aggregation.encryption", $"secure aggregation needs {SecAggSetting.CohortMin} or more sites, but "
-                + $"the data covers only {count}. With so few sites, a site's answer could be derived from the sum. Remove the "
+                + $"the data covers only {count}. With so few sites, a site's values could be derived from the sum. Remove the "
                 + "setting, or add a site.");
         }
 

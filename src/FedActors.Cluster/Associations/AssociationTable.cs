@@ -150,8 +150,8 @@ internal sealed class AssociationTable : IDisposable
         }
         else if (frame.Kind is not FrameKind.Closed)
         {
-            Refuse(frame.Association, frame.Sender, $"{Self} does not recognise the association; its process or its actor "
-                + "system has restarted", IsOfAnother(frame.Association));
+            Refuse(frame.Association, frame.Sender, $"{Self} does not recognise the association (Akka.Remote connection); its "
+                + "process or its actor system has restarted", IsOfAnother(frame.Association));
         }
     }
 

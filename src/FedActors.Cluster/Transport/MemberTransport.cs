@@ -99,7 +99,7 @@ internal sealed class MemberAssociationHandle : AssociationHandle
 
     public override bool Write(ByteString payload) => _association.Write(payload);
 
-    [Obsolete("Akka calls it through the method that takes a reason.")]
+    [Obsolete("Akka calls this method through the overload that takes a reason.")]
     public override void Disassociate() => _port.Close(_association, $"{_port.Self} has ended the association");
 
     private async Task AttendAsync() => _association.Attend(await ReadHandlerSource.Task);

@@ -52,7 +52,7 @@ internal sealed class SeedSerializer(ExtendedActorSystem system) : ClusterMessag
         Span<ProtoField> fields = stackalloc ProtoField[4];
         if (!ProtoField.TryRead(envelope, fields) || GossipState.Read(envelope.AsMemory(fields[3].Start, fields[3].Length)) is not { } told || Volatile.Read(ref _known) is not { } known)
         {
-            throw new ArgumentException("A node's gossip cannot be read.");
+            throw new ArgumentException("A node's Akka.Cluster gossip message cannot be read.");
         }
 
         ReadOnlySpan<byte> from = fields[1].Of(envelope), to = fields[2].Of(envelope);

@@ -16,7 +16,8 @@ internal sealed class UndeliveredMessages : ReceiveActor
         {
             if (error is { Cause: { } cause, LogClass.Name: "EndpointWriter" })
             {
-                say($"a message was not sent: {cause.GetBaseException().Message}{(cause is SerializationException ? "" : " Send it in several messages.")}");
+                say("a message was not sent: "
+                    + $"{cause.GetBaseException().Message}{(cause is SerializationException ? "" : " Split it into smaller messages.")}");
             }
         });
         Receive<Warning>(warning =>

@@ -141,8 +141,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
                 $"the sites report {(classes.Count == 0 ? "no class" : "only one class")} in "
                 + $"\"{name}\"{(classes.Count == 0 ? "" : $": {classes[0]}")}. Two or more are needed, and a site does not "
                 + $"report a class with fewer than {CellMin} rows (node.policy.cell-min). List the classes in the run file: "
-                + $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}. Or choose another column with data.label, or "
-                + "wait for more sites with run.members-min.");
+                + $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}. Alternatively, choose another column with "
+                + "data.label, or raise run.members-min to wait for more sites.");
     }
 
     /// <summary>
@@ -186,8 +186,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
                 : HowToMap([most, few], sites.First(each => each.Site == few.Sites[0]).Table.Label);
             throw new AgreementException(
-                $"no site has both \"{usual}\" and \"{other}\" in \"{name}\": {Listed([most, few])}. "
-                + $"If they mean the same, {howToMap}. If both are classes, {HowToDeclare(name)}.");
+                $"no site has both \"{usual}\" and \"{other}\" in \"{name}\": {Listed([most, few])}. If they are the same "
+                + $"class, {howToMap}. If they are different classes, {HowToDeclare(name)}.");
         }
     }
 
@@ -264,8 +264,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             string howToMap = string.Join(", and ", found.GroupBy(each => each.Site).Take(5).Select(site =>
                 $"at {site.Key}: data.csv.spellings = {{ {string.Join(", ", site.Select(each => $"\"{each.Name}\" = \"{each.Usual.Name}\""))} }}"));
             throw new AgreementException(
-                $"{told}. If they are the same, map {(found.Count == 1 ? "it" : "them")} {howToMap}; if not, exclude both with "
-                + "data.csv.ignored.");
+                $"{told}. If these are names for the same column, map {(found.Count == 1 ? "it" : "them")} {howToMap}; if not, "
+                + "exclude both with data.csv.ignored.");
         }
     }
 
@@ -327,8 +327,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             string At(ColumnKind kind) => Names(filled.Where(found => found.Column.Kind == kind).Select(found => found.Site));
             throw new AgreementException(
                 $"column \"{group.Name}\" has dates at {At(ColumnKind.Date)} and numbers at {At(ColumnKind.Number)}. "
-                + "Spreadsheets save dates as numbers if the cells have a number format. Save the column as dates there, or "
-                + "exclude it with data.csv.ignored at all sites.");
+                + "Spreadsheets save dates as numbers if the cells have a number format. Save the column as dates at the sites "
+                + "that have numbers, or exclude it with data.csv.ignored at all sites.");
         }
 
         // A numeric column is compatible with a text column only if the numbers are 0 and 1 and the text values mean "no" and
@@ -348,8 +348,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         if (!isYesNo && CategoryClusters.Of(words.Select(found => (found.Site, found.Column.Words!))) is { Count: > 1 } clusters)
         {
             _notes.Add(
-                $"column \"{group.Name}\": {Listed(clusters)}, with no level in common. If they mean the same, "
-                + $"{HowToMap(clusters)}");
+                $"column \"{group.Name}\": {Listed(clusters)}, with no level in common. If these are different names for the "
+                + $"same levels, {HowToMap(clusters)}");
         }
 
         return new SchemaColumn(group.Name, isYesNo && categories.Count == 2 ? ColumnKind.YesNo : ColumnKind.Category)

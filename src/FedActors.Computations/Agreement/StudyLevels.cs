@@ -30,7 +30,7 @@ internal static class StudyLevels
         {
             notes.Add(
                 $"column \"{name}\": at {SchemaMerge.Names(ticked)} the column has only ticks, so an empty cell counts as no. "
-                + "To treat it as missing, add \"\" to data.csv.missing there");
+                + "To treat empty cells as missing, add \"\" to data.csv.missing there");
         }
 
         if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name)

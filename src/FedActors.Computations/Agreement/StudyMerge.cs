@@ -62,7 +62,7 @@ internal sealed class StudyMerge
         if (regions.Length > 0)
         {
             _notes.Add($"each region ({string.Join(", ", regions)}) counts as one site, but strata, folds and concordance pairs "
-                + "are formed within each of the region's sites");
+                + "are formed separately at each site in the region");
         }
 
         return new Study(columns, names)
@@ -126,7 +126,7 @@ internal sealed class StudyMerge
             return true;
         }
 
-        _notes.Add($"column \"{column.Name}\" is omitted: no site has enough values of the same kind to disclose the column");
+        _notes.Add($"column \"{column.Name}\" is omitted: at every site, it has too few values of the same kind to be disclosed");
         return false;
     }
 

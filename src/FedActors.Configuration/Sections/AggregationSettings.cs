@@ -14,13 +14,13 @@ internal static class AggregationSettings
             .CountsAlways()
         .Set("stage-timeout", RunSettings.Wait, o => o.StageTimeout,
             "How long each short stage of secure aggregation (keys, shares, signatures, unmasking) waits for missing "
-            + "responses. If too few sites have responded, the last two stages keep waiting while the missing sites are still "
-            + "present, up to run.deadline. The extra wait avoids retries, which are limited because a site unmasks a given "
-            + "round at most twice.")
+            + "responses. If too few sites have responded, the signature and unmasking stages wait longer, up to run.deadline, "
+            + "as long as the missing sites are still present. This avoids retrying the round, which a site helps to unmask at "
+            + "most twice.")
             .CountsAlways()
         .Set("weight-max", Long(1, 1 << 24), o => o.WeightMax,
-            "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many. Larger "
-            + "weights leave less precision for the masked values.")
+            "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many. A higher "
+            + "maximum leaves less precision for the masked values.")
             .CountsAlways()
         .Set("paillier-key-bits",
             Whole(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax).Unless(v => PaillierPublicKey.IsLength(v)
@@ -42,13 +42,14 @@ internal static class AggregationSettings
                 EncryptionKind.Paillier => new SecAggOptions { Kind = SecAggKind.Paillier },
                 _ => new SecAggOptions { Kind = SecAggKind.SecaggPlus },
             },
-            "How updates are hidden from the aggregator. none: they are not hidden. secagg: sites mask their updates so that "
-            + "only the cohort's sum can be unmasked, and every site shares secrets with every other. secagg-plus: the same "
-            + "over a sparse random graph, for cohorts of more than a few dozen sites (smaller cohorts use the complete "
-            + "graph). paillier: sites encrypt their updates for several key holders, a threshold of whom decrypt the sum. "
-            + "Paillier suits models of a few thousand parameters and cohorts of at most 128; a model that is too large is "
-            + "rejected. In all cases the sum is bit-identical to the unencrypted sum. In a cluster, a cohort has at most 8192 "
-            + "sites and each site shares secrets with at most 400 others; a seed node checks this at startup.")
+            "How updates are hidden from the aggregator. \"none\": they are not hidden. \"secagg\": sites mask their updates "
+            + "so that only the cohort's sum can be unmasked, and every site shares secrets with every other. \"secagg-plus\": "
+            + "like \"secagg\", but in cohorts of more than a few dozen sites, each site shares secrets with only a random "
+            + "subset of the others. \"paillier\": sites encrypt their updates, and a minimum number of key holders must "
+            + "cooperate to decrypt the sum. Paillier suits models of a few thousand parameters and cohorts of at most 128; a "
+            + "model that is too large is rejected. In all cases the sum is bit-identical to the unencrypted sum. In a "
+            + "cluster, a cohort has at most 8192 sites and each site shares secrets with at most 400 others; a seed node "
+            + "checks this at startup.")
         .With(Hidden, o => o ?? new SecAggOptions(), (o, v) => o is null ? null : v, when: o => o is not null)
             .In(When("aggregation.encryption", o => o.Run.Encryption is not null));
 

@@ -46,7 +46,7 @@ public sealed class HostReaderTests
         { Seeds + "\nnode.centre = -1", "node.conf:2:15: node.centre:", ["from 0"] },
         { Seeds + "\nseed-node.kit = a", "node.conf:2:1: seed-node:", ["it belongs in a seed node's file"] },
         { Seeds + "\ndata.source = declared", "node.conf:2:15: data.source:", ["for seed nodes without data"] },
-        { Seeds + "\nnode.proxy = \"https://anna:secret@proxy\"", "node.conf:2:14: node.proxy: expected environment, none, or an http address", ["http://proxy.example:3128"] },
+        { Seeds + "\nnode.proxy = \"https://anna:secret@proxy\"", "node.conf:2:14: node.proxy: expected \"environment\", \"none\", or an http address", ["http://proxy.example:3128"] },
         { Seeds + "\nmodel.kind = linear", "node.conf:2:14: model.kind:", ["the labels are classes"] },
         { "node.seeds = [\"seed:7443\"]", "node.conf:1:14: node.seeds:", ["found \"seed:7443\""] },
     };

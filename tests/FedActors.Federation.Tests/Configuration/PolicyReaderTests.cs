@@ -45,7 +45,7 @@ public sealed class PolicyReaderTests
     [InlineData("cohort-min = 0", "node.policy.cohort-min", "at least 1")]
     [InlineData("privacy.required = everybody", "node.policy.privacy.required", "none, example, client")]
     [InlineData("privacy.required = client", "node.policy.privacy.required", "for example epsilon-max = 8")]
-    [InlineData("privacy { required = example, clip-max = 1 }", "node.policy.privacy.required", "found example without a limit")]
+    [InlineData("privacy { required = example, clip-max = 1 }", "node.policy.privacy.required", "found \"example\" without a limit")]
     [InlineData("chort-min = 5", "node.policy.chort-min", "did you mean 'cohort-min'?")]
     public void A_mistake_is_refused_by_name(string text, string setting, string piece)
     {
