@@ -12,8 +12,9 @@ internal static class AnalysisAssembly
 
     public static SettingEntry Entry { get; } = new(
         Name,
-        "A .dll that contains your own analysis methods (docs/ANALYSES.md). They are installed in this process only, so each "
-        + "participating seed node and node must set this in its configuration file. The code runs with the privileges of the process.",
+        "A .dll that contains your own analysis methods (docs/ANALYSES.md). The methods are loaded only by the process that "
+        + "reads this file, so set analysis-assembly in the configuration file of every seed node and node that takes part. "
+        + "The code runs with the privileges of the process.",
         SettingType.TextOrNull.Words, "null", []);
 
     public static FederationOptions Read(ConfigSection root, FederationOptions options)

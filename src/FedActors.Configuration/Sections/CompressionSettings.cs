@@ -9,31 +9,32 @@ internal static class CompressionSettings
         .Set("values", OneOf<ValueCode>(), o => o.Values,
             "The encoding of update values. float32: uncompressed. float16, bfloat16: half the size, rarely with any loss of "
             + "accuracy. int8, int4: a quarter or an eighth of the size, with unbiased stochastic rounding to multiples of a "
-            + "per-block scale. sign: 1/32 of the size; without rotation it needs error feedback.")
+            + "per-block scale. sign: one bit per value, 1/32 of the size; it needs compression.rotation or "
+            + "compression.error-feedback.")
             .CountsAlways()
         .Set("top-k", Number(above: 0, max: 1), o => o.TopShare,
             "The fraction of an update's values to send, in (0, 1], chosen by largest magnitude. Each value needs four extra "
             + "bytes for its index. 1 sends all values.")
             .CountsAlways()
         .Set("rotation", Flag, o => o.Rotation,
-            "Applies a random rotation to each block before it is encoded as int8, int4 or sign, so that an outlier does not "
-            + "dominate the block's scale. This reduces the error but takes more time. The method is known as DRIVE with sign, "
-            + "and as EDEN with int4.")
+            "Applies a random rotation to each block of values before it is encoded as int8, int4 or sign, so that an outlier "
+            + "does not dominate the block's scale. This reduces the compression error but takes more time. With values = sign "
+            + "the method is known as DRIVE, and with values = int4 as EDEN.")
             .CountsAlways()
         // Enable error feedback by default for biased compression, which systematically drops part of every update and would
         // not converge otherwise.
         .Then((_, o) => o with { ErrorFeedback = o.TopShare < 1 || (o.Values == ValueCode.Sign && !o.Rotation) })
         .Set("error-feedback", Flag, o => o.ErrorFeedback,
             "Whether a site adds the compression error of each update to its next update. This needs memory and disk space for "
-            + "one more model. null enables error feedback if it is needed for convergence: with top-k below 1, and with sign "
-            + "without rotation.", usual: "null")
+            + "one more copy of the model. null enables error feedback only if training needs it to converge: if top-k is "
+            + "below 1, or if values = sign and rotation = false.", usual: "null")
             .CountsAlways()
             .In(When("compression.values other than float32, or top-k below 1", o => o.Run.Local.Compression is not { Values: ValueCode.Float32, TopShare: 1 }))
         .Set("block", Whole(UpdateCompression.BlockMin, UpdateCompression.BlockMax).Unless(v => int.IsPow2(v) ? null :
             $"found {v}; expected a power of two, for example block = 256."),
             o => o.BlockSize,
-                "The number of values that share one scale: a power of two from 32 to 2048. Smaller blocks are more accurate, "
-                + "but each block costs 32 bits.")
+                "The number of values that share one scale factor: a power of two from 32 to 2048. Smaller blocks are more "
+                + "accurate, but each block adds 32 bits to the update.")
             .CountsAlways()
             .In(When("compression.values", o => o.Run.Local.Compression.Values, ValueCode.Int8, ValueCode.Int4, ValueCode.Sign))
         .Then((section, o) => o.Flaw() is { } flaw
@@ -45,10 +46,10 @@ internal static class CompressionSettings
         .Set("download", OneOf<DownloadKind>(),
             o => o.Download.Values switch { ValueCode.Int8 => DownloadKind.Int8, ValueCode.Int4 => DownloadKind.Int4, _ => DownloadKind.Whole },
             (o, v) => o with { Download = v switch { DownloadKind.Int8 => ModelStep.Int8, DownloadKind.Int4 => ModelStep.Int4, _ => UpdateCompression.None } },
-            "How nodes download each new model. whole: in full. int8, int4: the aggregator quantises each round's step, and "
-            + "nodes that have the previous model download only that step, which is a quarter or an eighth of the size. This "
-            + "helps if the same sites take part in every round. The aggregator needs memory for two more models while a round "
-            + "closes.")
+            "How nodes download each new model. whole: in full. int8, int4: the aggregator quantises the change from the "
+            + "previous model, and nodes that have that model download only the change, which is a quarter or an eighth of the "
+            + "size. This helps if the same sites take part in every round. The aggregator needs memory for two more copies of "
+            + "the model while a round closes.")
             .CountsAlways();
 
     /// <summary>

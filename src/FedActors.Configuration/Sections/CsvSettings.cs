@@ -17,8 +17,9 @@ internal static class CsvSettings
     /// <summary>The settings that map a column name or value in a site's file to the spelling that the run uses.</summary>
     public static SettingSection<Spelling> Spellings { get; } = new SettingSection<Spelling>()
         .Set("column", TextOrNull, o => o.Column,
-            "The column whose values are mapped. null maps column names and the values of all columns.")
-        .Set("from", RequiredText, o => o.From, "The spelling in this site's data.")
+            "The column whose values this entry renames. If null, the entry applies to column names and to the values in all "
+            + "columns.")
+        .Set("from", RequiredText, o => o.From, "The column name or value as it is spelled in this site's data.")
         .Set("to", RequiredText, o => o.To, "The spelling that the run uses.");
 
     private static readonly SettingType<char?> Delimiter = new(
@@ -46,9 +47,9 @@ internal static class CsvSettings
             + "feature.")
             .CountsAlways().In(OwnTable)
         .Set("group", TextOrNull, o => o.Group,
-            "The column that groups related rows, such as the visits of one patient. All rows of a group go to either the "
-            + "training set or the test set, and test shares and partitions count groups instead of rows. It is not used as a "
-            + "feature.")
+            "The column that groups related rows, such as the visits of one patient. A group is never split between the "
+            + "training and test sets, and test-share and partitioning count groups instead of rows. The column is not used as "
+            + "a feature.")
             .In(OwnTable)
         .Set("categorical", Texts, o => o.Categorical,
             "Columns to treat as categories even if they look like numbers. Also list any column that looks like a name or row "
@@ -63,24 +64,25 @@ internal static class CsvSettings
             + "refuse: fail at startup. Rows without a label are always skipped.")
             .In(OwnTable)
         .Set("missing", Texts, o => o.MissingWords ?? [], (o, v) => o with { MissingWords = v.Count > 0 ? v : null },
-            "Additional words and numbers that indicate a missing value, such as -999. The built-in markers are the empty "
-            + "field, ?, NA, n/d, null, #DIV/0! and, in numeric columns, - and none. If the list contains \"\", the built-in "
-            + "markers are disabled, so NA can be a real value.")
+            "Additional words and numbers that indicate a missing value, such as -999. The built-in markers are an empty "
+            + "field, \"?\", \"NA\", \"n/d\", \"null\" and \"#DIV/0!\", plus \"-\" and \"none\" in numeric columns. Add \"\" "
+            + "to the list to disable the built-in markers, for example if \"NA\" is a real value.")
             .In(OwnTable)
         .List("spellings", Spellings, new Spelling("", ""), o => o.Spellings,
-            "Maps this file's column names and values to those of the run: { died = dead }, or { outcome { died = dead } "
-            + "} for the values of one column. Differences in case, spaces, hyphens and underscores are "
-            + "ignored.", SpellingsSetting.Read).In(OwnTable)
+            "Renames this file's column names and values to match the run. For example, { died = dead } reads \"died\" as "
+            + "\"dead\" everywhere, and { outcome { died = dead } } does so only in the \"outcome\" column. Differences in "
+            + "case, spaces, hyphens and underscores are ignored.", SpellingsSetting.Read).In(OwnTable)
         .Set("dates", OneOf<DateOrder>().OrNull(DateOrder.DayFirst), o => o.Dates,
-            "How to read ambiguous dates such as 01/02/2024. null detects the order and rejects columns in which it is "
-            + "ambiguous.")
+            "The order of day and month in dates such as 01/02/2024. null detects the order from the data, and rejects a "
+            + "column if its dates fit both orders.")
             .In(OwnTable);
 
     private static readonly SettingSection<TableOptions> Format = new SettingSection<TableOptions>()
         .Set("delimiter", Delimiter, o => o.Delimiter, "The field delimiter; null detects it automatically.")
             .In(When("a text file", o => !HasEnding(o, ".xlsx", ".parquet")))
         .Set("decimal", DecimalMark, o => o.Decimal,
-            "The decimal separator. null detects it and rejects columns in which it is ambiguous.")
+            "The decimal separator. null detects the separator from the data, and rejects a column if its numbers are "
+            + "ambiguous.")
         .Set("header", Flag.OrNull(true), o => o.HasHeader,
             "Whether the first line contains column names; null detects this automatically. Without a header, the columns are "
             + "named c1, c2 and so on.")
@@ -91,9 +93,10 @@ internal static class CsvSettings
 
     private static readonly SettingSection<CsvOptions> Examples = new SettingSection<CsvOptions>()
         .List("categories", Categories, new CsvCategories("", []), o => o.Categories,
-            "Declares the levels of columns and their order, such as [{ column = species, values = [setosa, versicolor] }]. "
-            + "Other columns use the values in the file, in ordinal order. Declare the levels, including those of the label, "
-            + "if a node's file might not contain every level; otherwise the nodes' models differ.")
+            "The levels (possible values) of categorical columns, in order, such as [{ column = species, values = [setosa, "
+            + "versicolor] }]. A column that is not listed uses the values found in the file, sorted by character code. List "
+            + "a column, including the label, if a node's file might lack one of its levels; otherwise the nodes' models will "
+            + "not match.")
             .CountsAlways().In(OwnTable)
         .Then((_, o) => o with { Table = o.Table with { Categories = o.Categories.ToDictionary(declared => declared.Column, declared => declared.Values, StringComparer.Ordinal) } })
         .Set("standardise", Flag, o => o.Standardise,
@@ -116,8 +119,8 @@ internal static class CsvSettings
             (section, o) => o with { Files = section.Strings("files") },
             (o, _) => o.Files.Count == 0 ? [] : new() { ["files"] = Texts.Json(o.Files) },
             () => [new("files",
-                "For analyses and trees, an alternative to file: one file per site. Each site is named after its "
-                + "file.", "list of texts, or null", "null", [])])
+                "One data file per site, as an alternative to data.csv.file for analyses and model.kind = trees. Each site is "
+                + "named after its file.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate) & Source(DataSource.Csv))
         .Then((section, o) => o with { BaseDirectory = ConfigurationLoader.DirectoryOf(section.OriginOf(o.Files.Count > 0 ? "files" : "file")) })
         .With(Table, o => o.Table)

@@ -34,8 +34,8 @@ internal static class DataSettings
 
     private static readonly SettingSection<SyntheticOptions> Synthetic = new SettingSection<SyntheticOptions>()
         .Set("alpha", Number(0, 1000), o => o.Alpha,
-            "How much the sites' true models differ. As in the FedProx paper's generator, the difference shifts the scores of "
-            + "all classes equally, so the labels hardly change.")
+            "How much the sites' true models differ. This setting hardly changes the labels because, as in the FedProx paper's "
+            + "generator, it shifts the scores of all classes equally.")
             .CountsAlways().In(Unlike)
         .Set("beta", Number(0, 1000), o => o.Beta, "How much the sites' feature distributions differ.").CountsAlways().In(Unlike)
         .Set("iid", Flag, o => o.Iid,
@@ -44,17 +44,19 @@ internal static class DataSettings
         .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
         .Set("classes", Whole(2, ClassesMax), o => o.Classes, "The number of classes.").CountsAlways()
         .Set("examples-max", Whole(2, ExamplesPerCentreMax).OrNull(1000), o => o.ExamplesMax,
-            "The maximum number of examples per site, at least 2. null sets no limit; one site in a thousand then has over "
-            + "26,000 examples.")
+            "The maximum number of examples per site, at least 2. null sets no limit, in which case about one site in a "
+            + "thousand gets more than 26,000 examples.")
             .CountsAlways();
 
     private static readonly SettingSection<IdxOptions> Idx = new SettingSection<IdxOptions>()
         .Set("directory", TextOrNull, o => o.Directory,
-            "The directory that contains the IDX files. null looks for fashion-mnist in $FEDACTORS_DATA, then in data/ under "
-            + "the current directory and its parents. If the data set is not found, fedactors run and simulate download it.")
+            "The directory that contains the IDX files. null looks for a fashion-mnist folder in $FEDACTORS_DATA, then in "
+            + "data/ under the current directory and its parents. If the data set is not found, \"fedactors run\" and "
+            + "\"fedactors simulate\" download it.")
             .CountsNever()
         .Set("mirror", TextOrNull, o => o.Mirror,
-            "An http or https address to download from instead of the official one. The contents are verified in either case.")
+            "An HTTP or HTTPS address from which to download the data set instead of its official address. The downloaded "
+            + "files are verified in either case.")
             .CountsNever().In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate))
         .Set("classes", Wholes(0, 9), o => o.Classes,
             "The classes to keep, renumbered in this order, for example [0, 2, 6]. An empty list keeps all ten.")
@@ -64,8 +66,8 @@ internal static class DataSettings
                 $"found {o.Classes.Count} {(o.Classes.Count == 1 ? "class" : "classes")} ({o.Classes.Distinct().Count()} distinct); "
                 + "expected 2 or more distinct classes, or an empty list for all ten."))
         .Set("drawn-if-absent", Flag, o => o.DrawnIfAbsent,
-            "Whether to generate synthetic images of ten classes if the files are not found, so that a trial runs on any "
-            + "machine. If false, missing files are an error.")
+            "Whether to generate synthetic images in ten classes if the IDX files are not found, so that you can try a run on "
+            + "any machine. If false, missing files are an error.")
             .CountsNever()
         .Set("train-max", Whole(), o => o.TrainMax,
             "The maximum number of training images, taken from the start of the file; 0 uses all.")
@@ -83,7 +85,7 @@ internal static class DataSettings
             "The number of test examples per site.")
             .CountsAlways()
         .Set("noise", Number(0, 1e6), o => o.NoiseDeviation,
-            "The standard deviation of the noise on the targets. Its square is the lowest achievable loss.")
+            "The standard deviation of the noise added to the labels. The lowest achievable loss is the square of this value.")
             .CountsAlways();
 
     private static readonly SettingSection<BlobOptions> Blobs = new SettingSection<BlobOptions>()
@@ -108,7 +110,8 @@ internal static class DataSettings
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("source", OneOf<DataSource>(), o => o.Source,
             "Where the examples come from. csv, sql, pictures, text, idx: files or a database. synthetic, linear, blobs: "
-            + "generated data. none: no data. declared: for a seed node, when the nodes hold the data.")
+            + "generated data. none: no data. declared: the nodes hold the data, and the seed node's configuration only "
+            + "describes it.")
             .CountsAlways().In(Everywhere)
         .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "The number of sites that hold data.").CountsAlways()
             .In(Everywhere)
@@ -116,15 +119,15 @@ internal static class DataSettings
         .With(SqlSettings.Section, o => o, (_, v) => v)
         .With(RequestSettings.Section, o => o, (_, v) => v)
         .Section("declared", Declared, o => o.Declared,
-            "The shape of the sites' examples, for a seed node that has no data. The only metrics are then those that the "
-            + "nodes report.")
+            "The shape of the sites' examples, for a seed node that has no data. Such a seed node cannot evaluate the model, "
+            + "so all metrics come from the nodes.")
             .In(Source(DataSource.Declared))
         .Set("schema", SchemaSetting.Type, o => o.Schema,
-            "The schema with which all sites read their tables, for a seed node with source = declared. If null, the sites "
-            + "agree on a schema before the first round. Example: { label = outcome, classes = [no, yes], columns = [{ name "
-            + "= age, kind = number }, { name = ward, kind = category, values = [icu, surgery] }] }. The kinds are number, "
-            + "category, yes-no and date. If columns, or their mean and deviation, are omitted, the sites agree on them. "
-            + "\"fedactors data show FILE\" prints the schema of a table.")
+            "The schema that all sites use to read their tables, for a seed node with data.source = declared. If null, the "
+            + "sites agree on a schema before the first round. Example: { label = outcome, classes = [no, yes], columns = [{ "
+            + "name = age, kind = number }, { name = ward, kind = category, values = [icu, surgery] }] }. A column's kind "
+            + "is number, category, yes-no or date. If \"columns\", or a column's \"mean\" and \"deviation\", are omitted, "
+            + "they are derived from the sites' data. \"fedactors data show FILE\" prints the schema of a table.")
             .In(WithSchema)
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
             "Written to the store by seed nodes: the schema that the sites agreed on.")
@@ -145,7 +148,8 @@ internal static class DataSettings
             "An easy synthetic classification problem with one Gaussian blob per class.")
             .In(Source(DataSource.Blobs))
         .Section("none", None, o => o.None,
-            "For runs without data: the number of examples that each site reports, which is the weight of its synthetic update.")
+            "Settings for data.source = none: how many examples each site claims to have, which determines the weight of its "
+            + "synthetic update.")
             .In(Trainers & When("synthetic updates without examples", o => o is { DrawsUpdates: true, Data.Source: DataSource.None or DataSource.Declared }))
         .Then((section, o) =>
         {
@@ -185,8 +189,8 @@ internal static class ImageSettings
             + "[64, 64]."))
         .Set("grey", Flag, o => o.Grey, "Whether to convert images to one greyscale channel instead of red, green and blue.")
         .Set("classes", Texts, o => o.Classes,
-            "The classes to use, in order. An empty list uses all folders, sorted by name. In a cluster, the sites agree on "
-            + "the classes.")
+            "The classes to use, in order. An empty list uses all class folders, sorted by name. In a cluster, the sites agree "
+            + "on a common list of classes.")
         .List("spellings", CsvSettings.Spellings, new Spelling("", ""), o => o.Spellings,
             "Maps this site's folder names to the run's class names, for example { katze = cat }.", SpellingsSetting.Read)
         .Set("broken", OneOf<BrokenImages>(), o => o.Broken,
@@ -207,11 +211,11 @@ internal static class TextSettings
             "The number of characters between the starts of consecutive examples. Smaller values give more examples, with more "
             + "overlap.")
         .Set("characters", Text, o => o.Characters,
-            "Characters to recognise in addition to the 96 ASCII characters, such as \"äöüß\". This setting must be the same "
-            + "at all sites. All other characters share one class.")
+            "Characters to recognise in addition to the 96 ASCII characters, such as \"äöüß\". All other characters are "
+            + "treated as a single unknown character. This setting must be the same at all sites.")
         .Set("by", OneOf<TextOwner>(), o => o.By,
-            "How examples are assigned to sites with partition.kind = natural: by file, or by speaker for plays and chats in "
-            + "which each speech starts with a name.")
+            "How examples are assigned to sites with partition.kind = natural. file: one site per file. speaker: one site per "
+            + "speaker, for plays and chats in which each speech starts with the speaker's name.")
             .In(When("partition.kind", o => o.Partition.Kind, PartitionKind.Natural, PartitionKind.Continuous))
         .Set("encoding", TextOrNull, o => o.Encoding,
             "The text encoding, such as windows-1250. null detects UTF-8 and UTF-16, and otherwise assumes windows-1252.")

@@ -13,9 +13,9 @@ internal static class FederationSettings
 
     private static readonly SettingSection<ClientOptions> Clients = new SettingSection<ClientOptions>()
         .Set("heartbeat", RunSettings.WaitOrNone, o => o.HeartbeatInterval,
-            "The interval between heartbeats. It must be less than run.silence-max, or idle sites are considered lost. A "
-            + "longer interval delays failure detection, which takes 4 to 5 s at an interval of 1 s (see run.suspicion). A "
-            + "node keeps sending heartbeats while it trains. 0 sends only one heartbeat.")
+            "The interval between a node's heartbeats, which continue during training. The interval must be less than "
+            + "run.silence-max, or idle sites are considered lost. With an interval of 1 s, a failed site is detected in 4 to "
+            + "5 s (see run.suspicion); longer intervals delay detection. 0 sends one heartbeat and no more.")
             .CountsAlways().In(OverNetwork)
         .Set("retry-delay", RunSettings.Wait, o => o.RetryDelay,
             "The initial delay before a failed download, upload or offer is retried. It doubles with each retry.")
@@ -49,13 +49,13 @@ internal static class FederationSettings
         .With(StudySettings.Section, o => o, (_, v) => v)
         .Section("data", DataSettings.Section, o => o.Data, "The run's data.")
         .Section("partition", PartitionSettings.Section, o => o.Partition,
-            "How examples from the sources idx, csv, sql, pictures, text and blobs are partitioned among sites. The other "
-            + "sources are already partitioned.")
+            "How examples are divided among sites if data.source is idx, csv, sql, pictures, text or blobs. The other sources "
+            + "are already partitioned.")
             .In((Trainers & Source(DataSource.Idx, DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text, DataSource.Blobs)) | SeedsWithTable)
         .Section("model", ModelSettings.Section, o => o.Model, "The model to train.")
         .Section("trainer", TrainerSettings.Section, o => o.Trainer,
-            "The external process that trains models which FedActors does not train itself, such as model.kind = python, cnn, "
-            + "module or torchscript.")
+            "The external process that trains the model if FedActors does not train it directly, for example with model.kind = "
+            + "python, cnn, module or torchscript.")
             .CountsNever().In(Trainers)
         .Section("run", RunSettings.Section, o => o.Run, "How rounds are scheduled, and when the run ends.")
         .Section("strategy", StrategySettings.Section, o => o.Strategy, "How updates are combined into the next model.")
@@ -66,17 +66,17 @@ internal static class FederationSettings
             .In(TheRun)
         .Section("aggregation", AggregationSettings.Section, o => o.Run,
             "How a round's updates are combined, and whether the aggregator sees individual updates or only their sum. "
-            + "docs/PRIVACY.md describes the guarantees of encryption.")
+            + "docs/PRIVACY.md describes what aggregation.encryption guarantees.")
             .In(RunOrRegion)
         .Section("selection", SelectionSettings.Section, o => o.Run.Selection, (o, v) => o with { Run = o.Run with { Selection = v } },
-            "How sites are selected for each round. All methods except auto, uniform and poisson favour some sites and so bias "
-            + "the model towards their data; check the worst-performing site in the report. The selection state is stored in "
-            + "the journal and survives a failover.")
+            "How sites are selected for each round. Methods other than \"auto\", \"uniform\" and \"poisson\" favour some sites "
+            + "and so bias the model towards those sites' data; check the worst-performing site in the report. The selection "
+            + "state is stored in the journal and survives a failover.")
             .CountsWhen(o => o.Run.Selection != new Core.Selection.SelectionOptions())
             .In(TheRun)
         .Section("privacy", PrivacySettings.Section, o => o.Run.Privacy, (o, v) => o with { Run = o.Run with { Privacy = v } },
-            "Client-level differential privacy, which limits how much the models depend on whether any one site took part. "
-            + "docs/PRIVACY.md describes the guarantee and its limits.")
+            "Client-level differential privacy, which limits how much the trained models can reveal about any one site, "
+            + "including whether it took part. docs/PRIVACY.md describes the guarantee and its limits.")
             .In(RunOrRegion)
         .Section("clients", Clients, o => o.Clients, "Heartbeat and retry settings for the sites.")
         .Section("export", ExportSettings.Section, o => o.Export,
@@ -84,8 +84,8 @@ internal static class FederationSettings
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Region))
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,
-            "Written to the store by seed nodes: the highest node.policy.cell-min among the sites that contribute to sums of "
-            + "statistics or scores.")
+            "Written to the store by seed nodes: the highest disclosure threshold (node.policy.cell-min) among the sites whose "
+            + "statistics or scores are summed.")
             .CountsNever().In(Stored)
         .Set("threads", Whole(0, 1024), o => o.Threads,
             "The number of threads for training and evaluation; 0 uses one per core. It never affects results.")

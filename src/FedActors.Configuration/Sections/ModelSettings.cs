@@ -62,17 +62,16 @@ internal static class ModelSettings
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
-            "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, "
-            + "for tables), cnn and resnet18 (images), lstm (character-level text). Your own network (docs/TRAINERS.md): python, "
-            + "torchscript, module. An existing "
-            + "client of another framework (docs/FLOWER-AND-NVFLARE.md): flower, nvflare. none: a flat vector with synthetic "
-            + "updates, used with data.source = none.")
+            "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, for "
+            + "tables), cnn and resnet18 (images), lstm (character-level text). For your own network (docs/TRAINERS.md): "
+            + "python, torchscript, module. For existing Flower or NVFlare client code (docs/FLOWER-AND-NVFLARE.md): flower, "
+            + "nvflare. For runs with data.source = none: none, a flat vector with synthetic updates.")
             .CountsAlways().In(Everywhere)
         .With(TreeSettings.Section, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
-            "The Python training script (kind = python or nvflare), the app's pyproject.toml (flower), or the network saved by "
-            + "PyTorch (torchscript). Only nodes and single-process runs need it; seed nodes take the initial model from "
-            + "model.from.")
+            "The Python training script (for kind = python or nvflare), the Flower app's pyproject.toml (kind = flower), or "
+            + "the network saved by PyTorch (kind = torchscript). Only nodes and single-process runs need this file; seed "
+            + "nodes take the initial model from model.from.")
             .CountsNever()
             .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", FreeSection, o => o.Settings,
@@ -88,8 +87,9 @@ internal static class ModelSettings
             + "program.")
             .CountsNever().In(SiteCode & Model(ModelKind.Module))
         .Set("class", TextOrNull, o => o.Class,
-            "With kind = module, the module's class, a torch.nn.Module<Tensor, Tensor>. With kind = nvflare, the Python class "
-            + "or function that creates the initial model: \"model.Net\" or \"model.Net(classes=3)\".")
+            "With kind = module, the name of your class, which must derive from torch.nn.Module<Tensor, Tensor>. With kind = "
+            + "nvflare, the Python class or function that creates the initial model, such as \"model.Net\" or "
+            + "\"model.Net(classes=3)\".")
             .CountsNever().In(SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
         .Set("checkpoint", OwnFile, o => o.Checkpoint,
             "The initial model for kind = nvflare, as a .pt, .npy, .npz or .safetensors file.").CountsNever()
@@ -106,13 +106,15 @@ internal static class ModelSettings
             "The activation function after each hidden layer.")
             .CountsAlways().In(Model(ModelKind.Mlp))
         .Set("initialisation", OneOf<InitialisationKind>(), o => o.Initialisation,
-            "How the weights are initialised. auto uses zeros for models without hidden layers, and pytorch otherwise.")
+            "How the weights are initialised. \"auto\" selects \"zeros\" for models without hidden layers, and \"pytorch\" for "
+            + "all other models.")
             .CountsAlways()
             .In(Drawing & When("a built-in model without model.from", o => o.Model is { Design: not null, From: null }))
         .Set("normalisation", OneOf<Normalisation>(), o => o.Normalisation,
             "The normalisation between each hidden layer and its activation. batch: over the examples of a batch; the running "
-            + "statistics are sent with the model, or stay at the site with fedbn. layer: over the units of each example, "
-            + "which suits small or non-IID batches. group: like layer, but within each of model.groups groups of units.")
+            + "statistics are sent with the model, except that the fedbn strategy keeps them local to each site. layer: over "
+            + "the units of each example, which suits small or non-IID batches. group: like \"layer\", but separately for each "
+            + "group of units (see model.groups).")
             .In(Model(ModelKind.Mlp))
         .Set("groups", Whole(1, 1_000_000), o => o.Groups,
             "The number of groups for normalisation = group. It must divide the size of every hidden layer.")
@@ -126,9 +128,9 @@ internal static class ModelSettings
             .In(Model(ModelKind.None))
         .Set("from", From, o => o.From,
             "A safetensors file with the initial weights, such as the result of an earlier run; null initialises new weights. "
-            + "Tables are read with the file's schema unless data.schema is set. Only seed nodes need the file. With "
-            + "training.parameters, a node takes the frozen tensors from its own copy if it has one, and otherwise downloads "
-            + "them. With kind = trees, training adds trees to those in the file.")
+            + "Tables are read with the schema stored in this file, unless data.schema is set. Nodes do not need the file: "
+            + "with training.parameters, a node reads the frozen tensors from a local copy if it has one, and otherwise "
+            + "downloads them. With kind = trees, training adds trees to those in the file.")
             .In(Drawing);
 
     private static string? FlawOf(IReadOnlyList<string> layers)
@@ -162,15 +164,16 @@ internal static class TrainerSettings
             "This site's own arguments for the script. They are appended to model.arguments.")
             .In(Model(ModelKind.Python, ModelKind.Nvflare))
         .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
-            "The maximum number of examples that the script may report for a task (task.count). null uses the size of the "
-            + "site's data, or 1048575 if the script counts examples itself. A larger limit reduces the precision of sums.")
+            "The maximum number of examples that the script may report for a task (task.count). null uses the number of "
+            + "examples in the site's data, or 1048575 if the script counts its own examples. A larger limit reduces the "
+            + "precision with which updates are summed.")
             .In(ModelSettings.Script)
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax,
-            "If the trainer process neither completes a step nor responds for this long, it is terminated and its task is "
-            + "declined.")
+            "If the trainer process neither completes a step nor responds for this long, the process is terminated and the "
+            + "site declines the task.")
             .In(Process)
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,
-            "If the trainer process uses more memory than this, it is terminated and its task is declined. null uses three "
-            + "quarters of this machine's memory.")
+            "If the trainer process uses more memory than this, the process is terminated and the site declines the task. null "
+            + "sets the limit to three quarters of this machine's memory.")
             .In(Process);
 }

@@ -26,13 +26,12 @@ internal static class PrivacySettings
 
     private static readonly SettingSection<ClientPrivacy> Promise = new SettingSection<ClientPrivacy>()
         .Set("noise", OneOf<NoiseKind>(), o => o.Noise,
-            "The noise distribution. discrete-gaussian is sampled exactly. skellam requires mechanism = distributed and "
-            + "accountant = rdp. Its advantage is that the sites' shares of the noise add up to exactly the same kind of "
-            + "distribution, however small they are. Its drawback is that it is sampled in floating point, and so only "
-            + "approximately.")
+            "The noise distribution. discrete-gaussian: sampled exactly. skellam: the sites' shares of the noise, however "
+            + "small, add up to exactly a Skellam distribution, but the sampling uses floating point and is only approximate. "
+            + "skellam requires mechanism = distributed and accountant = rdp.")
         .Set("population", Text, o => o.Population,
-            "The name of the protected population. Runs in one store that use the same name share a privacy ledger and budget, "
-            + "so use one name for all runs on the same sites' data.")
+            "A name for the group of sites whose privacy is protected. Runs in one store that use the same name share a "
+            + "privacy ledger and budget, so use one name for all runs on the same sites' data.")
             .CountsAlways()
         .Set("population-size", Whole(1).OrNull(30), o => o.PopulationSize == 0 ? null : o.PopulationSize, (o, v) => o with { PopulationSize = v ?? 0 },
             "The number of sites in the population; null uses data.centres. Each site takes part in a round with probability "
@@ -43,15 +42,16 @@ internal static class PrivacySettings
             + "to this value.")
             .CountsAlways()
         .Set("noise-multiplier", Number(above: 0, max: 1e6).OrNull(1), o => o.NoiseMultiplier == 0 ? null : o.NoiseMultiplier, (o, v) => o with { NoiseMultiplier = v ?? 0 },
-            "The standard deviation of the noise, divided by the sensitivity to one site. null chooses the value that spends "
-            + "epsilon in exactly run.rounds rounds.")
+            "The standard deviation of the noise divided by the sensitivity, which is the most that one site can change the "
+            + "sum. null chooses the value that uses up the privacy.epsilon budget in exactly run.rounds rounds.")
             .CountsAlways()
         .Set("epsilon", Number(above: 0, max: 1e6), o => o.EpsilonMax,
-            "The population's total privacy budget at the given delta, across all runs. The run ends before any round that "
-            + "would exceed it.")
+            "The population's total privacy budget across all runs, at the configured privacy.delta. The run ends before any "
+            + "round that would exceed the budget.")
             .CountsAlways()
         .Set("delta", Number(above: 0, below: 1), o => o.Delta,
-            "The probability that the guarantee fails. It must be below 1 / population-size.").CountsAlways()
+            "The probability that the privacy guarantee does not hold. The value must be below 1 / "
+            + "population-size.").CountsAlways()
         .Set("accountant", OneOf<AccountantKind>(), o => o.Accountant,
             "The privacy accountant: pld (tight) or rdp (faster, but overestimates epsilon by a few per cent).")
             .CountsAlways()
@@ -64,9 +64,9 @@ internal static class PrivacySettings
         .Set("mechanism", OneOf<PrivacyMechanism>(), o => o?.Mechanism ?? PrivacyMechanism.None,
             (_, v) => v == PrivacyMechanism.None ? null : Usual with { Mechanism = v },
             "Who adds the noise. none: no differential privacy. central: the aggregator, which sees the updates, adds noise to "
-            + "their exact sum. distributed: each site adds a share of the noise and only sums are visible; this requires "
-            + "aggregation.encryption. With either mechanism all updates have equal weight, regardless of the number of "
-            + "examples.")
+            + "their exact sum. distributed: each site adds a share of the noise, and the aggregator sees only sums; this "
+            + "requires aggregation.encryption. With \"central\" or \"distributed\", all updates have equal weight, regardless "
+            + "of the number of examples.")
         .With(Promise, o => o ?? Usual, (o, v) => o is null ? null : v, when: o => o is not null)
             .In(TheRun & When("privacy.mechanism = central or distributed", o => o.Run.Privacy is not null));
 

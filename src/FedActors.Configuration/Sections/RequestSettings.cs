@@ -15,19 +15,20 @@ internal static class RequestSettings
             "The name of the data set that the run requests from each site; null selects each site's default data set.")
             .In(SentToSites.Strictly)
         .Set("label", TextOrNull, o => o.Request.Label, (o, v) => o with { Request = o.Request with { Label = v } },
-            "The column that the run predicts; null uses the table's own label. If the run predicts a different column, the "
-            + "table's own label is a feature only if data.columns lists it.")
+            "The column that the run predicts; null uses the label column configured for the table (data.csv.label). If the "
+            + "run predicts a different column, the table's label column is used as a feature only if data.columns lists it.")
             .In(Tables)
         .Set("regression", Flag.OrNull(true), o => o.Request.Regression, (o, v) => o with { Request = o.Request with { Regression = v } },
-            "Whether the label is numeric (regression) rather than a class. null uses the table's setting for the table's own "
-            + "label, and false for any other label.")
+            "Whether the label is numeric (regression) rather than a class. null uses data.csv.regression if the run predicts "
+            + "the table's configured label column, and means false for any other column.")
             .In(Tables)
         .Set("columns", Texts, o => o.Request.Columns, (o, v) => o with { Request = o.Request with { Columns = v } },
             "The columns that the run uses as features. An empty list uses all available columns.").In(Tables)
         .Set("ignored", Texts, o => o.Request.Ignored, (o, v) => o with { Request = o.Request with { Ignored = v } },
             "Columns that the run does not use as features. data.where can still refer to them.").In(Tables)
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },
-            "The fraction of rows held out for testing; null uses the table's own setting.").In((Split | SentToSites).Strictly)
+            "The fraction of rows held out for testing; null uses the test-share configured for the data source, such as "
+            + "data.csv.test-share.").In((Split | SentToSites).Strictly)
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
             "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. See docs/DATA-SETS.md for the "
             + "grammar.")
@@ -38,8 +39,8 @@ internal static class RequestSettings
             + "original split.")
             .CountsNever().In(Split)
         .Set("sent-defaults", Texts, o => o.SentDefaults,
-            "Written to the store: lists data.csv.regression and data.csv.test-share if the run file explicitly sets them to "
-            + "their defaults, so that those values are still sent to the sites.")
+            "Written to the store: records which of data.csv.regression and data.csv.test-share the run file explicitly sets "
+            + "to the default value, so that the value is still sent to the sites.")
             .CountsNever().In(Stored)
         .Then(Complete);
 

@@ -17,14 +17,14 @@ internal static class RuleSettings
 
     private static readonly SettingSection<TrimmedMean> Trimmed = new SettingSection<TrimmedMean>()
         .Set("trim", Number(above: 0, below: 0.5), o => o.Trim,
-            "The fraction of each parameter's values that is discarded at each end of the sorted list, above 0 and below 0.5. "
-            + "The rule tolerates the same fraction of attackers.")
+            "The fraction of the highest values, and of the lowest values, that is discarded for each parameter before "
+            + "averaging: above 0 and below 0.5. The rule tolerates up to this fraction of attackers.")
             .CountsAlways();
 
     private static readonly SettingSection<Krum> OneKrum = new SettingSection<Krum>()
         .Set("attackers", Attackers, o => o.Attackers,
-            "The number of attackers per round, f, that the rule tolerates. It needs 2f + 3 updates. null uses a fifth of the "
-            + "cohort, or fewer if the cohort is too small for that.", usual: "null")
+            "The number of attackers per round, f, that the rule tolerates. A round needs at least 2f + 3 updates. null uses a "
+            + "fifth of run.cohort, or fewer if the cohort is too small for that.", usual: "null")
             .CountsAlways();
 
     private static readonly SettingSection<MultiKrum> Several = new SettingSection<MultiKrum>()
@@ -32,14 +32,14 @@ internal static class RuleSettings
             "The number of attackers per round, f, that the rule tolerates, as for krum.", usual: "null")
             .CountsAlways()
         .Set("chosen", Attackers.OrNull(1), o => o.Chosen,
-            "The number of updates that are averaged, at most updates - f - 2; null uses that maximum. Averaging fewer updates "
-            + "is more robust but slows down learning.")
+            "The number of updates that are averaged, at most n - f - 2 for n updates and f attackers; null uses that maximum. "
+            + "Averaging fewer updates is more robust but slows down learning.")
             .CountsAlways();
 
     private static readonly SettingSection<Bulyan> OneBulyan = new SettingSection<Bulyan>()
         .Set("attackers", Attackers, o => o.Attackers,
-            "The number of attackers per round, f, that the rule tolerates. It needs 4f + 3 updates. Unlike krum, it also "
-            + "limits how far any single parameter can be moved.", usual: "null")
+            "The number of attackers per round, f, that the rule tolerates. A round needs at least 4f + 3 updates. Unlike "
+            + "krum, this rule also limits how far attackers can move any single parameter.", usual: "null")
             .CountsAlways();
 
     private static readonly SettingSection<GeometricMedian> Geometric = new SettingSection<GeometricMedian>()
@@ -53,8 +53,8 @@ internal static class RuleSettings
 
     private static readonly SettingSection<CenteredClipping> Centered = new SettingSection<CenteredClipping>()
         .Set("radius", Norm, o => o.Radius,
-            "The maximum distance of an update from the previous round's result; larger differences are clipped. null uses the "
-            + "median distance.")
+            "The maximum distance between an update and the previous round's combined update; an update that is further away "
+            + "is clipped to this distance. null uses the median distance of the round's updates.")
             .CountsAlways()
         .Set("iterations", Whole(1, 1000), o => o.Iterations,
             "The number of clipping iterations per round. With more iterations, the result adapts to the updates more quickly.")
@@ -71,11 +71,11 @@ internal static class RuleSettings
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .Set("rule", OneOf<RuleKind>(), o => Enum.GetValues<RuleKind>().First(kind => Kebab(kind) == (o.Rule?.Name ?? "mean")), (o, v) => o with { Rule = Usual(v, o.QuorumMax) },
-            "How updates are combined. mean is exact and handles any number of updates. The other rules are robust against "
+            "How updates are combined. \"mean\" is exact and handles any number of updates. The other rules are robust against "
             + "malicious or faulty sites: median, trimmed-mean, krum, multi-krum, bulyan, geometric-median, centered-clipping, "
-            + "norm-clipping. With a robust rule all sites have equal weight, and a round's updates are kept until it closes, "
-            + "on disk if they are large. Robust rules cannot be combined with encryption, privacy.mechanism or late = carry. "
-            + "With run.mode = fedbuff, a fast site may contribute several updates to one version.")
+            + "norm-clipping. A robust rule gives all sites equal weight and keeps every update until the round closes, on "
+            + "disk if the updates are large. Robust rules cannot be combined with aggregation.encryption, privacy.mechanism "
+            + "or run.late = carry. With run.mode = fedbuff, a fast site may contribute several updates to one model version.")
         .Rule(RuleKind.TrimmedMean, Trimmed)
         .Rule(RuleKind.Krum, OneKrum)
         .Rule(RuleKind.MultiKrum, Several)

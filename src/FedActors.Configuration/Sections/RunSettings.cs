@@ -29,26 +29,27 @@ internal static class RunSettings
 
     private static readonly SettingSection<AdaptiveDeadlineOptions> AdaptiveDeadline = new SettingSection<AdaptiveDeadlineOptions>()
         .Set("enabled", Flag, o => o.Enabled,
-            "Whether the deadline adapts. Real runs then depend on the sites' timing and are no longer bit-reproducible.")
+            "Whether the deadline adapts. If true, runs outside the simulator depend on the sites' timing and are not "
+            + "bit-reproducible.")
             .CountsAlways()
         .Set("percentile", Number(above: 0, max: 1), o => o.Percentile,
-            "The percentile of recent update times from which the deadline is computed, as a fraction. Lower values exclude "
-            + "more slow sites.")
+            "The percentile of the sites' recent response times on which the deadline is based, as a fraction (0.9 is the 90th "
+            + "percentile). Lower values exclude more slow sites.")
             .CountsAlways().In(Adaptive)
         .Set("factor", Number(1, 1000), o => o.Factor,
-            "The deadline as a multiple of the update time at the chosen percentile. The margin allows for variation between "
-            + "rounds.")
+            "The factor by which the response time at the chosen percentile is multiplied to give the deadline. Values above 1 "
+            + "allow for variation between rounds.")
             .CountsAlways().In(Adaptive)
         .Set("at-least", Wait, o => o.AtLeast, "The minimum deadline, however fast the sites are.").CountsAlways().In(Adaptive)
         .Set("window", Whole(1, 1_000_000), o => o.Window,
-            "The number of recent updates to consider. Smaller windows adapt sooner. run.deadline applies until ten updates "
-            + "have been observed.")
+            "The number of recent updates whose response times determine the deadline. With a smaller window, the deadline "
+            + "adapts sooner. run.deadline applies until ten updates have been observed.")
             .CountsAlways().In(Adaptive);
 
     private static readonly SettingSection<TaskSizingOptions> TaskSizing = new SettingSection<TaskSizingOptions>()
         .Set("enabled", Flag, o => o.Enabled,
-            "Whether task sizes adapt to observed training times. Real runs are then no longer bit-reproducible. Round records "
-            + "list the sites that received smaller tasks.")
+            "Whether task sizes adapt to observed training times. If true, runs outside the simulator are not "
+            + "bit-reproducible. Each round's record lists the sites that received smaller tasks.")
             .CountsAlways()
         .Set("target", Number(above: 0, max: 1), o => o.Target,
             "The fraction of the deadline that a task should take. The remainder allows for variation between rounds.")
@@ -59,12 +60,13 @@ internal static class RunSettings
 
     private static readonly SettingSection<SuspicionOptions> Suspicion = new SettingSection<SuspicionOptions>()
         .Set("phi-max", Number(0, 1000), o => o.PhiMax,
-            "The threshold of the phi accrual failure detector. 8 gives one false alarm in 10^8 heartbeats. Lower values "
-            + "detect failures sooner, with more false alarms. 0 disables the detector, so that only silence-max applies.")
+            "The threshold of the phi accrual failure detector. A threshold of 8 corresponds to one false alarm in 10^8 "
+            + "heartbeats. Lower values detect failures sooner, with more false alarms. 0 disables the detector, so that only "
+            + "run.silence-max applies.")
             .CountsAlways()
         .Set("pause-min", Wait, o => o.PauseMin,
-            "The extra delay between heartbeats that is always tolerated. With a heartbeat of 1 s, a failed site is detected "
-            + "after 4 to 5 s.")
+            "How late a heartbeat may always be without the site being considered lost. With the default value and "
+            + "clients.heartbeat = 1 s, a failed site is detected after 4 to 5 s.")
             .CountsAlways();
 
     public static RunOptions Defaults { get; } = new() { RunId = "quickstart", Seed = 1, RoundsMax = 20, CohortSize = 10, Receipts = ReceiptDemand.Accepted };
@@ -72,36 +74,36 @@ internal static class RunSettings
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .With(VersionSettings.Mode, o => o.Versions).In(TheRun)
         .Set("rounds", Whole(0), o => o.IsEvaluation ? 0 : o.RoundsMax, (o, v) => o with { RoundsMax = v },
-            "The number of committed rounds after which the run stops. The default for tables is 200, unless the run uses "
-            + "differential privacy. A finished run can be extended later. 0 skips training and evaluates the model in "
-            + "model.from at every site.")
+            "The number of committed rounds after which the run stops. The default for tabular data is 200, unless the run "
+            + "uses differential privacy. A finished run can be extended later. With rounds = 0, the run does not train and "
+            + "only evaluates the model.from file at every site.")
             .CountsWhen(o => o.IsEvaluation)
             .In(TheRun)
         .Set("cohort", Whole(1, Roster.PopulationMax), o => o.CohortSize,
-            "The number of updates per round; the round closes as soon as it has them. It must not exceed the number of sites. "
-            + "In a region, the default is all of the region's sites.")
+            "The number of updates per round; the round closes as soon as this many have arrived. The value must not exceed "
+            + "the number of sites. In a region, the default is the number of sites in the region.")
             .CountsAlways().In(RunOrRegion)
         .Set("over-selection", Number(1, 100), o => o.OverSelection,
             "The number of sites selected per required update. For example, 1.3 selects 13 sites for a cohort of 10, so that "
-            + "the three slowest do not delay the round; their work is discarded. Real runs then depend on timing and are no "
-            + "longer bit-reproducible.")
+            + "the three slowest do not delay the round; their work is discarded. With a value above 1, runs outside the "
+            + "simulator depend on timing and are not bit-reproducible.")
             .CountsAlways().In(RunOrRegion)
         .Set("uploads-min", Whole(1, Roster.PopulationMax), o => o.UploadsMin,
-            "The quorum: a round with fewer updates is retried instead of committed. It must not exceed the cohort. If "
-            + "omitted, it is raised to the minimum that a robust rule (aggregation.rule) needs, and to two in a region.")
+            "The quorum: a round with fewer updates is retried instead of committed. The value must not exceed run.cohort. The "
+            + "default is raised to the minimum that a robust aggregation.rule needs, and to at least 2 in a region.")
             .CountsAlways().In(RunOrRegion)
         .Set("deadline", Wait, o => o.Deadline,
-            "How long a round waits for slow sites. After the deadline, it closes with the updates received, provided that "
-            + "they reach the quorum.")
+            "How long a round waits for slow sites. After the deadline, the round closes with the updates received, provided "
+            + "that there are at least run.uploads-min of them.")
             .CountsAlways().In(RunOrRegion)
         .Section("adaptive-deadline", AdaptiveDeadline, o => o.AdaptiveDeadline,
-            "Derives the deadline from recent update times, so that a failed site delays a round by seconds instead of by "
-            + "run.deadline. run.deadline remains the upper limit.")
+            "Derives the deadline from the sites' recent response times, so that a failed site delays a round by seconds "
+            + "instead of by the full run.deadline, which remains the upper limit.")
             .In(RunOrRegion)
         .Section("task-sizing", TaskSizing, o => o.TaskSizing,
-            "Gives fewer optimiser steps to sites that would miss the deadline, based on their training times and network "
-            + "speed, and smaller batches if a single step takes too long. A site that runs out of time sends its partial "
-            + "result, so slow sites still contribute.")
+            "Assigns fewer optimiser steps to a site that would miss the deadline, judging by its training times and network "
+            + "speed. If a single step takes too long, the batch size is also reduced. A site that runs out of time sends its "
+            + "partial result, so slow sites still contribute.")
             .In(RunOrRegion)
         .Set("late", OneOf<LateUpdatePolicy>(), o => o.Late,
             "How to handle updates that arrive after their round has closed. refuse: the slow site's task is cancelled. carry: "
@@ -111,10 +113,11 @@ internal static class RunSettings
             "With late = carry, the maximum number of rounds by which an update may be late.")
             .CountsAlways().In(TheRun & When("run.late", o => o.Run.Late, LateUpdatePolicy.Carry))
         .Set("receipts", OneOf<ReceiptDemand>(), o => o.Receipts,
-            "Whether updates have receipts, which the site signs and the aggregator countersigns. off: no receipts. accepted: "
-            + "nodes sign receipts, and these are kept. required: as for accepted, but updates without a receipt are refused. "
-            + "A single-process run creates receipts only with required; a simulation never does. The default for model.kind = "
-            + "trees is off, because each of its many rounds would leave a file at every site.")
+            "Whether each update has a receipt, which the site signs and the aggregator countersigns. off: no receipts. "
+            + "accepted: receipts are signed and kept, but an update without one still counts. required: an update without a "
+            + "receipt is refused. A single-process run creates receipts only with receipts = required; a simulation never "
+            + "creates them. With model.kind = trees the default is \"off\", because such runs have many rounds and each would "
+            + "leave a file at every site.")
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region))
         .Set("attempts-max", Whole(1, 1000), o => o.AttemptsMax,
@@ -136,8 +139,8 @@ internal static class RunSettings
             + "unusually late.")
             .In(OverNetwork & When("run.silence-max above 0", o => o.Run.SilenceMax > TimeSpan.Zero))
         .Set("reconvene-max", WaitOrNone, o => o.ReconveneMax,
-            "How long to wait for the previous round's cohort after a failover or restart, so that its finished updates can be "
-            + "used. 0 s starts with the sites that reconnect first.")
+            "How long to wait after a failover or restart for the previous round's sites to reconnect, so that updates they "
+            + "have already computed can be used. 0 starts the round with whichever sites reconnect first.")
             .CountsAlways().In(RunOrRegion & When("run.mode = rounds", o => o.Run.Versions is null))
         .Set("reconnect-grace", WaitOrNone, o => o.ReconnectGrace,
             "How long a disconnected site keeps its place in the round; 0 removes it immediately.").CountsAlways()
@@ -153,22 +156,23 @@ internal static class RunSettings
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),
             (o, _) => o.Sites.Count == 0 ? [] : new() { ["sites"] = Texts.Json(o.Sites) },
             () => [new("sites",
-                "The sites that take part in an analysis or tree run, by kit name. The run waits for all of them and accepts "
-                + "no others. If this is not set, the run waits for members-min sites. If neither is set, \"fedactors start\" "
-                + "uses all sites known to the seed node.", "list of texts, or null", "null", [])])
+                "The sites that take part in an analysis or a run with model.kind = trees, listed by the names of their kits. "
+                + "The run waits for all of these sites and accepts no others. Without this list, the run waits for the number "
+                + "of sites given by run.members-min. If neither is set, \"fedactors start\" uses all sites known to the seed "
+                + "node.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses or model.kind = trees",
                 o => o.Study is not null))
         .Set("target-accuracy", Number(above: 0, max: 1).OrNull(1), o => o.TargetAccuracy,
             "Stops the run when the test accuracy reaches this value, in (0, 1]; null sets no target.").CountsNever().In(TheRun)
         .Set("target-loss", Number(0).OrNull(0), o => o.TargetLoss,
-            "Stops the run when the test loss falls to this value; null sets no target. Without test examples, the run uses "
-            + "the unweighted median of the losses that sites report with training.evaluate-first, so a minority of sites "
-            + "cannot end the run with false reports.")
+            "Stops the run when the test loss falls to this value; null sets no target. If the run has no test examples, it "
+            + "uses the unweighted median of the losses that the sites report (see training.evaluate-first), so that a "
+            + "minority of sites cannot end the run by reporting false losses.")
             .CountsNever().In(TheRun)
         .Set("time-budget", Duration(Millisecond, TimeSpan.FromDays(3650)).OrNull(default), o => o.TimeBudget,
-            "Stops the run this long after its first round started; null sets no limit. An open round is finished, but a "
-            + "failed round is not retried, and the run stops waiting for sites. The clock keeps running across restarts of "
-            + "the aggregator.")
+            "Stops the run this long after its first round started; null sets no limit. When the time is up, a round in "
+            + "progress is completed, but the run no longer retries failed rounds or waits for sites to become available. The "
+            + "clock keeps running across restarts of the aggregator.")
             .CountsNever().In(TheRun)
         .Set("best-by", BestByName, o => o.BestMetric ?? o.BestBy?.Name(), WithBestBy,
             "The test metric that selects the best committed model: loss, accuracy, auc, precision, recall, f1, "
@@ -177,18 +181,19 @@ internal static class RunSettings
             + "median of the sites' test results. null keeps the last model.")
             .CountsNever().In(TheRun)
         .Set("best-direction", OneOf<MetricDirection>().OrNull(MetricDirection.Max), o => o.BestDirection,
-            "Whether the highest (max) or lowest (min) value of best-by is best. Required for a script's own metric, but not "
-            + "for the built-in metrics, dice, micro-f1 or perplexity.")
+            "Whether the highest (max) or lowest (min) value of the run.best-by metric is best. Required for a metric that a "
+            + "script reports, unless the metric is named \"dice\", \"micro-f1\" or \"perplexity\". Not needed for built-in "
+            + "metrics.")
             .CountsNever().In(TheRun)
         .Set("target", Number().OrNull(0), o => o.Target,
-            "With best-by, stops the run when the best model reaches this value or a better one; null sets no target.")
+            "Stops the run when the run.best-by metric reaches this value or a better one; null sets no target.")
             .CountsNever().In(TheRun)
         .Set("patience", Whole(0), o => o.Patience,
-            "With best-by, stops the run after this many rounds without improvement; 0 disables early stopping.")
+            "Stops the run after this many rounds without an improvement in the run.best-by metric; 0 disables early stopping.")
             .CountsNever().In(TheRun)
         .Set("update-value-max", Number(above: 0, max: 1e12), o => o.UpdateValueMax,
-            "The maximum absolute change of any parameter in an update. An update that exceeds it is refused. It also "
-            + "determines the fixed-point precision of sums: lower values are more precise.")
+            "The maximum absolute change of any parameter in an update; an update with a larger change is refused. This limit "
+            + "also determines the fixed-point precision with which updates are summed: a lower limit gives more precise sums.")
             .CountsAlways().In(RunOrRegion)
         .Set("examples-max", Long(1, (1L << 29) - 1), o => o.ExamplesMax,
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many.")
@@ -223,40 +228,43 @@ internal static class VersionSettings
 
     private static readonly SettingSection<StalenessDiscount> Hinge = new SettingSection<StalenessDiscount>()
         .Set("slope", Number(above: 0, max: 1e6), o => o.HingeSlope,
-            "The slope of the hinge discount. An update's weight is 1 / (slope x versions + 1), where versions is the amount "
-            + "by which its staleness exceeds the delay setting.")
+            "The slope for staleness = hinge. An update that is n versions staler than hinge.delay has the weight 1 / (slope * "
+            + "n + 1).")
             .CountsAlways()
         .Set("delay", Whole(0, 1000), o => o.HingeDelay,
-            "With hinge, the staleness in versions up to which an update keeps its full weight.")
+            "With staleness = hinge, the number of model versions by which an update may lag and still keep its full weight.")
             .CountsAlways();
 
     private static readonly SettingSection<StalenessDiscount> Discount = new SettingSection<StalenessDiscount>()
         .Set("staleness", OneOf<StalenessFunction>(), o => o.Function,
-            "How an update is discounted if it started from an older version: constant (no discount), polynomial ((1 + "
-            + "versions)^-exponent) or hinge.")
+            "How the weight of an update is reduced if it was trained on a model that is n versions old. constant: no "
+            + "reduction. polynomial: the weight is (1 + n)^-exponent. hinge: full weight up to hinge.delay versions, then "
+            + "decreasing.")
             .CountsAlways()
         .Set("exponent", Number(above: 0, max: 100), o => o.Exponent,
-            "The exponent of the polynomial discount. Higher values give stale updates less weight.")
+            "The exponent for staleness = polynomial. Higher values give stale updates less weight.")
             .CountsAlways().In(Staleness(StalenessFunction.Polynomial))
         .Section("hinge", Hinge, o => o, (_, v) => v).In(Staleness(StalenessFunction.Hinge));
 
     private static readonly SettingSection<VersionOptions> Any = new SettingSection<VersionOptions>()
         .With(Discount, o => o.Discount)
         .Set("staleness-max", Whole(1, 1000), o => o.StalenessMax,
-            "The maximum staleness in versions. Older updates are refused, and the sites that sent them restart training. If "
-            + "the limit is too low, slow sites never contribute.")
+            "The maximum number of model versions by which an update may lag. Older updates are refused, and the sites that "
+            + "sent them restart training. If the limit is too low, slow sites never contribute.")
             .CountsAlways();
 
     private static readonly SettingSection<VersionOptions> Fedbuff = new SettingSection<VersionOptions>()
         .Set("buffer", Whole(1, 1 << 20), o => o.BufferSize,
-            "The number of updates per version, at most the number of sites. Larger buffers give steadier learning but staler "
-            + "updates. With aggregation.encryption, it is also the number of updates in each masked sum.")
+            "The number of updates combined into each new model version, at most the number of sites. Larger buffers give "
+            + "steadier learning but staler updates. With aggregation.encryption, this is also the number of updates in each "
+            + "masked sum.")
             .CountsAlways()
         .With(Any, o => o, (_, v) => v);
 
     private static readonly SettingSection<VersionOptions> Fedasync = new SettingSection<VersionOptions>()
         .Set("alpha", Number(above: 0, max: 1), o => o.MixingRate,
-            "The weight of a site's model in the next version, in (0, 1]. Higher values learn faster but oscillate more.")
+            "The weight with which a site's model is mixed into the global model, in (0, 1]. Higher values make training "
+            + "faster but less stable.")
             .CountsAlways()
         .With(Any, o => o, (_, v) => v);
 
@@ -267,13 +275,14 @@ internal static class VersionSettings
         .Set("mode", OneOf<RunMode>(),
             o => o is null ? RunMode.Rounds : o.Mixes ? RunMode.Fedasync : RunMode.Fedbuff,
             (_, v) => v switch { RunMode.Fedbuff => FedbuffDefaults, RunMode.Fedasync => FedasyncDefaults, _ => null },
-            "rounds: synchronous rounds, each of which waits for its cohort. fedbuff: asynchronous; each full buffer of "
-            + "updates creates a new model version, whichever versions the updates started from. fedasync: asynchronous; every "
-            + "update creates a version. In the asynchronous modes, cohort is the number of sites that train at a time, rounds "
-            + "is the number of versions, and deadline is how long a buffer waits to fill (more sites are then selected if the "
-            + "quorum is missing). Real asynchronous runs are not bit-reproducible. Neither mode supports privacy.mechanism, "
-            + "task-sizing, adaptive deadlines, late = carry, or strategies that send more than a model. fedasync also does "
-            + "not support aggregation.encryption or robust rules, which need several updates at a time.")
+            "How training is scheduled. rounds: synchronous rounds, each of which waits for its cohort. fedbuff: asynchronous; "
+            + "a new model version is created whenever a buffer of updates is full. fedasync: asynchronous; every update "
+            + "creates a version. In the asynchronous modes, run.cohort is the number of sites that train at a time, "
+            + "run.rounds is the number of versions, and run.deadline is how long to wait for a buffer to fill; if it then "
+            + "holds too few updates, more sites are selected. Outside the simulator, asynchronous runs are not "
+            + "bit-reproducible. They do not support privacy.mechanism, run.task-sizing, run.adaptive-deadline, run.late = "
+            + "carry, or strategies that send extra data with the model. In addition, fedasync does not support "
+            + "aggregation.encryption or robust rules, which need several updates at a time.")
         .Section("fedbuff", Fedbuff, o => o is { Mixes: false } ? o : FedbuffDefaults, (o, v) => o is { Mixes: false } ? v : o).CountsWhen(o => o is { Mixes: false })
             .In(When("run.mode = fedbuff", o => o.Run.Versions is { Mixes: false }))
         .Section("fedasync", Fedasync, o => o is { Mixes: true } ? o : FedasyncDefaults, (o, v) => o is { Mixes: true } ? v : o).CountsWhen(o => o is { Mixes: true })

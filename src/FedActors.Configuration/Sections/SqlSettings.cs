@@ -23,17 +23,19 @@ internal static class SqlSettings
 
     private static readonly SettingSection<SqlOptions> Query = new SettingSection<SqlOptions>()
         .Set("driver", OneOf<SqlDriver>().OrNull(SqlDriver.Postgresql), o => o.Driver,
-            "The kind of database; required with source = sql. host uses a DbDataSource from the services of the program that "
-            + "hosts the node.")
+            "The kind of database; required with data.source = sql. With driver = host, the node uses a DbDataSource that is "
+            + "registered as a service by the .NET application that hosts the node.")
         .Set("connection", Private, o => o.Connection,
-            "The driver's connection string, a postgresql:// address, or the path of a SQLite file. Use ${NAME} to take it "
-            + "from the environment. It is never stored, logged or sent.")
+            "The driver's connection string, a postgresql:// address, or the path of a SQLite file. Use ${NAME} to read the "
+            + "value from an environment variable. The value is never stored, logged or sent.")
             .CountsNever()
         .Set("connection-file", Private, o => o.ConnectionFile,
-            "A file that contains the connection string, as an alternative to connection. It is read again for each run.")
+            "A file that contains the connection string, as an alternative to data.sql.connection. The file is read again for "
+            + "each run.")
             .CountsNever()
         .Set("service", TextOrNull, o => o.Service,
-            "With driver = host, the service key of the DbDataSource; null selects the one without a key.")
+            "With driver = host, the service key under which the DbDataSource is registered; null selects the DbDataSource "
+            + "that is registered without a key.")
             .CountsNever()
         .Set("query", TextOrNull, o => o.Query,
             "The SELECT statement that returns the table; required with source = sql. It is executed once per run.")
@@ -80,8 +82,8 @@ internal static class SqlSettings
         (string Name, string Problem)? flaw = data.Sql switch
         {
             { Driver: null } => ("driver", "found nothing; expected postgresql, sqlite, odbc or host."),
-            { Driver: SqlDriver.Host } when given.Length > 0 => (given[0], "driver = host connects through the program's "
-                + "DbDataSource; remove this setting."),
+            { Driver: SqlDriver.Host } when given.Length > 0 => (given[0], "this setting does not apply to driver = host, "
+                + "which connects through the hosting application's DbDataSource; remove it."),
             { Driver: not SqlDriver.Host, Service: not null } => ("service",
                 "this setting applies only to driver = host; remove it."),
             _ => given.Length > 1 ? (given[1], $"{given[0]} is also set; remove one of the two.") : null,
