@@ -13,8 +13,8 @@ internal static class SeedLimitSettings
             "The maximum number of nodes that join the Akka.NET cluster. Further nodes take part in rounds as non-member nodes "
             + "(guests). 0 admits no node as a member.")
         .Set("runs-max", Whole(1, 1000), o => o.RunsMax,
-            "The maximum number of concurrent runs: the current run of the queue plus those started with `fedactors start "
-            + "--now`. Further runs are refused.")
+            "The maximum number of concurrent runs, counting the active run from the queue and all runs started with "
+            + "`fedactors start --now`. Further runs are refused.")
         .Set("watchers", Whole(1, 1000), o => o.WatchersMax,
             "The maximum number of standby seed nodes that monitor this seed node while it is the leader.")
         .Set("handshake-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.HandshakeTimeout,
@@ -31,10 +31,11 @@ internal static class SeedLimitSettings
         .Set("body", SmallSize(1024, 1 << 20), o => o.BodyBytesMax,
             "The maximum size of a request body other than an update, such as an operator's request.")
         .Set("bytes-per-second-min", SmallSize(1, 1_000_000_000), o => o.BytesPerSecondMin,
-            "The minimum transfer rate of request and response bodies, per second. Slower transfers are aborted, so that a "
-            + "peer cannot hold a connection indefinitely. The received part of an update is kept.")
+            "The minimum transfer rate of request and response bodies, in bytes per second. Slower transfers are aborted, so "
+            + "that a peer cannot hold a connection indefinitely. If an upload is aborted, the part already received is kept.")
         .Set("slow-grace", Duration(Seconds(2), Seconds(3600)), o => o.SlowGrace,
-            "How long a transfer may stay below bytes-per-second-min, which allows for brief stalls.")
+            "How long a transfer may stay slower than seed-node.limits.bytes-per-second-min before it is aborted. This allows "
+            + "for brief stalls.")
         .Set("streams", Whole(1, 1000), o => o.StreamsMax, "The maximum number of concurrent requests on one HTTP/2 connection.")
         .Set("stream-window", SmallSize(65535, int.MaxValue), o => o.StreamWindowBytes,
             "The HTTP/2 flow-control window of one request. Throughput is limited to the window divided by the round-trip "
@@ -58,7 +59,7 @@ internal static class SeedLimitSettings
         .Set("uploads", Whole(1, 1000), o => o.UploadsPerIdentityMax,
             "The maximum number of concurrent uploads per certificate.")
         .Set("update", Size(64 << 10, 1L << 42), o => o.UploadBytesMax,
-            "The maximum size of an update. A model with d parameters needs slightly more than 4 d bytes.")
+            "The maximum size of an update. An update needs slightly more than 4 bytes per model parameter.")
         .Set("chunk", Size(64 << 10, 1L << 42), o => o.ChunkBytesMax,
             "The maximum size of one upload request. Smaller chunks lose less data when a connection breaks, but each needs a "
             + "round trip.")
@@ -70,8 +71,9 @@ internal static class SeedLimitSettings
         .Set("updates-per-node", Whole(1, 100), o => o.UpdatesPerClientMax,
             "The maximum number of pending updates per node. The oldest is discarded first.")
         .Set("memory-update", SmallSize(0, 16 << 20), o => o.MemoryUpdateBytesMax,
-            "Updates up to this size are buffered in memory, which is much faster than on disk. If the seed node fails, the "
-            + "node resends such an update. For answers to analysis and tree queries, the limit is at least 1 MiB.")
+            "Updates up to this size are buffered in memory, which is much faster than writing them to disk. If the seed node "
+            + "fails, nodes resend the buffered updates. Answers to analysis and tree queries are buffered up to this size or "
+            + "1 MiB, whichever is larger.")
         .Set("memory-updates", Size(0, 1L << 39), o => o.MemoryUpdatesBytesMax,
             "The maximum memory for all pending updates. Further updates are written to disk.")
         .Set("enclosed", SmallSize(0, ServerLimits.EnclosedBytesTop), o => o.EnclosedBytesMax,
@@ -86,7 +88,8 @@ internal static class SeedLimitSettings
         .Set("session-queue", Whole(4, 1_000_000), o => o.SessionQueueMax,
             "The maximum number of messages queued for a node that is not reading from its connection. If the queue overflows, "
             + "the session is closed.")
-        .Set("fragments", Whole(1, 65536), o => o.FragmentsMax, "The maximum number of empty fragments in one message.")
+        .Set("fragments", Whole(1, 65536), o => o.FragmentsMax, "The maximum number of empty WebSocket frames in one message "
+            + "from a node.")
         .Set("messages-per-second", Whole(1, 1_000_000), o => o.MessagesPerSecond,
             "The maximum sustained message rate per session. A faster session is throttled.")
         .Set("messages-burst", Whole(1, 2_000_000), o => o.MessagesBurst, "The maximum burst of messages per session.")
@@ -94,8 +97,8 @@ internal static class SeedLimitSettings
             "The approximate limit on heartbeats per second from all nodes together. If the limit would be exceeded, each node "
             + "is given a longer heartbeat interval, so failures are detected later.")
         .Set("pings-per-second", Whole(1, 1_000_000), o => o.PingsPerSecond,
-            "The approximate limit on pings per second from all nodes to this seed node. With at most this many nodes, each "
-            + "node pings once per second. With more nodes, each pings less often, so a hung seed node is detected later.")
+            "The approximate limit on pings per second from all nodes to this seed node. Each node pings once per second "
+            + "unless that would exceed the limit. In that case nodes ping less often, so a hung seed node is detected later.")
         .Set("mailbox-patience", Duration(Seconds(0.1), Seconds(3600)), o => o.MailboxPatience,
             "How long a message waits for an overloaded aggregator before the sending node is asked to reconnect later.")
         .Set("registrations", Whole(1, 1000), o => o.RegistrationsMax,

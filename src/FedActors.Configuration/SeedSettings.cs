@@ -106,16 +106,17 @@ internal static class SeedSettings
 
     private static readonly SettingSection<LeadershipOptions> Lease = new SettingSection<LeadershipOptions>()
         .Set("ttl", Duration(LeaseMin, LeaseMax), o => o.TimeToLive,
-            "How long the lease lasts without renewal, by the store's clock. Standbys wait this long before replacing a leader "
-            + "that hangs or is unreachable. They do not wait if the leader is known to have exited. null uses 3 s, or 2 min "
-            + "with sqlite, which has no standby.", usual: "null")
+            "How long the leader's lease lasts without renewal, measured by the store's clock. Standby seed nodes wait this "
+            + "long before replacing a leader that hangs or is unreachable, but do not wait if the leader is known to have "
+            + "exited. null uses 3 s, or 2 min with a SQLite store, which does not support standbys.", usual: "null")
         .Then((_, o) => o with { DemoteAfter = o.TimeToLive * 0.75, RenewInterval = o.TimeToLive / 4 < RenewUsual ? o.TimeToLive / 4 : RenewUsual })
         .Set("demote", Pause, o => o.DemoteAfter,
-            "How long the leader may go without renewing its lease before it steps down. It must be less than ttl. null uses "
-            + "three quarters of ttl.", usual: "null")
+            "How long the leader may go without renewing its lease before it steps down. It must be less than "
+            + "seed-node.lease.ttl. null uses three quarters of that setting.", usual: "null")
         .Set("renew", Pause, o => o.RenewInterval,
-            "How often the leader renews the lease. It must be at most half of demote, so that one slow response from the "
-            + "store is harmless. null uses a quarter of ttl, at most 750 ms.", usual: "null")
+            "How often the leader renews the lease. The interval must be at most half of seed-node.lease.demote, so that one "
+            + "slow response from the store is harmless. null uses a quarter of seed-node.lease.ttl, but at most 750 "
+            + "ms.", usual: "null")
         .Then((section, o) => o.DemoteAfter < o.TimeToLive
             ? o
             : throw section.Error("demote",
@@ -153,8 +154,8 @@ internal static class SeedSettings
             "A local directory for incoming updates and cached models. If the directory is lost, some work is repeated, but no "
             + "committed round is lost.")
         .Set("seeds", HostSettings.Addresses, o => o.Seeds,
-            "The https addresses of the other seed nodes, which are passed on to nodes. The leader is discovered even if it is "
-            + "not listed.")
+            "The https addresses of the other seed nodes. This list is passed on to nodes, which can find the leader even if "
+            + "it is not listed.")
         .Set("upstream", HostSettings.AddressOrSeveral, o => o.Upstream,
             "Makes this federation a region of a parent federation: the https address of one of the parent's seed nodes, or a "
             + "list of them. In the parent run, the region acts as one site whose update is the sum of its own sites' updates. "
@@ -165,9 +166,9 @@ internal static class SeedSettings
             + "node kit. All seed nodes in the region use the same kit.")
             .In(Regions)
         .Set("ask-all-centres", Flag, o => o.AskAllCentres,
-            "Whether a region selects all of its sites in every round, regardless of run.cohort. Use it if the region shares "
-            + "the parent's run file, in which run.cohort refers to the parent's nodes. This setting can be changed during a "
-            + "run.")
+            "Whether a region selects all of its sites in every round, regardless of run.cohort. Enable this if the region "
+            + "uses the same run file as the parent federation, because run.cohort in that file counts the parent's nodes. "
+            + "This setting can be changed during a run.")
             .In(Regions)
         .Then((_, o) => o with { Lease = o.Store.StartsWith("postgres", StringComparison.Ordinal) ? new LeadershipOptions() : Embedded })
         .Section("lease", Lease, o => o.Lease)

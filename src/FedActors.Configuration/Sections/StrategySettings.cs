@@ -12,11 +12,11 @@ internal static class StrategySettings
 
     private static readonly SettingSection<LearningRateSchedule> Schedule = new SettingSection<LearningRateSchedule>()
         .Set("kind", OneOf<ScheduleKind>(), o => o.Kind,
-            "The schedule of the server learning rate. constant: no change. step: multiplied by factor after each period of "
-            + "schedule.rounds. exponential: the same decay, applied smoothly. linear, cosine: decays to factor times the full "
-            + "rate over schedule.rounds, then stays constant. settle: decays to 1/50 of the full rate in the last round, "
-            + "ignoring rounds and factor, so that the final models average many rounds. The default for tables is settle, "
-            + "unless training.epochs is set.")
+            "How the server's learning rate decays. constant: no decay. step: the rate is multiplied by schedule.factor once "
+            + "per period of schedule.rounds. exponential: the same decay, applied smoothly. linear, cosine: the rate falls to "
+            + "schedule.factor times the full rate over schedule.rounds, then stays constant. settle: the rate falls to 1/50 "
+            + "of the full rate by the last round, which averages out noise in the final model; schedule.rounds and "
+            + "schedule.factor are ignored. For tabular data the default is settle, unless training.epochs is set.")
             .CountsAlways()
         .Set("rounds", Whole(1, 1_000_000), o => o.Rounds, "The length of the decay period in rounds.").CountsAlways().In(Curve)
         .Set("factor", Number(above: 0, max: 1), o => o.Factor,
@@ -36,20 +36,20 @@ internal static class StrategySettings
             + "ditto. For layers that stay at each site: fedper (the last layers), fedbn (model.normalisation).")
             .CountsAlways().In(TheRun)
         .Set("server-learning-rate", Number(above: 0, max: 1e6).OrNull(1), o => o.ServerLearningRate,
-            "The server's learning rate. null uses 1, with these exceptions: training.learning-rate with fedsgd, "
-            + $"{OtherRates()}.").CountsAlways()
+            "The server's learning rate. If null, the rate depends on the strategy: the value of training.learning-rate with "
+            + $"fedsgd, {OtherRates()}, and 1 otherwise.").CountsAlways()
             .In(TheRun)
         .Section("schedule", Schedule, o => o.Schedule,
             "How the server's learning rate changes over the rounds.")
             .CountsWhen(o => o.Schedule.Kind != ScheduleKind.Constant || o.Schedule.WarmUp > 0)
             .In(TheRun)
         .Set("reduction", OneOf<FedSgdReduction>(), o => o.Reduction,
-            "With fedsgd, whether gradients are averaged, weighted by the number of examples (mean), or added (sum). All other "
-            + "strategies support only mean.")
+            "How fedsgd combines the sites' gradients. mean: an average weighted by the number of examples. sum: the total of "
+            + "the gradients. All other strategies support only mean.")
             .CountsAlways().In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
-            "A .dll that contains your own strategies (docs/STRATEGIES.md). Each participating node must also set this. The "
-            + "code runs on the seed node and on the nodes.")
+            "The path of a .dll that contains your own strategies (docs/STRATEGIES.md). Its code runs on the seed node and on "
+            + "the nodes, so each participating node must also set strategy.assembly.")
             .CountsNever().In(Everywhere)
         .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 

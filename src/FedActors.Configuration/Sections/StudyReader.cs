@@ -29,8 +29,8 @@ internal static class StudyReader
         if (TreeSettings.AreIn(root))
         {
             throw root.Error(several.Value.Fields.Count > 0 ? Several : One,
-                "a run either computes analyses or trains trees. Remove this section; for trees, declare the levels of "
-                + "categories in model.trees.levels.");
+                "a run cannot both compute analyses and train trees. Remove this section; to declare the levels of categorical "
+                + "columns for trees, use model.trees.levels.");
         }
 
         (string Name, ConfigSection Section)[] named =
@@ -38,7 +38,7 @@ internal static class StudyReader
         if (named.Length > 0 && Stated(one).FirstOrDefault(name => name is not (Reference or Levels)) is { } stray)
         {
             throw one.Error(PathOf(stray),
-                $"this setting cannot be combined with {Several}; move it into one of the analyses, for example "
+                $"this setting cannot be combined with the \"{Several}\" section; move it into one of the analyses, for example "
                 + $"{Several}.{named[0].Name}.{stray}.");
         }
 

@@ -38,11 +38,11 @@ internal static class StudySettings
                     + "sites have installed."),
                 .. ofMethods,
                 Entry(Reference, "section",
-                    "The reference level of each category, such as { cp = typical }, for all analyses of the run. The "
-                    + "default is the first level."),
+                    "The reference level of each categorical column, such as { smoker = never }, for all analyses of the "
+                    + "run. The default is the column's first level."),
                 Entry(Levels, "section",
-                    "The levels of each category in order, such as { stage = [I, II, III] }, for all analyses of the run. It "
-                    + "is needed if a level is too rare for any site to disclose."),
+                    "The levels of each categorical column in order, such as { stage = [I, II, III] }, for all analyses of "
+                    + "the run. List a column here if one of its levels is too rare for any site to disclose."),
             ]),
             Entry(Several, "section",
                 "Several named analyses on the same rows: { table1 { kind = describe }, model { kind = glm, ... } }. "

@@ -54,19 +54,22 @@ internal static class TrainingSettings
             + "values give more privacy. null disables example-level privacy.")
             .CountsAlways()
         .Set("mechanism", OneOf<ExampleMechanism>(), o => o.Mechanism,
-            "sgd (DP-SGD): each batch is a secret random sample of about batch-size examples. ftrl (DP-FTRL): batches have a "
-            + "fixed order and the noise is correlated across steps, for sites that cannot sample. With small batches, ftrl "
-            + "needs more noise for the same epsilon. It also takes several times as long.")
+            "The algorithm for example-level privacy. sgd (DP-SGD): each batch is a secret random sample of about "
+            + "training.batch-size examples. ftrl (DP-FTRL), for sites that cannot sample: batches have a fixed order and the "
+            + "noise is correlated across steps. ftrl takes several times as long as sgd and, with small batches, needs more "
+            + "noise for the same epsilon.")
             .In(Noisy)
         .Set("restart-epochs", Whole(0, 1_000_000), o => o.RestartEpochs,
-            "With ftrl, the number of epochs after which the noise tree restarts; 0 uses one tree per round.")
+            "With mechanism = ftrl, the number of epochs after which DP-FTRL restarts its tree of correlated noise; 0 uses one "
+            + "tree per round.")
             .CountsWhen(o => o.Mechanism != ExampleMechanism.Sgd)
             .In(When("training.example-privacy.mechanism", o => o.Run.Local.ExamplePrivacy?.Mechanism, ExampleMechanism.Ftrl))
         .Set("clip-norm", Number(1e-20, 1e20), o => o.ClipNorm,
             "The maximum Euclidean norm of each example's gradient. Lower values need less noise but bias the gradient more.")
             .CountsAlways().In(Noisy)
         .Set("delta", Number(above: 0, below: 1), o => o.Delta,
-            "The probability that the guarantee fails. Choose a value well below 1 / (number of examples at a site).")
+            "The delta of (epsilon, delta)-differential privacy: the probability that the privacy guarantee fails. Choose a "
+            + "value well below 1 / (number of examples at a site).")
             .CountsAlways().In(Noisy);
 
     private static readonly SettingSection<LocalTraining> Local = new SettingSection<LocalTraining>()
@@ -75,13 +78,13 @@ internal static class TrainingSettings
             + "default for tables is 5, unless the run uses differential privacy.")
             .CountsAlways().In(Loop)
         .Set("batch-size", BatchSize, o => o.BatchSize,
-            "The number of examples per step; full uses all of a site's examples. Smaller batches take more steps and more "
-            + "time.")
+            "The number of examples per training step; \"full\" uses all of a site's examples. With smaller batches, an epoch "
+            + "takes more steps and more time.")
             .CountsAlways().In(Loop)
         .Set("learning-rate", Number(above: 0, max: float.MaxValue), o => o.LearningRate,
-            "The local learning rate. If it is too large, training diverges and the round fails with that reason. The default "
-            + "for tables with model.kind = softmax or logistic is 0.3, unless epochs is set. Linear regression caps it at the "
-            + "largest rate that is stable for its features.")
+            "The learning rate for local training. If it is too large, training diverges and the round fails with an error "
+            + "that says so. For tabular data with model.kind = softmax or logistic, the default is 0.3 unless training.epochs "
+            + "is set. Linear regression lowers the rate if necessary to keep training stable.")
             .CountsAlways().In(Loop)
         .Set("momentum", Number(0, below: 1), o => o.Momentum,
             "Heavy-ball momentum, in [0, 1). The momentum buffer is reset in every round.")
@@ -94,7 +97,7 @@ internal static class TrainingSettings
         .Section("adam", Adam, o => o, (_, v) => v)
             .In(TheRun & When("training.optimizer", o => o.Run.Local.Optimizer, LocalOptimizer.Adam))
         .Set("steps-max", Whole(), o => o.StepsMax,
-            "The maximum number of steps per round, which helps slow sites; 0 sets no limit.")
+            "The maximum number of local training steps per round, which helps slow sites finish in time; 0 sets no limit.")
             .CountsAlways().In(Loop)
         .Set("clip-norm", Number(above: 0, max: 1e12).OrNull(1), o => o.ClipNorm,
             "The maximum Euclidean norm of an update. Larger updates are scaled down before they leave the site. null disables "
@@ -122,16 +125,17 @@ internal static class TrainingSettings
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
         .With(Local, o => o.Run.Local, (o, v) => o with { Run = o.Run with { Local = v } })
         .Set("parameters", Texts, o => o.Model.Trained, (o, v) => o with { Model = o.Model with { Trained = v } },
-            "The tensors to train, by name, such as [\"head.*\"] or [\"*.lora_a\", \"*.lora_b\"]. Only these are sent. The "
-            + "others keep their initial values, which each node generates or takes from model.from. [] trains all tensors.")
+            "The names of the tensors to train, such as [\"head.*\"] or [\"*.lora_a\", \"*.lora_b\"]; [] trains all tensors. "
+            + "Only trained tensors are sent. The others keep their initial values, which each node generates or loads from "
+            + "model.from.")
             .In(Everywhere)
         .Set("device", OneOf<TrainingDevice>(), o => o.Device,
-            "The training device for a script of model.kind = python (fedactors.device()). auto uses a GPU if PyTorch finds "
-            + "one. All other models train on the CPU.")
+            "The device on which a script trains with model.kind = python; the script gets it from fedactors.device(). "
+            + "\"auto\" uses a GPU if PyTorch finds one. All other models train on the CPU.")
             .CountsNever().In(Trainers & Model(ModelKind.Python))
         .Set("table-defaults", Texts, o => o.TableDefaults,
-            "Written to the store: the settings that use the defaults for tables. They revert to the general defaults if no "
-            + "site has a table.")
+            "Recorded automatically in the store: the names of the settings that took their default values for tabular data. "
+            + "These settings revert to the general defaults if no site has tabular data.")
             .CountsNever().In(Stored)
         .Set("synthetic", Flag, o => o.SyntheticTraining,
             "Whether sites generate random updates instead of training, to benchmark the rest of the system. The model learns "

@@ -17,8 +17,8 @@ internal static class TreeSettings
 
     private static readonly SettingSection<TreeOptions> Growth = new SettingSection<TreeOptions>()
         .Set("count", Whole(1, TreeOptions.CountMax), o => o.Count,
-            "The number of trees to grow, or of trees per class if there are three or more classes. With model.from, the new "
-            + "trees are added to the earlier model. run.patience can stop training sooner.")
+            "The number of trees to grow (per class, if there are three or more classes). With model.from, the new trees are "
+            + "added to the earlier model. run.patience can stop training sooner.")
         .Set("depth", Whole(1, TreeOptions.DepthMax), o => o.Depth,
             "The maximum number of splits between a tree's root and a leaf. Each level takes one round.")
         .Set("learning-rate", Number(1e-6, 1), o => o.LearningRate,
@@ -30,8 +30,8 @@ internal static class TreeSettings
             "The minimum sum of the Hessians in a leaf. Larger values prevent small leaves. For regression, the sum equals the "
             + "number of rows.")
         .Set("min-rows", Whole(1), o => o.MinRows,
-            "The minimum number of training rows in a leaf. On a cluster, the sites' highest node.policy.cell-min applies if it "
-            + "is larger.")
+            "The minimum number of training rows in a leaf. On a cluster, this minimum is raised if any site sets a larger "
+            + "node.policy.cell-min.")
         .Set("bins", Whole(2, TreeOptions.BinsMax), o => o.Bins,
             "The maximum number of bins per numeric column. Fewer bins mean smaller messages and coarser splits.")
         .Set("row-share", Number(0.001, 1), o => o.RowShare,
@@ -49,9 +49,9 @@ internal static class TreeSettings
     private static readonly SettingSection<ModelOptions> Inner = new SettingSection<ModelOptions>()
         .With(Growth, o => o.Trees)
         .Set(Levels, ByColumn(StudyReader.ReadLevels, Texts.Json), o => o.TreeLevels,
-            "The complete list of levels for each category, or the label's classes in order, such as { region = [north, "
-            + "south, islands] }. An unlisted level of a feature is treated as a missing value if it is too rare for any site "
-            + "to disclose.");
+            "All levels of each categorical column (for the label, its classes in order), such as { region = [north, south, "
+            + "islands] }. If a feature has a level that is not listed and is too rare for any site to disclose, that level "
+            + "is treated as a missing value.");
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Several(

@@ -20,8 +20,8 @@ internal static class ValidationSettings
             .Unless(v => v == 1 ? $"found 1, which leaves no rows for fitting the model; expected 2 to {FoldsMax}, or 0 to "
                 + "disable cross-validation." : null),
             o => o.Folds,
-            "The number of cross-validation folds within each site; 0 disables cross-validation. The rows of a data.csv.group "
-            + "stay in one fold.")
+            "The number of cross-validation folds within each site; 0 disables cross-validation. Rows with the same value in "
+            + "the data.csv.group column stay in the same fold.")
         .Set("fold-column", TextOrNull, o => o.FoldColumn,
             "A column that assigns each row to a cross-validation fold, instead of random folds.")
         .Set("leave-one-site-out", Flag, o => o.LeaveOneSiteOut,
@@ -29,7 +29,8 @@ internal static class ValidationSettings
             + "even with secure aggregation, so every site must permit it.")
         .Then((section, o) => o is { Folds: > 0, FoldColumn: not null }
             ? throw section.Error(
-                "folds", "fold-column is also set, and its values determine the number of folds; remove one of the two.") : o);
+                "folds", "validation.fold-column is also set, and its values determine the number of folds; remove one of the "
+                    + "two settings.") : o);
 
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
         .Several(

@@ -53,8 +53,8 @@ internal static partial class Contradictions
             $"encryption is enabled, but {with} each update creates a version, and a single update cannot be hidden in a sum; "
             + "set encryption = none, or run.mode = fedbuff.");
         Refuse(root, options.Run.Local.Compression != UpdateCompression.None, "compression.values",
-            $"compression is enabled, but {with} sites send whole models, whose rounding error would exceed the change of one "
-            + "step; remove the compression section.");
+            $"compression is enabled, but {with} sites send whole models, and the rounding error from compressing a model would "
+            + "exceed the change made by training; remove the compression section.");
         Refuse(root, options.Strategy.IsFedSgd || strategy.ServerVectors.Count > 0, "strategy.name",
             $"found {options.Strategy.Name}, but {with} the server only mixes the sites' models into the global model, which "
             + "this strategy does not support; use fedavg or fedprox, or run.mode = fedbuff.");

@@ -83,7 +83,8 @@ internal static partial class Contradictions
             $"found {run.OverSelection}, but {With} a round must use the sampled sites, not the fastest ones; set "
             + "over-selection = 1.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
-            $"found carry, but {With} a site may count only once in a sum; set late = refuse.");
+            $"found carry, but {With} a site may count only once in a sum, and a late update could count as a second "
+            + "contribution; set late = refuse.");
         Refuse(root, run.Local.ClipNorm is not null, "training.clip-norm",
             $"found {run.Local.ClipNorm}, but {With} updates are clipped at privacy.clip-norm; remove this setting, or set "
             + "privacy.mechanism = none.");
@@ -95,9 +96,9 @@ internal static partial class Contradictions
         Refuse(root, options.Strategy.Reduction == FedSgdReduction.Sum, "strategy.reduction",
             $"found sum, but {With} sums are divided by the expected cohort size; set reduction = mean.");
         Refuse(root, run.Local.Compression.ErrorFeedback, "compression.error-feedback",
-            $"error feedback is enabled, explicitly or by top-k or sign, but {With} an update must not carry information from "
-            + "earlier rounds, because the privacy accounting treats each round separately; set error-feedback = false, with "
-            + "values = int8 or int4 and top-k = 1.");
+            $"error feedback is enabled (explicitly, or implied by top-k or sign compression), but {With} an update must not "
+            + "carry information from earlier rounds, because the privacy accounting treats each round separately. In the "
+            + "compression section, set error-feedback = false, with values = int8 or int4 and top-k = 1.");
     }
 
     /// <summary>Rejects settings that need to see individual updates, or that would reveal them.</summary>
@@ -121,7 +122,8 @@ internal static partial class Contradictions
             + "set a clipping norm. For linear models on scaled columns, start with training.clip-norm = 10 and raise it if "
             + "learning is too slow.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
-            $"found carry, but {With} masks are valid for only one round; set late = refuse.");
+            $"found carry, but {With} a late update cannot be used in the next round, because masks are valid for only one "
+            + "round; set late = refuse.");
         RefuseMaskedCompression(root, run.Local.Compression, With);
         Refuse(root, run.Local.EvaluateFirst, "training.evaluate-first",
             $"found true, but {With} the sites' metrics would be disclosed unmasked; set evaluate-first = false.");
@@ -232,7 +234,7 @@ internal static partial class Contradictions
         RefuseProcess(root, options);
         Refuse(root, (kind == ModelKind.None) != (data.Source == DataSource.None) && !options.Model.IsOfScript, "model.kind",
             $"found {Show(kind)} with data.source = {Show(data.Source)}; model.kind = none and data.source = none must be used "
-            + "together: a model needs examples, and a flat vector does not use them.");
+            + "together. Set both to \"none\" for a run with synthetic updates, or neither to train a model.");
         Refuse(root, kind == ModelKind.None && options.Model.From is not null, "model.from",
             "found a file, but model.kind = none does not use trained weights; remove one of the two settings.");
         Refuse(root, kind == ModelKind.Mlp && options.Model.Hidden.Count == 0, "model.hidden",
@@ -332,12 +334,12 @@ internal static partial class Contradictions
         string name = options.Strategy.Name;
         Refuse(root, options.Strategy.IsFedSgd || name == "perfedavg", "model.normalisation",
             $"found batch, but strategy.name = {name} works with gradients, which do not update the running means and "
-            + "variances; use layer, or another strategy.");
+            + "variances; use layer normalisation, or another strategy.");
         Refuse(root, options.Strategy.Create(options.Run.Local) is { ServerVectors.Count: > 0 } or { SharedVectors.Count: > 0 }, "model.normalisation",
             $"found batch, but the server step of strategy.name = {name} is not a plain mean and can make running variances "
-            + "negative; use layer, or a strategy such as fedavg, fedprox or fedbn.");
+            + "negative; use layer normalisation, or a strategy such as fedavg, fedprox or fedbn.");
         Refuse(root, options.Run.Privacy is not null, "model.normalisation",
-            "found batch, but the noise of privacy.mechanism can make running variances negative; use layer.");
+            "found batch, but the noise of privacy.mechanism can make running variances negative; use layer normalisation.");
     }
 
     private static void RefuseTargets(ConfigSection root, FederationOptions options)
@@ -392,8 +394,8 @@ internal static partial class Contradictions
             "found ftrl, but noise-multiplier is not set, so example-level privacy is disabled; set "
             + "training.example-privacy.noise-multiplier, or remove this setting.");
         Refuse(root, !isTree && section.Int("restart-epochs", 1) != 1, "training.example-privacy.restart-epochs",
-            "this setting restarts the noise tree, which is not used with mechanism = sgd; set "
-            + "training.example-privacy.mechanism = ftrl, or remove this setting.");
+            "this setting applies only to DP-FTRL, but the run uses mechanism = sgd; set training.example-privacy.mechanism = "
+            + "ftrl, or remove this setting.");
         Refuse(root, isPrivate && options.Data.Source == DataSource.Declared && options.Run.TargetLoss is not null, "run.target-loss",
             "found a target that the sites would have to measure, but with training.example-privacy they do not report losses; "
             + "remove this setting.");

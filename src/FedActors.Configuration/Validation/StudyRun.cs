@@ -153,10 +153,10 @@ internal static class StudyRun
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
                 ("compression", $"compression introduces rounding errors, but {exact}. Remove this section."),
             { Model.From: not null } when !isTrees =>
-                ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
+                ("model.from", "a run cannot both compute analyses and load a model. Remove either model.from or the analyses."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
-                $"found {SettingType.Kebab(options.Data.Source)}, but {needs} a table. Set data.source to csv or sql, or to "
-                + "declared to use the sites' own tables."),
+                $"found {SettingType.Kebab(options.Data.Source)}, but {needs} a table. Set data.source to \"csv\" or \"sql\", "
+                + "or to \"declared\" to use the sites' own tables."),
             { Data.Schema: not null } when isTrees =>
                 ("data.schema",
                     "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels."),
