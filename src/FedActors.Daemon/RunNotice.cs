@@ -8,12 +8,13 @@ internal abstract record RunNotice
 {
     private const string WhoIsAway = "`fedactors members` shows which sites are disconnected, and why";
 
-    private const string DifferencingRule = "comparing sums with and without a site reveals its contribution, so a site that "
-        + "has answered under secure aggregation needs changed-sites in node.policy.permissions, or a manual approval";
+    private const string DifferencingRule = "a site that has already answered under secure aggregation must then approve the "
+        + "change, manually or with \"changed-sites\" in node.policy.permissions, because comparing the two sums would reveal "
+        + "the removed sites' data";
 
     /// <summary>The advice for sites that have not accepted the run.</summary>
-    public const string AskTheSites = "contact these sites: `fedactors site pending` shows them the request, and `fedactors "
-        + "site log` shows why they decline it. `fedactors stop` ends the run";
+    public const string AskTheSites = "contact these sites: they can see the request with `fedactors site pending`, and the "
+        + "reason for declining it with `fedactors site log`. `fedactors stop` ends the run";
 
     private RunNotice()
     {
@@ -33,7 +34,8 @@ internal abstract record RunNotice
     {
         NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending
             or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "waiting until enough sites can take part",
-        TablesDiffer or ColumnsNotAdded => "the sites have not agreed on their columns; the operators can see the reason",
+        TablesDiffer or ColumnsNotAdded => "the sites could not establish a common set of columns; the operators can see the "
+            + "reason",
         WaitsForTurn => "waiting for another run that spends the same privacy budget",
         Validating => "cross-validating the model before training",
         AggregatorRestarts => "the run's aggregator is restarting",
@@ -89,8 +91,8 @@ internal abstract record RunNotice
         public override string Cause => $"waiting for run {Holder}, which spends the same privacy budget (population "
             + $"\"{Population}\")";
 
-        public override string Next => $"nothing: this run begins when {Holder} has ended. `fedactors stop --run {Holder}` ends "
-            + "that run now";
+        public override string Next => $"no action is needed: this run begins when {Holder} has ended. `fedactors stop --run "
+            + $"{Holder}` ends that run now";
     }
 
     /// <summary>Too few nodes can take part, and some connected nodes are configured for a different model.</summary>
@@ -104,7 +106,8 @@ internal abstract record RunNotice
             + $"model; {Site} reports: {Reason}";
 
         public override string Next => "stop this run (`fedactors stop`) and start one whose `model` and `data` settings match "
-            + "those of the nodes, which retry every 30 seconds; or give the nodes this run's settings and restart them";
+            + "those of the nodes, or give the nodes this run's settings and restart them. The nodes try to join again every "
+            + "30 seconds";
     }
 
     /// <summary>Too few nodes can take part, and some connected nodes cannot be selected.</summary>
@@ -136,8 +139,8 @@ internal abstract record RunNotice
     {
         public override string Cause => "waiting for sites to approve or reject the run";
 
-        public override string Next => "ask them to decide with `fedactors site pending`; `fedactors resume --members-min "
-            + $"{Here}` starts the run without them";
+        public override string Next => "ask the undecided sites to review the run with `fedactors site pending`; `fedactors "
+            + $"resume --members-min {Here}` starts the run without them";
     }
 
     /// <summary>A run of analyses is waiting for specific sites that it requires.</summary>
@@ -180,39 +183,41 @@ internal abstract record RunNotice
     {
         public override string Cause => "other sites are still reading their data";
 
-        public override string Next => "nothing: the first round begins when those sites have accepted or declined the run";
+        public override string Next => "no action is needed: the first round begins when those sites have accepted or declined "
+            + "the run";
     }
 
     public sealed record TablesDiffer(string Reason) : RunNotice
     {
         public override string Cause => $"the sites' tables are incompatible: {Reason}";
 
-        public override string Next => "fix the incompatible table and restart its node; the other nodes will wait. `fedactors "
-            + "data show FILE` shows how a node reads a table";
+        public override string Next => "fix the incompatible table and restart that site's node; the other nodes will wait. "
+            + "`fedactors data show FILE` shows how a node reads a table";
     }
 
     public sealed record ColumnsAreAdded : RunNotice
     {
         public override string Cause => "the sites are computing their column sums";
 
-        public override string Next => "nothing: the first round will start shortly";
+        public override string Next => "no action is needed: the first round will start shortly";
     }
 
     public sealed record Validating(string Step) : RunNotice
     {
         public override string Cause => $"cross-validating the model before training: {Step}";
 
-        public override string Next => $"nothing, unless the run is waiting for a node; {WhoIsAway}. `fedactors results --wait` "
-            + "shows the scores";
+        public override string Next => $"no action is needed unless the run is waiting for a node; {WhoIsAway}. `fedactors "
+            + "results --wait` shows the scores";
     }
 
     public sealed record ColumnsNotAdded(string Reason) : RunNotice
     {
         public override string Cause => $"failed to compute the sites' column sums: {Reason.TrimEnd('.')}";
 
-        public override string Next => "fix the problem at the site; `policy: runs` means that its node.policy.runs lacks this "
-            + "run's name. The step is retried for two minutes. After that, if a site has refused, the sites agree on their "
-            + "columns again; otherwise each site scales numeric columns using only its own rows";
+        public override string Next => "fix the problem at the site; if the reason is `policy: runs`, add this run's name to "
+            + "that site's node.policy.runs. The step is retried for two minutes. After that, if a site has refused, the "
+            + "columns are determined again without that site; otherwise each site scales numeric columns using only its own "
+            + "rows";
     }
 
     public sealed record AggregatorRestarts(string Reason) : RunNotice
@@ -239,8 +244,8 @@ internal abstract record RunNotice
             + "run and is waiting for the next model" :
             "waiting for the parent run to request a round";
 
-        public override string Next => "nothing in this region, which continues when the parent run does. The parent's "
-            + "operators can see whether that run is paused or waiting";
+        public override string Next => "no action is needed in this region, which continues when the parent run does. The "
+            + "parent run's operators can see whether it is paused or waiting";
     }
 
     public sealed record AttemptFailed(int Round, int Attempt, string Reason) : RunNotice
@@ -281,17 +286,17 @@ internal abstract record RunNotice
 
         public override string Next => IsStudy && IsFailure
             ? $"c{StudyAgain[1..^1]}" + (End.Detail.Contains("refused the query", StringComparison.Ordinal)
-                ? ". If the site keeps refusing, `fedactors resume --without SITE` starts the run again without it" : "")
+                ? ". If the site keeps refusing, `fedactors resume --without SITE` starts the run again without that site" : "")
             : IsStudy ? (End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows the results, " : "")
                 + "`fedactors start FILE.conf` begins the next run"
-            : $"`fedactors model export` fetches its model; `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
+            : $"`fedactors model export` fetches the run's model; `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 
         /// <summary>Returns a sentence that explains how to resume an ended run, or null if the run cannot be resumed.</summary>
         public static string? GoOn(RunEnd end, bool isStarted) => end.Reason switch
         {
             RunEndReason.Failed => $"Fix the cause and restart the leader: the run resumes with round {end.CommittedRounds + 1}.",
             RunEndReason.RoundsDone or RunEndReason.TargetReached or RunEndReason.NoImprovement or RunEndReason.TimeSpent when isStarted =>
-                "To train its model further, export the model and start a new run with model.from set to the exported file.",
+                "To train the model further, export it and start a new run with model.from set to the exported file.",
             RunEndReason.RoundsDone => Raise("raise run.rounds"),
             RunEndReason.TargetReached => Raise("change run.target-accuracy or run.target-loss"),
             RunEndReason.NoImprovement => Raise("raise run.patience"),

@@ -70,10 +70,10 @@ internal static class TreeRun
             ["run", "rounds"] => "Each level of a tree takes one round; set the number of trees in model.trees.count.",
             ["run", "target-accuracy" or "target-loss"] => "Use run.best-by and run.target.",
             ["training", "learning-rate"] => "Set model.trees.learning-rate.",
-            [.., "missing-values"] => "Each split learns which branch missing values take.",
+            [.., "missing-values"] => "Trees handle missing values themselves: each split learns which branch to send them to.",
             [.., "standardise"] => "Trees do not depend on the scale of a column.",
             ["data", "split"] or ["partition", "test-share"] =>
-                "Test rows are selected based on their values and the random seed; set the test fraction in data.test-share.",
+                "Test rows are chosen by their contents and the random seed; set the test fraction in data.test-share.",
             _ => "Trees are grown from exact sums over all sites in every round. Their settings are in model.trees.",
         };
     }

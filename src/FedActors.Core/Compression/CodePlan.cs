@@ -38,8 +38,8 @@ public sealed class CodePlan
     {
         if (compression.IsPlain || compression.Flaw() is not null)
         {
-            throw new ArgumentException(compression.Flaw() ?? "plain updates are sent as the model's own tensors and need no "
-                + "plan.", nameof(compression));
+            throw new ArgumentException(compression.Flaw() ?? "uncompressed updates are sent as the model's own tensors and "
+                + "need no compression plan.", nameof(compression));
         }
 
         (Compression, Parts) = (compression, parts);

@@ -7,7 +7,8 @@ namespace FedActors.Core.Policy;
 internal static class DeclineAdvice
 {
     private const string Chain = "The nodes have records of rounds of this run that are missing from this store. If the run "
-        + "was restarted on purpose, give it another name, or delete the file memory.json in each node's state";
+        + "was restarted on purpose, give it another name, or delete the file memory.json in each node's state directory "
+        + "(node.state)";
 
     /// <summary>
     /// Appends advice to the reason for a failed round, if the cause is a site policy rule that has a known fix.

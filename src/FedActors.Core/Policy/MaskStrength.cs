@@ -34,8 +34,9 @@ public sealed record MaskStrength
 
         if (setting.IsMasked && !new GraphParameters(setting.Degree, setting.Threshold).Withstands(setting.CohortMax, CollusionMin))
         {
-            return ($"with {setting.Degree} neighbours per site, {colluders} colluders among {setting.CohortMax} sites could "
-                + $"hold {setting.Threshold} shares of a secret or be all of this site's neighbours",
+            return ($"with {setting.Degree} neighbours per site, {colluders} colluding sites out of {setting.CohortMax} could "
+                + $"unmask this site's update by holding {setting.Threshold} shares of its secret or by being its only "
+                + "neighbours",
                 $"that risk only if its probability is below 2^-{GraphParameters.SigmaDefault}");
         }
 

@@ -60,14 +60,15 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
         if (Flaw is not null)
         {
             return new PolicyRefusal("chain", $"{Flaw}. If the run was restarted on purpose, give it another name, or delete "
-                + "the file memory.json in this node's state");
+                + "the file memory.json in this node's state directory (node.state)");
         }
 
         if (task.Key.Round.CompareTo(Committed) <= 0)
         {
             return new PolicyRefusal("chain",
                 $"The task is for round {task.Key.Round}, but round {Committed} was already committed: the run was rolled back. "
-                + "If it was restarted on purpose, give it another name, or delete the file memory.json in this node's state");
+                + "If it was restarted on purpose, give it another name, or delete the file memory.json in this node's state "
+                + "directory (node.state)");
         }
 
         if (IsLinked && task.After is null)
@@ -117,13 +118,14 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
             Committed = committed.Round,
             NextModel = committed.NextModel,
             Record = committed.Record,
-            Flaw = Flaw ?? (isBroken ? $"The record of round {committed.Round} follows {committed.Previous!.Value.Short}, but "
-                + $"the record of round {Committed} was {Record!.Value.Short}" : null),
+            Flaw = Flaw ?? (isBroken ? $"The record of round {committed.Round} gives {committed.Previous!.Value.Short} as the "
+                + $"previous record's hash, but the record of round {Committed} has the hash {Record!.Value.Short}" : null),
         };
     }
 
     private SeenRun? Contradiction(string what, Sha256Digest? seen, Sha256Digest? told) => seen is { } first && told is { } second && first != second
-        ? this with { Flaw = Flaw ?? $"Round {Committed} was reported with {what} {first.Short} and with {second.Short}" }
+        ? this with { Flaw = Flaw ?? $"Round {Committed} was reported first with {what} {first.Short} and later with {what} "
+            + $"{second.Short}" }
         : null;
 }
 

@@ -74,8 +74,8 @@ public sealed record SitePolicy
     {
         if (task.Terms is not { } terms)
         {
-            return new PolicyRefusal("terms", "the task does not state its run's terms; upgrade the seed nodes, or remove the "
-                + "policy");
+            return new PolicyRefusal("terms", "the task does not state its run's terms, so this site's policy cannot be "
+                + "checked; upgrade the seed nodes, or remove node.policy");
         }
 
         MaskPlan? masks = task.Masked is { } masked ? MaskPlan.Of(masked.Setting)

@@ -70,8 +70,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         site.Memory?.Reveal(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task)) != false
             ? null
         : Validate(task)
-            ?? $"secure aggregation: this site will not reveal its shares for round {task.TrainedFor}, because it could not "
-                + "record the disclosure or its node.policy.total-epsilon-max is used up";
+            ?? $"secure aggregation: this site will not reveal its shares for round {task.TrainedFor}, either because it could "
+                + "not record the disclosure or because its privacy budget (node.policy.privacy.total-epsilon-max) is used up";
 
     /// <summary>
     /// Records that the site is about to answer masked queries in this cohort. Returns the reason for a refusal, or null if the

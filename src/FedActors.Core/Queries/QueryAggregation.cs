@@ -89,8 +89,8 @@ internal sealed class QueryAggregation(
         }
 
         ModelVector committed = mayLag ? Find(queries, last.NextModel, last) : throw new MalformedInputException(
-            $"run {runId}", $"the state after round {last.Round} does not produce the committed query. Continue with the release "
-            + "and the computation that began the run, or start another run.");
+            $"run {runId}", $"the query computed from the state after round {last.Round} differs from the committed query. "
+                + "Continue with the FedActors release and the computation that started the run, or start another run.");
         return position with { Query = source.Describe(QueryBlob.Unpack(committed)), Blob = committed, IsBehindQuery = true };
     }
 

@@ -133,7 +133,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     private string? Validate(RegionTask task, Instant now) =>
         Run.Committed.Next != task.Round || Run.Model != task.Model
             ? $"the task for round {task.Round} starts from model {task.Model.Short}, but this region is at round "
-                + $"{Run.Committed} with model {Run.Model.Short}; if the run was restarted, give it another name"
+                + $"{Run.Committed} with model {Run.Model.Short}; if the parent run was restarted, give it another name"
         : task.Order is not null && (task.Masked is not null) != masksUpdates
             ? $"the parent run {(masksUpdates ? "expects unmasked sums" : "masks sums")}, but this region "
                 + $"{(masksUpdates ? "masks updates" : "does not mask updates")}; aggregation.encryption must be the same for "

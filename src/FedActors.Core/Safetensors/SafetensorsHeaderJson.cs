@@ -83,7 +83,8 @@ internal static class SafetensorsHeaderJson
         {
             throw new SafetensorsException(
                 SafetensorsFault.InvalidHeaderDeserialization,
-                $"in the header, tensor '{name}' must have a dtype, a shape and two data_offsets of whole numbers from 0 to 2^64 - 1, each once, and nothing else.");
+                $"in the header, tensor '{name}' must have exactly the fields \"dtype\", \"shape\" and \"data_offsets\", each "
+                + "once. The shape and the two offsets must be whole numbers from 0 to 2^64 - 1.");
         }
 
         SafetensorsDtype? dtype = SafetensorsDtypes.Find(type.GetString()!);

@@ -17,8 +17,8 @@ internal abstract class AdaptiveStrategy : Strategy
     {
         _serverRate = settings.ServerRate(serverRate);
         _beta1 = settings.Number("beta1", beta1, 0, 0.9999, "Momentum of the server's steps.");
-        _tau = settings.Number("tau", 1e-3, 1e-9, 1, "The degree of adaptivity: smaller values are more adaptive and less "
-            + "stable.");
+        _tau = settings.Number("tau", 1e-3, 1e-9, 1, "A constant added to the denominator of the server's step, like epsilon "
+            + "in Adam. Smaller values are more adaptive but less stable.");
         ServerVectors = [("first-moment", 0), ("second-moment", (float)(_tau * _tau))];
     }
 

@@ -19,7 +19,7 @@ public sealed class Ditto(IStrategySettings settings) : AveragingStrategy(settin
     private const string Personal = "personal";
 
     private readonly double _lambda = settings.Number("lambda", 1, 0, 1e6, "How strongly a site's personal model is pulled "
-        + "towards the global one; 0 trains it independently.");
+        + "towards the global model; with 0, each personal model is trained independently.");
 
     public override string Name => "ditto";
 

@@ -13,8 +13,9 @@ public sealed class FedAvgM(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);
     private readonly double _beta = settings.Number("beta", 0.9, 0, 0.9999,
-        "The server's momentum: higher values smooth out non-IID cohorts but overshoot more easily. A step can be as large "
-        + "as 1 / (1 - beta) times the mean update (ten times at 0.9), so set server-learning-rate to between 0.1 and 0.3.");
+        "The server's momentum. Higher values reduce the variation between rounds on non-IID data, but overshoot more easily. "
+        + "A step can reach 1 / (1 - beta) times the mean update (ten times at 0.9), so set server-learning-rate to between "
+        + "0.1 and 0.3.");
     private readonly bool _isNesterov = settings.Flag("nesterov", false, "Uses Nesterov momentum, as in the FedAvgM paper.");
 
     public override string Name => "fedavgm";

@@ -12,9 +12,9 @@ internal sealed class FedBn(IStrategySettings settings) : PartlyLocalStrategy(se
 {
     private const string LayerMark = "norm.";
 
-    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "The names of the tensors that stay "
-        + "at the sites: [\"*.bn1.*\"]. [] selects the normalisation layers: those named \"norm\", or with one weight per "
-        + "channel.");
+    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "Name patterns of the tensors that "
+        + "each site keeps local, for example [\"*.bn1.*\"]. An empty list selects the normalisation layers: those whose names "
+        + "end in \"norm\" or, if there are none, those with one weight per channel.");
 
     public override string Name => "fedbn";
 

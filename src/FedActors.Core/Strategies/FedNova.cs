@@ -18,8 +18,8 @@ namespace FedActors.Core.Strategies;
 public sealed class FedNova(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);
-    private readonly double _mu = settings.Number("mu", 0, 0, 1e6, "The strength of a proximal term, as in fedprox; 0 disables "
-        + "it. A site's step count is sent with its update and may be at most 16777216.");
+    private readonly double _mu = settings.Number("mu", 0, 0, 1e6, "The strength of the proximal term, as in FedProx; 0 "
+        + "disables it. With FedNova, each site reports its number of local steps, which must not exceed 16777216.");
 
     public override string Name => "fednova";
 
@@ -29,9 +29,10 @@ public sealed class FedNova(IStrategySettings settings) : Strategy
     public override double SharedNumberMax => 1 << 24;
 
     public override string? Flaw(LocalTraining local) =>
-        local.Optimizer != LocalOptimizer.Sgd ? "the amount of local work is not defined for Adam: set training.optimizer = sgd"
-        : local.Momentum != 0 && _mu != 0 ? "the amount of local work is not defined for momentum together with a proximal "
-            + "term: set training.momentum = 0 or strategy.fednova.mu = 0"
+        local.Optimizer != LocalOptimizer.Sgd ? "FedNova cannot normalise updates that were trained with Adam: set "
+            + "training.optimizer = sgd"
+        : local.Momentum != 0 && _mu != 0 ? "FedNova cannot normalise updates that use both momentum and a proximal term: set "
+            + "training.momentum = 0 or strategy.fednova.mu = 0"
         : null;
 
     public override TrainingOutcome Train(CentreWork work)

@@ -8,9 +8,11 @@ namespace FedActors.Core.Strategies;
 /// </param>
 internal sealed class FedPer(IStrategySettings settings) : PartlyLocalStrategy(settings)
 {
-    private readonly int _layers = settings.Whole("layers", 1, 1, 1000, "The number of final layers that stay at the sites.");
-    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "The names of the tensors that stay "
-        + "at the sites, instead of layers: [\"fc.*\"]. Required if the layer order cannot be inferred from the names.");
+    private readonly int _layers = settings.Whole("layers", 1, 1, 1000, "The number of final layers that each site keeps local "
+        + "instead of sharing.");
+    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "Name patterns of the tensors that "
+        + "each site keeps local, for example [\"fc.*\"]. Overrides the layers setting. Required if the layer order cannot be "
+        + "inferred from the tensor names.");
 
     public override string Name => "fedper";
 

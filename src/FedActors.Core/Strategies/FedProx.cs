@@ -15,8 +15,8 @@ namespace FedActors.Core.Strategies;
 internal sealed class FedProx(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
     private readonly LocalObjective _objective = new() { Proximal = settings.Number("mu", 0.1, 0, 1e6,
-        "How strongly sites are pulled towards the model that they received: 1 for strongly non-IID sites, 0.001 for similar "
-        + "ones; 0 is fedavg.") };
+        "How strongly each site's model is pulled towards the global model during local training. Try 1 for strongly non-IID "
+        + "sites and 0.001 for similar sites; 0 is equivalent to FedAvg.") };
 
     public override string Name => "fedprox";
 

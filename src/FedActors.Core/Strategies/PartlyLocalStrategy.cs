@@ -18,7 +18,7 @@ internal abstract class PartlyLocalStrategy : AveragingStrategy
     public override string? Flaw(ModelShape model)
     {
         int local = LocalTensors(model).Count();
-        return local == 0 ? "the model has no tensors that stay at the sites by default; list the local tensors in "
+        return local == 0 ? "the strategy found no tensors of this model to keep at the sites; list the local tensors in "
             + $"strategy.{Name}.parameters"
             : local == model.Tensors.Count ? "no tensor of the model would be shared"
             : null;

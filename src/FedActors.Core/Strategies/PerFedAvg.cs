@@ -20,15 +20,15 @@ public sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(se
 {
     private readonly double _alpha = settings.Number("alpha", 0.01, 1e-9, 1e3, "The learning rate of the single step with "
         + "which a site adapts the model.");
-    private readonly bool _isHessianFree = settings.Flag("hessian-free", false, "Approximates the Hessian term, which doubles "
-        + "the training time. Otherwise the first-order variant is used.");
+    private readonly bool _isHessianFree = settings.Flag("hessian-free", false, "Whether to approximate the Hessian term by "
+        + "finite differences, which doubles the training time. If false, the term is omitted (the first-order variant).");
     private readonly double _delta = settings.Number("delta", 0.001, 1e-9, 1, "The finite-difference step between the two "
         + "gradients that approximate the Hessian.");
 
     public override string Name => "perfedavg";
 
     public override string? Flaw(LocalTraining local) => StrategyFlaws.UnlessPlainSgd(local,
-        "it takes plain gradient steps on the adapted loss");
+        "Per-FedAvg supports only plain gradient steps");
 
     public override TrainingOutcome Train(CentreWork work)
     {

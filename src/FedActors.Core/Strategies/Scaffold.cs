@@ -21,7 +21,8 @@ public sealed class Scaffold(IStrategySettings settings) : Strategy
 
     public override IReadOnlyList<string> SharedVectors { get; } = ["control"];
 
-    public override string? Flaw(LocalTraining local) => StrategyFlaws.UnlessSgd(local, "its control variates are means of gradients");
+    public override string? Flaw(LocalTraining local) => StrategyFlaws.UnlessSgd(local, "SCAFFOLD's control variates are valid "
+        + "only for SGD");
 
     public override TrainingOutcome Train(CentreWork work)
     {

@@ -32,12 +32,13 @@ internal static class RegionOptions
     /// cannot, each region sends its mean update as if the region were a single site.
     /// </summary>
     public static string? ValidateSums(RunOptions run) =>
-        run.Rule is { } rule ? $"aggregation.rule = {rule.Name} needs each site's update, but a region sends only their sum; "
-            + "use mean"
-        : run.Versions is not null ? "run.mode is asynchronous, but a region's sum belongs to a round; use rounds"
+        run.Rule is { } rule ? $"aggregation.rule = {rule.Name} needs each site's update, but a region sends only the sum of "
+            + "its sites' updates; use aggregation.rule = mean"
+        : run.Versions is not null ? "run.mode is asynchronous, but a region sums its updates round by round; use run.mode = "
+            + "rounds"
         : run.Privacy is not null ? "privacy accounting depends on which sites are sampled and how many are in the sum, but a "
             + "region selects its own sites; use privacy.mechanism = none"
-        : run.Late == LateUpdatePolicy.Carry ? "run.late = carry discounts late updates, but the weights in a region's sum are "
-            + "fixed; use refuse"
+        : run.Late == LateUpdatePolicy.Carry ? "run.late = carry reduces the weight of late updates, but the weights in a "
+            + "region's sum cannot be changed; use run.late = refuse"
         : null;
 }

@@ -15,9 +15,9 @@ internal static class RoundNamedMetrics
             : null;
         if (plan is { Local.WantsMetrics: true, Masked.Setting.MetricSlots: 0 } && result.Evaluation is null)
         {
-            problem = "Named metrics are not aggregated: the masked round includes a region or a node running an earlier "
-                + "release, or a Paillier sum has no room for them. Upgrade the nodes, or use aggregation.encryption = "
-                + "secagg-plus.";
+            problem = "Named metrics are not aggregated: this round of secure aggregation includes a region or a node running "
+                + "an earlier release, or the Paillier-encrypted sum has no room for the metrics. Upgrade any older nodes, or "
+                + "replace Paillier with aggregation.encryption = secagg-plus.";
         }
 
         if (notes.Any(note => note.HasMetricProblem))
@@ -57,8 +57,9 @@ internal static class RoundNamedMetrics
         string cause = metrics.Named.Trained().Any(metric => metric.Name == goal!.Name)
             ? "the metric comes only from task.report, which covers local training"
             : names.Length > 0 ? $"the evaluation returns only {string.Join(", ", names)}" : "the evaluation returns no metrics";
-        return $"run.best-by = {goal!.Name} has nothing to compare: {cause}. Return the metric from the script's evaluate= "
-            + $"function on test data{(result.Evaluation is null ? " and allow it in each site's node.policy.metrics" : "")}, "
-            + "or correct the name.";
+        return $"run.best-by = {goal!.Name} has nothing to compare: {cause}. Make the script's evaluate= function return this "
+            + "metric for the test "
+            + $"data{(result.Evaluation is null ? " and allow it in each site's node.policy.metrics" : "")}, or correct the "
+            + "name in run.best-by.";
     }
 }

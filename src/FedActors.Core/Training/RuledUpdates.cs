@@ -52,8 +52,9 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
         }
 
         ModelVector before = ports.Models.Find(digest) ?? throw new MalformedInputException(
-            $"run {options.RunId}", $"aggregation.rule = {rule.Name} needs the model's last change, but the previous model "
-                + $"{digest.Short} is no longer in the store. Restore the store from a backup that contains the model.");
+            $"run {options.RunId}", $"aggregation.rule = {rule.Name} needs the difference between the last two models, but the "
+                + $"previous model {digest.Short} is no longer in the store. Restore the store from a backup that contains the "
+                + "model.");
         stack.Combine(rule, options.Seed, plan.Round, ports.Ranges, model.Values, before.Values);
     }
 }

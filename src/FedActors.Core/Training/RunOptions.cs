@@ -198,7 +198,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Require(TaskSizing.StepsMin >= 1, "task-sizing.steps-min", TaskSizing.StepsMin, "1 or more");
         Require(TargetAccuracy is null or (> 0 and <= 1), "target accuracy", TargetAccuracy ?? 0, "above 0, at most 1");
         Require(TargetLoss is null || double.IsFinite(TargetLoss.Value), "target loss", TargetLoss ?? 0, "any finite number");
-        Require(BestBy is null || Goal is not null, "best-direction", "not set", "max or min, for the metric that best-by names");
+        Require(BestBy is null || Goal is not null, "best-direction", "not set", "\"max\" or \"min\" for the metric in best-by");
         Require(Target is null || (BestBy is not null && double.IsFinite(Target.Value)), "target", Target,
             "a finite number, and only if best-by is set");
         Require(Patience >= 0, "patience", Patience, "0 (never) or more");
@@ -206,18 +206,19 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
             + "improve");
         Require(Privacy?.Validate(CohortSize) is null, "privacy", Privacy?.Validate(CohortSize) ?? "", "consistent settings");
         Require(Privacy is null || OverSelection == 1, "over-selection", OverSelection,
-            "1 if privacy is on: the order of arrival must not decide which updates count");
+            "1 if differential privacy is on: the order of arrival must not decide which updates count");
         Require(Privacy is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "refuse if privacy is on: a site may count only once in a sum");
+            "\"refuse\" if differential privacy is on: a site may count only once in a sum");
         Require(Encryption is null || ClipNorm > 0, "clip-norm", "none",
             "a positive number if updates are masked: masked values cannot be checked, so secure aggregation relies on "
             + "clipping to avoid overflow");
         Require(Encryption is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "refuse if updates are masked: masks are valid for only one round");
+            "\"refuse\" if updates are masked: masks are valid for only one round");
         Require(Encryption is null || Privacy?.Mechanism != PrivacyMechanism.Central, "privacy.mechanism", "central",
-            "distributed if updates are masked");
+            "\"distributed\" if updates are masked");
         Require(Encryption is not null || Privacy?.Mechanism != PrivacyMechanism.Distributed, "privacy.mechanism",
-            "distributed", "central if updates are not masked: a share of the noise does not hide an individual update");
+            "distributed", "\"central\" if updates are not masked: one site's share of the noise is too small to hide its "
+                + "update");
         string? hiding = Sum.ValidateCohort(MaskedMax, ClipNorm);
         Require(hiding is null, "aggregation.encryption", hiding ?? "", "a cohort that is large enough to hide each update");
         if (Selection.ValidateFor(this) is { } refused)
@@ -226,9 +227,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         }
 
         Require(Rule is null || (Encryption is null && Privacy is null), "aggregation.rule", Rule?.Name ?? "",
-            "mean if updates are masked or privacy is on: a robust rule needs each individual update");
+            "\"mean\" if updates are masked or differential privacy is on: a robust rule needs each individual update");
         Require(Rule is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "refuse if a robust rule is used: a site may contribute only one update to a round");
+            "\"refuse\" if a robust rule is used: a site may contribute only one update to a round");
         Require(Rule is null || UploadsMin >= Rule.UpdatesMin,
             "uploads-min (quorum)", UploadsMin, $"{Rule?.UpdatesMin} or more with {Rule?.Name}: {Rule?.UpdatesMinReason}");
         if (IsRegion && RegionOptions.ValidateSums(this) is { } flaw)
@@ -261,14 +262,14 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     private void RequireVersions(VersionOptions versions)
     {
-        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "none in an asynchronous run: task sizing needs a deadline, and "
-            + "such a run has none");
+        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "disabled in an asynchronous run, which has no "
+            + "deadline to size tasks for");
         Require(Privacy is null, "privacy.mechanism", Privacy?.Mechanism,
-            "none in an asynchronous run: the order of arrival decides which updates count, and a site may count twice");
+            "\"none\" in an asynchronous run: the order of arrival decides which updates count, and a site may count twice");
         Require(Rule is null || !versions.Mixes, "aggregation.rule", Rule?.Name,
-            "mean if every update produces a version: a robust rule needs several updates to compare");
+            "\"mean\" if every update produces a new model version: a robust rule needs several updates to compare");
         Require(Encryption is null || !versions.Mixes, "aggregation.encryption", Encryption?.Kind,
-            "none if every update produces a version: a single update cannot be hidden");
+            "\"none\" if every update produces a new model version: a single update cannot be hidden in a sum");
         Require(!versions.Mixes || (!Local.GradientOnly && Local.Compression == UpdateCompression.None), "mode", "fedasync",
             "another mode: fedasync needs whole float32 models, so sites can neither send only gradients nor compress updates");
     }

@@ -22,13 +22,13 @@ public static class SelectionRules
             : run.Versions is not null && kind is not (SelectionKind.Auto or SelectionKind.Uniform)
                 ? "but with run.mode other than rounds, a site gets a new task as soon as it is free, so there is no cohort to "
                     + "choose; set selection.name = uniform."
-            : withheld is not null ? $"which needs each site's loss, but {withheld} sites do not report their loss; set "
+            : withheld is not null ? $"which needs each site's loss, but {withheld}, sites do not report their loss; set "
                 + "selection.name = fedcs or uniform."
             : kind != SelectionKind.Poisson ? null
-            : run.Encryption is not null ? "but with aggregation.encryption other than none, secure aggregation requires a "
-                + "cohort of fixed size; set selection.name = uniform."
+            : run.Encryption is not null ? "but secure aggregation (aggregation.encryption) requires a cohort of fixed size; "
+                + "set selection.name = uniform."
             : run.OverSelection != 1 ? $"which uses every sampled site, but run.over-selection = {run.OverSelection} uses only "
-                + "the first to answer; set over-selection = 1."
+                + "the sites that answer first; set run.over-selection = 1."
             : null;
         return flaw is null ? null : ("selection.name", $"found {name}, {flaw}");
     }

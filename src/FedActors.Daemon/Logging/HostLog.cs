@@ -75,8 +75,8 @@ internal sealed class HostLog : ILogger, IDisposable
                 if (Interlocked.Exchange(ref _lost, 0) is > 0 and var lost)
                 {
                     _output.WriteLine(Line(new LogEntry(
-                        LogLevel.Warning, "lines-lost", $"{lost} log lines were dropped because the reader was too "
-                            + "slow", [new("count", lost)])));
+                        LogLevel.Warning, "lines-lost", $"{lost} log lines were dropped because the program that reads the log "
+                            + "output was too slow", [new("count", lost)])));
                 }
 
                 _output.WriteLine(line);

@@ -45,9 +45,9 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
         }
 
         throw PartitionSteps.Refusal(
-            $"Dirichlet({alpha}) over {centres} sites and {total} examples: in {TriesMax} draws the smallest site had at most "
-            + $"{smallestBest} examples, but {examplesMin} are required. Use a larger alpha, fewer sites, or a smaller "
-            + "minimum.");
+            $"The Dirichlet partition (alpha = {alpha}) cannot divide {total} examples among {centres} sites: in {TriesMax} "
+            + $"draws the smallest site had at most {smallestBest} examples, but {examplesMin} are required. Use a larger "
+            + "alpha, fewer sites, or a smaller partition.examples-min.");
     }
 
     private int[] DrawClass(int size, int[] held, int total, SeededRandom random)

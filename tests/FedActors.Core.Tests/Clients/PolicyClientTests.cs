@@ -110,7 +110,7 @@ public sealed class PolicyClientTests : IDisposable
         List<ClientEffect> effects = Ask(2, model: "other", after: link);
 
         Assert.Equal("policy: chain", Sent<AggregatorMessage.TaskDeclined>(effects).Reason);
-        Assert.Contains("Round 1 was reported with record", effects.OfType<ClientEffect.Report>().First().Message, StringComparison.Ordinal);
+        Assert.Contains("Round 1 was reported first with record", effects.OfType<ClientEffect.Report>().First().Message, StringComparison.Ordinal);
         _memory = new SiteMemory(() => new DateOnly(2026, 11, 23));
         _machine = Machine(null);
         Sent<AggregatorMessage.TaskAccepted>(Ask(2, model: "next", after: link));
@@ -149,7 +149,7 @@ public sealed class PolicyClientTests : IDisposable
         CountersignedReceipt receipt = ReceiptOf(Offer(1, Terms with { Receipts = ReceiptDemand.Required }), "record");
         Assert.Empty(Tell(new ClientMessage.Receipted(receipt)).OfType<ClientEffect.Report>());
         Assert.Equal("policy: chain", Sent<AggregatorMessage.TaskDeclined>(Ask(1)).Reason);
-        Assert.Contains("was reported with record", Assert.Single(Tell(Commit(1, "another", "start")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
+        Assert.Contains("was reported first with record", Assert.Single(Tell(Commit(1, "another", "start")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
     }
 
     [Fact]

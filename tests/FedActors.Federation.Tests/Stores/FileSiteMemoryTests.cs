@@ -21,7 +21,7 @@ public sealed class FileSiteMemoryTests : IDisposable
 
         SeenRun seen = new(new RoundNumber(3), Sha256Digest.Of("next"u8)) { Record = Sha256Digest.Of("record"u8), Begun = new RoundNumber(3), BegunModel = Sha256Digest.Of("model"u8) };
         Assert.Equal(seen, Open().Find("a/b \"c\""));
-        Assert.StartsWith("Round 3 was reported with record", memory.Commit("a/b \"c\"", new ClientMessage.RoundCommitted(new RoundNumber(3), null, Sha256Digest.Of("other"u8))), StringComparison.Ordinal);
+        Assert.StartsWith("Round 3 was reported first with record", memory.Commit("a/b \"c\"", new ClientMessage.RoundCommitted(new RoundNumber(3), null, Sha256Digest.Of("other"u8))), StringComparison.Ordinal);
         Assert.NotNull(Open().Find("a/b \"c\"")!.Flaw);
         Assert.False(Open().Begin("other", new RoundNumber(1), 1));
         Assert.True(Open().Begin("a/b \"c\"", new RoundNumber(3), 1));

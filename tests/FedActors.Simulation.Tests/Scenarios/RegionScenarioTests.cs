@@ -40,7 +40,7 @@ public sealed class RegionScenarioTests
     [Theory]
     [InlineData("aggregation.rule=median", "needs each site's update")]
     [InlineData("run.mode=fedbuff | run.uploads-min=1", "run.mode is asynchronous")]
-    [InlineData("run.late=carry", "use refuse")]
+    [InlineData("run.late=carry", "use run.late = refuse")]
     [InlineData("run.cohort=5 | run.uploads-min=5", "use fewer regions")]
     [InlineData("membership.on-demand=true", "a region needs that state")]
     [InlineData("faults.script=[{ at = 1s, kind = aggregator-crash, region = 6 }]", "from 0 to 5")]
