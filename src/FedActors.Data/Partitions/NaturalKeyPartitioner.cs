@@ -21,8 +21,8 @@ internal sealed class NaturalKeyPartitioner : IPartitioner
         if (centres > groups.Length)
         {
             throw PartitionSteps.Refusal(
-                $"{centres} sites need at least {centres} different keys; the key column has {groups.Length}. Set data.centres "
-                + $"to at most {groups.Length}, or use another partition.");
+                $"{centres} sites need at least {centres} different keys, but the key column has only "
+                + $"{groups.Length}. Set data.centres to at most {groups.Length}, or use another partition.");
         }
 
         return centres == groups.Length ? groups : Pack(groups, centres);

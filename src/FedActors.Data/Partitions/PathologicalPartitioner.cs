@@ -76,7 +76,8 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
         if (classesPerCentre > classes)
         {
             throw PartitionSteps.Refusal(
-                $"{classesPerCentre} classes per site were requested; the data set has {classes}. Use {classes} or fewer.");
+                $"{classesPerCentre} classes per site were requested, but the data set has only {classes}. Use at most "
+                + $"{classes} classes per site.");
         }
 
         long reached = assignment == ClassAssignment.Deterministic ? centres - 1L + classesPerCentre : (long)centres * classesPerCentre;

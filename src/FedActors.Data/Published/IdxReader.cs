@@ -99,8 +99,7 @@ internal sealed class IdxReader
         if (_stream.ReadAtLeast(_buffer.AsSpan(0, 1), 1, throwOnEndOfStream: false) != 0)
         {
             throw Damaged(
-                $"at offset {_offset}: the dimensions {string.Join(" x ", dimensions)} imply that the contents end here; found "
-                + "more bytes");
+                $"at offset {_offset}: the file is longer than its declared dimensions ({string.Join(" x ", dimensions)}) allow");
         }
 
         return new IdxArray(dimensions, values);
@@ -174,7 +173,7 @@ internal sealed class IdxReader
         int read = _stream.ReadAtLeast(_buffer.AsSpan(0, length), length, throwOnEndOfStream: false);
         if (read < length)
         {
-            throw Damaged($"at offset {_offset + read}: the contents end within {what}; {length - read} more bytes are expected there");
+            throw Damaged($"at offset {_offset + read}: the file ends before the end of {what} (bytes missing: {length - read})");
         }
 
         _offset += length;

@@ -88,7 +88,8 @@ internal sealed class ImageSet
             classes[i] = (int)labels.Values[i];
             if ((uint)classes[i] >= Classes || classes[i] != labels.Values[i])
             {
-                throw new MalformedInputException(labelPath, $"label {i} (offset {i + 8} of a ubyte file) is {labels.Values[i]}; labels are 0 to {Classes - 1}.");
+                throw new MalformedInputException(labelPath, $"label {i} (at offset {i + 8} if each label is one byte) is "
+                    + $"{labels.Values[i]}; expected a whole number from 0 to {Classes - 1}.");
             }
         }
 

@@ -11,7 +11,7 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     private readonly TableOptions _own = table.Options;
 
     public IEnumerable<string> Notes => request.Ignored.Where(name => table.Profile.Find(name) is null)
-        .Select(name => $"the run ignores \"{name}\", which is not a column at this site");
+        .Select(name => $"data.ignored lists \"{name}\", which is not a column at this site");
 
     /// <exception cref="DataRequestException">The request names a column that is not available in the table.</exception>
     public TableOptions Options()
@@ -89,7 +89,8 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     private DataRequestException NotOffered(string name, string setting)
     {
         string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];
-        string problem = table.Profile.Find(name) is not null ? "which the table's own settings exclude (ignored, key or group)."
+        string problem = table.Profile.Find(name) is not null ? "but this site excludes that column with data.csv.ignored, "
+            + "data.csv.key or data.csv.group."
             : "but there is no such column; the table has "
                 + $"{Cells.List(offered)}.{(Wording.Nearest(name, offered) is { } near ? $" Did you mean \"{near}\"?" : "")}";
         return new DataRequestException(

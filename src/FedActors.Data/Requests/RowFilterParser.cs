@@ -38,7 +38,7 @@ internal sealed class RowFilterParser(string text)
 
         _at = 0;
         RowFilter filter = Any(depth: 0);
-        return SkipSpaces() == text.Length ? filter : throw Error("\"and\", \"or\" or the end", text[_at] == ','
+        return SkipSpaces() == text.Length ? filter : throw Error("\"and\", \"or\" or the end of the filter", text[_at] == ','
             ? "Write decimals with a point, and lists of values in the form: in (a, b)."
             : "Put a value with spaces or symbols in single quotes.");
     }
@@ -94,7 +94,7 @@ internal sealed class RowFilterParser(string text)
 
         bool isTest = Take("is"), isNegated = Take("not");
         RowFilter condition = isTest ? Missing(column) : Take("in") ? In(column) : Take("between") ? Between(column) : throw Error(
-            "=, !=, <, <=, >, >=, in, between or is missing",
+            "one of =, !=, <, <=, >, >=, \"in\", \"between\" or \"is missing\"",
                 "Put a name with spaces or symbols in single quotes. Functions and patterns are not supported.");
         return isNegated ? new RowFilter.Not(condition) : condition;
     }
@@ -122,7 +122,8 @@ internal sealed class RowFilterParser(string text)
             + "one first.");
     }
 
-    private string Value() => Word("a value", "Test for a missing value with \"is missing\". Put a value such as 'or' in single quotes.");
+    private string Value() => Word("a value", "To test for a missing value, write \"is missing\". If the value is a keyword, "
+        + "put it in single quotes: 'or'.");
 
     private string Bound()
     {

@@ -78,15 +78,17 @@ internal sealed record Schema
     {
         string? scale = ScaleFlaw(column.Name, column.Mean, column.Deviation);
         return scale is not null ? scale
-            : column.HasCategories && column.Categories.Count == 0 ? $"column \"{column.Name}\" is a category but has no values."
-            : !column.HasCategories && column.Categories.Count > 0 ? $"column \"{column.Name}\" has values but is not a category."
-            : column.Kind == ColumnKind.YesNo && column.Categories.Count != 2 ? $"column \"{column.Name}\" is yes-no but has "
-                + $"{column.Categories.Count} values."
+            : column.HasCategories && column.Categories.Count == 0 ? $"column \"{column.Name}\" has the kind \"category\" but "
+                + "lists no values."
+            : !column.HasCategories && column.Categories.Count > 0 ? $"column \"{column.Name}\" lists values, which only the "
+                + "kinds \"category\" and \"yes-no\" allow."
+            : column.Kind == ColumnKind.YesNo && column.Categories.Count != 2 ? $"column \"{column.Name}\" has the kind "
+                + $"\"yes-no\", which needs exactly 2 values, but it lists {column.Categories.Count}."
             : Twice(column.Categories) is { } value ? $"column \"{column.Name}\" lists the value \"{value}\" twice."
             : column.FillCategory is { } fill && !column.Categories.Contains(fill) ? $"column \"{column.Name}\" has the fill "
                 + $"value \"{fill}\", which is not one of its values."
-            : column.OtherCategory is { } other && !column.Categories.Contains(other) ? $"column \"{column.Name}\" has other = "
-                + $"\"{other}\", which is not one of its values."
+            : column.OtherCategory is { } other && !column.Categories.Contains(other) ? $"column \"{column.Name}\" sets "
+                + $"\"other\" to \"{other}\", which is not one of the column's listed values."
             : column.FillNumber is { } number && !double.IsFinite(number) ? $"column \"{column.Name}\" has the fill value "
                 + $"{number}, which is not finite."
             : null;

@@ -42,7 +42,7 @@ internal sealed record SchemaText(string Label)
         Columns = [.. (Columns ?? []).Select(column => column.ToColumn())],
         Picture = Picture is null ? null : Picture.All(size => size is > 0 and <= 100_000) && PictureShape.Of(Picture) is { } shape ? shape
             : throw new JsonException(
-                $"picture is [{string.Join(", ", Picture)}]; expected channels, height and width, for example [3, 32, 32]."),
+                $"\"picture\" is [{string.Join(", ", Picture)}]; expected [channels, height, width], for example [3, 32, 32]."),
         Ignored = Ignored ?? [],
         MissingWords = MissingWords ?? [],
     };
@@ -89,7 +89,7 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         Unit = Unit,
         OtherCategory = Other,
         Limit = Limit is null or > 0 ? Limit : throw new JsonException(
-            $"the limit of column \"{Name}\" is {Limit}; expected a number above 0."),
+            $"column \"{Name}\" sets \"limit\" to {Limit}; expected a number above 0."),
         FillCategory = Missing is { ValueKind: JsonValueKind.String } word ? word.GetString() : null,
         FillNumber = Missing is { ValueKind: JsonValueKind.Number } number ? number.GetDouble() : null,
     };

@@ -102,8 +102,9 @@ internal sealed class SiteRows : IDisposable
         if (schema.Columns.Select(column => column.Name).Append(schema.Label.Name).FirstOrDefault(name => excluded.Contains(Wording.Key(name))) is { } used)
         {
             throw new DataRequestException(
-                Table.Profile.Source, $"the run's schema uses \"{used}\", which is excluded by ignored, columns, key or group. "
-                    + "Remove the column from the schema or from that setting.",
+                Table.Profile.Source, $"the run's schema uses the column \"{used}\", which is excluded by one of the data "
+                    + "settings \"ignored\", \"columns\", \"key\" or \"group\". Remove the column from the schema, or change "
+                    + "that setting.",
                 $"the run's schema uses \"{used}\", but the site offers no such column to this run.");
         }
     }

@@ -80,8 +80,8 @@ internal sealed class ValueReader
     {
         string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
         return Refusal(column.Name, $"line {line}: \"{Cells.Shorten(text)}\" " + (column.HasCategories
-            ? $"is not one of its declared levels {Cells.List(column.Categories)}.{near} Declare it too, map it with "
-                + "data.csv.spellings, "
+            ? $"is not one of the column's declared levels ({Cells.List(column.Categories)}).{near} Add the value to the "
+                + "levels, map it with data.csv.spellings, "
             : $"is not a {(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, ")
             + "or list it in data.csv.missing.",
             column.HasCategories ? "has a value that is not one of its declared levels" : "has a value that cannot be read");

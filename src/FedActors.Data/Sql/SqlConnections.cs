@@ -17,9 +17,11 @@ internal static class SqlConnections
         if (sql.Driver == SqlDriver.Host)
         {
             return sql.Hosted?.Invoke(sql.Service)?.CreateConnection() ?? throw new MalformedInputException("data.sql.driver", sql.Hosted is null
-                ? "driver = host works only in a program that hosts the node with AddFedActorsNode. Set the driver to "
-                    + "postgresql, sqlite or odbc."
-                : $"the program has no DbDataSource {(sql.Service is null ? "without a key" : $"with the key \"{sql.Service}\"")} among its services. Register one.");
+                ? "the \"host\" driver works only in a .NET program that hosts the node with AddFedActorsNode. Set the driver "
+                    + "to \"postgresql\", \"sqlite\" or \"odbc\"."
+                : "the host program has not registered a DbDataSource service "
+                    + $"{(sql.Service is null ? "without a key" : $"with the key \"{sql.Service}\"")}. Register one in its "
+                    + "service collection.");
         }
 
         string text = TextOf(sql).Trim();

@@ -53,9 +53,9 @@ internal static class SchemaFit
         {
             throw new MalformedInputException(profile.Source, passedOver.Count == 0 ? "the file has no column except "
                 + $"\"{label.Name}\", so there are no features." :
-                "no feature column is left: "
-                + $"{string.Join(", ", passedOver.Take(20).Select(column => $"\"{column.Name}\" ({column.Reason})"))}. List the "
-                + "columns that you want to use in data.csv.categorical.");
+                "no feature column is left, because all were skipped: "
+                + $"{string.Join(", ", passedOver.Take(20).Select(column => $"\"{column.Name}\" ({column.Reason})"))}. To use a "
+                + "skipped column, list it in data.csv.categorical.");
         }
 
         return new Schema { Columns = columns, Label = answer, Ignored = [.. passedOver.Select(column => column.Name)], MissingWords = options.MissingWords ?? [] }.Validated(profile.Source);
@@ -118,7 +118,8 @@ internal static class SchemaFit
         IReadOnlyList<string> values = declared ?? [.. column.Categories.Select(category => category.Value)];
         if (values.Count == 0)
         {
-            throw new MalformedInputException(source, $"column \"{column.Name}\": {column.PassedOver}, which is too many for a category. Ignore it, or make it the key column.");
+            throw new MalformedInputException(source, $"column \"{column.Name}\": {column.PassedOver}, which is too many for a "
+                + "category. List the column in data.ignored, or set it as data.csv.key.");
         }
 
         string? most = column.UsualCategory;
@@ -149,9 +150,9 @@ internal static class SchemaFit
         if (!isSaid && label.Categories.Count > MeasurementsMin && label.Categories.Count * 10L > label.Present && label.HasNumbersOnly)
         {
             throw new MalformedInputException(profile.Source,
-                $"column \"{label.Name}\" has {label.Categories.Count} distinct values in {label.Present} rows. Set "
-                + "data.csv.regression = true and model.kind = linear to predict a number, or list the column in "
-                + "data.csv.categorical if these are classes.");
+                $"the label column \"{label.Name}\" has {label.Categories.Count} distinct values in {label.Present} rows, so it "
+                + "may be a measurement. Set data.csv.regression = true and model.kind = linear to predict a number, or list "
+                + "the column in data.csv.categorical if the values are classes.");
         }
     }
 

@@ -258,8 +258,8 @@ internal sealed class TableReader
         {
             notes.Add(
                 $"{Count(_rare, "row")} skipped: the class in \"{_schema.Label.Name}\" is too rare at this site to be disclosed "
-                + "(node.policy.cell-min), and neither the run nor another site lists it. To keep these rows, list the class "
-                + "in the run's data.schema");
+                + "(node.policy.cell-min), and neither the run nor another site lists that class. To keep such rows, list the "
+                + "class in the run's data.schema");
         }
 
         if (_unlabelled > _rare)

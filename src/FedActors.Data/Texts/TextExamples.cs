@@ -69,8 +69,8 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         if (unknown > 0)
         {
             notes.Add(
-                $"{unknown} of {characters} characters are not in the alphabet; add them with data.text.characters, such as "
-                + "\"äöü\"");
+                $"{unknown} of the text's {characters} characters are not in the alphabet and are all treated as the same "
+                + "character; to distinguish them, list them in data.text.characters, for example \"äöü\"");
         }
 
         return new TextExamples(ExampleSet.Classification([.. features], options.Length, [.. labels], alphabet.Count), keys, alphabet, notes);

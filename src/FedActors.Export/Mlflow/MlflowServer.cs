@@ -10,8 +10,8 @@ namespace FedActors.Export.Mlflow;
 internal sealed class MlflowServer(MlflowSettings settings) : IDisposable
 {
     private const int AnswerBytesMax = 16 << 20, DetailMax = 300;
-    private const string NotMlflow = "the address is not an MLflow tracking server; set MLFLOW_TRACKING_URI to the address of "
-        + "MLflow's home page";
+    private const string NotMlflow = "the address is not an MLflow tracking server; set MLFLOW_TRACKING_URI to your server's "
+        + "base URL, for example http://127.0.0.1:5000";
 
     private long _answers;
 

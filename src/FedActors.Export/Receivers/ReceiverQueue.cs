@@ -208,8 +208,8 @@ internal sealed class ReceiverQueue : IDisposable
         if (_waiting.HasThinned && !_hasSaidThinned)
         {
             _hasSaidThinned = true;
-            _say($"{_receiver.Name}: metrics are arriving faster than they can be exported. Per-site series will skip some "
-                + "rounds; run-level series include every round");
+            _say($"{_receiver.Name}: metrics are arriving faster than they can be exported. The export will skip some rounds of "
+                + "the per-site metrics, but will include every round of the run's overall metrics");
         }
     }
 

@@ -101,10 +101,10 @@ internal sealed class InProcessHost : IDisposable
         {
             throw new MalformedInputException(
                 $"run {_run.RunId}",
-                $"round {last.Round} was committed with the configuration {last.Configuration.Short}; the current configuration "
-                + $"is {configuration.Short}. Resume with the configuration that the run started with ("
-                + (_run.Queries is null ? "run.rounds, targets, " : "")
-                + "time-budget, threads and description may differ), or start another run in another directory."
+                $"round {last.Round} was committed with the configuration digest {last.Configuration.Short}, but the current "
+                + $"digest is {configuration.Short}. Resume with the run's original settings (you may change "
+                + (_run.Queries is null ? "run.rounds, the targets, " : "")
+                + "time-budget, threads and description), or start another run in another directory."
                 + (_run.Queries is null ? "" : " To add trees to a finished model, set model.from in the new run."));
         }
     }

@@ -29,16 +29,16 @@ internal sealed class ContributionMeter(
     /// </exception>
     public static ContributionMeter For(FederationOptions options, FederatedTask task, Func<Sha256Digest, ModelVector?> models)
     {
-        string? obstacle = options.Run.Encryption is not null ? "updates are masked (aggregation.encryption), so none can be "
-            + "subtracted from the sum"
+        string? obstacle = options.Run.Encryption is not null ? "updates are masked by secure aggregation "
+            + "(aggregation.encryption), so one site's update cannot be subtracted from the sum"
             : options.Run.Rule is { } rule ? $"{rule.Name} (aggregation.rule) compares updates with each other, so removing one "
                 + "changes the weights of the others"
-            : options.Run.Versions is not null ? "the run is asynchronous (run.mode), so a sum mixes updates that started from "
-                + "different versions"
+            : options.Run.Versions is not null ? "the run is asynchronous (run.mode), so the updates that are aggregated "
+                + "together start from different model versions"
             : options.Run.Privacy is not null ? "the run uses differential privacy (privacy.mechanism), which hides the effect "
                 + "of each site's update"
-            : !options.Run.Download.IsPlain ? "models are quantised for download (compression.download), which has a larger "
-                + "effect than one update"
+            : !options.Run.Download.IsPlain ? "models are quantised for download (compression.download), and the rounding "
+                + "error would hide the effect of a single update"
             : !task.Strategy.HasGlobalModel ? $"with {task.Strategy.Name} (strategy.name), some layers stay at the sites, and a "
                 + "model cannot be evaluated without them"
             : task.Evaluator is null ? "there are no test examples for evaluating the models"

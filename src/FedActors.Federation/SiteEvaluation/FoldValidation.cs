@@ -43,7 +43,8 @@ internal static class FoldValidation
 
     /// <summary>Returns any caveats that the run's settings imply for the scores.</summary>
     public static IEnumerable<string> NotesOn(FederationOptions options) => options.Model.From is null ? []
-        : ["Every fold starts from model.from. If that model was trained on these rows, the scores are too optimistic."];
+        : ["Training for every fold starts from the model in model.from. If that model was trained on the same data, the "
+            + "validation scores are too optimistic."];
 
     /// <summary>Returns a fold's model. If the fold's training failed, adds a note and returns null.</summary>
     public static FoldModel? ModelOf(int fold, RunEnd end, ModelVector? model, int? bestRound, List<string> notes)

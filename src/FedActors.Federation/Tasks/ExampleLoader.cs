@@ -22,8 +22,9 @@ internal static class ExampleLoader
             DataSource.Text => LoadText(options, dataDirectory),
             DataSource.Declared => throw new MalformedInputException(
                 "data.source = declared",
-                "this source describes the examples but contains none; it is meant for a seed node whose nodes have the data. "
-                + "Specify a source with examples, or set training.synthetic = true to generate updates instead of training."),
+                "this source only describes the data and contains no examples; it is meant for a seed node, because the sites "
+                + "hold the data. Choose another data.source, or set training.synthetic = true to generate updates instead of "
+                + "training."),
             _ => throw new InvariantBrokenException($"Data source {data.Source} has no examples."),
         };
     }
@@ -57,9 +58,9 @@ internal static class ExampleLoader
 
         string directory = idx.Find(dataDirectory) ?? throw new MalformedInputException(
             FashionMnist,
-            $"the data set is not on this machine: it is in neither ${DatasetLocation.Variable} nor data/{FashionMnist} under "
-            + $"the current directory or its parents. Fetch it with \"fedactors data {FashionMnist} --to data/{FashionMnist}\", "
-            + "or set data.idx.directory.");
+            $"the data set was not found in ${DatasetLocation.Variable}, or in data/{FashionMnist} under the current directory "
+            + $"or its parents. Fetch it with \"fedactors data {FashionMnist} --to data/{FashionMnist}\", or set "
+            + "data.idx.directory.");
         ImageSet images = ImageSet.Load(directory);
         IReadOnlyList<string>? names = Path.GetFileName(directory) != FashionMnist ? null
             : idx.Classes.Count == 0 ? ImageSet.FashionNames

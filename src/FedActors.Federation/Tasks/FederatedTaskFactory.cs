@@ -107,8 +107,9 @@ internal static class FederatedTaskFactory
         {
             throw new MalformedInputException(
                 $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
-                "a seed node only aggregates such models, and the nodes have the data: set data.source = declared (now "
-                + $"{SettingType.Kebab(options.Data.Source)}), with features and classes in data.declared.");
+                "a seed node can aggregate this kind of model but cannot load data for it. Change data.source from "
+                + $"\"{SettingType.Kebab(options.Data.Source)}\" to \"declared\", and set data.declared.features and "
+                + "data.declared.classes (for images, data.declared.picture replaces features).");
         }
 
         SiteExamples examples = ExampleLoader.Load(options, null);

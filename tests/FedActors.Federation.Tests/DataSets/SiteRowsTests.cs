@@ -87,7 +87,7 @@ public sealed partial class SiteRowsTests : IDisposable
         using SiteRows rows = SiteRows.Open(_wards.Source(), new() { Where = "ward in (icu, dental)", Ignored = ["days_to_death"] });
 
         Assert.Contains("data.where names \"dental\", which cannot be found in any row of column \"ward\"", rows.Notes);
-        Assert.Contains("the run ignores \"days_to_death\", which is not a column at this site", rows.Notes);
+        Assert.Contains("data.ignored lists \"days_to_death\", which is not a column at this site", rows.Notes);
         Assert.Throws<DataRequestException>(() => _wards.Load("label = died, ignored = [days_to_death]"));
     }
 

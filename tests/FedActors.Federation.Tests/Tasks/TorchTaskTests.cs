@@ -58,7 +58,7 @@ public sealed class TorchTaskTests
 
     [Theory]
     [InlineData("data { source = declared, declared { features = 30, classes = 2 } }", "the examples' 30 features are not an image")]
-    [InlineData("data { source = blobs }", "set data.source = declared")]
+    [InlineData("data { source = blobs }", "to \"declared\", and set data.declared.features")]
     public void A_seed_refuses_what_it_cannot_lead(string data, string reason)
     {
         var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.CreateForSeed(Texts.Options($"{data}, model.kind = cnn")));

@@ -102,9 +102,9 @@ public sealed class ImageSetTests : IDisposable
     public static TheoryData<string, byte[], string> Misfits => new()
     {
         { "train-labels-idx1-ubyte", IdxFiles.Build(8, [2], 1, 2), "found 2 labels for the 12 images" },
-        { "t10k-labels-idx1-ubyte", IdxFiles.Build(8, [3], 1, 2, 10), "label 2 (offset 10 of a ubyte file) is 10; labels are 0 to 9" },
-        { "t10k-labels-idx1-ubyte", IdxFiles.Build(9, [3], 1, 0xFF, 3), "label 1 (offset 9 of a ubyte file) is -1" },
-        { "t10k-labels-idx1-ubyte", IdxFiles.Build(0x0D, [3], 0, 0, 0, 0, 0x3F, 0, 0, 0, 0, 0, 0, 0), "is 0.5; labels are 0 to 9" },
+        { "t10k-labels-idx1-ubyte", IdxFiles.Build(8, [3], 1, 2, 10), "label 2 (at offset 10 if each label is one byte) is 10; expected a whole number from 0 to 9" },
+        { "t10k-labels-idx1-ubyte", IdxFiles.Build(9, [3], 1, 0xFF, 3), "label 1 (at offset 9 if each label is one byte) is -1" },
+        { "t10k-labels-idx1-ubyte", IdxFiles.Build(0x0D, [3], 0, 0, 0, 0, 0x3F, 0, 0, 0, 0, 0, 0, 0), "is 0.5; expected a whole number from 0 to 9" },
         { "t10k-images-idx3-ubyte", IdxFiles.Build(8, [3, 1, 4], 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12), "training images are 2 x 2 pixels, but test images are 1 x 4" },
         { "t10k-images-idx3-ubyte", IdxFiles.Build(8, [3, 1], 1, 2, 3), "the image array must have 3 dimensions" },
         { "t10k-images-idx3-ubyte", IdxFiles.Build(9, [3, 1, 1], 1, 0xFF, 3), "index 1 is -1; pixel values must be 0 to 255" },

@@ -35,7 +35,7 @@ public sealed class NaturalKeyPartitionerTests : PartitionerContract
     {
         var refusal = Assert.Throws<MalformedInputException>(() => new NaturalKeyPartitioner().Partition(Sample(4000), 41, 1));
 
-        Assert.Contains("41 different keys; the key column has 40", refusal.Message);
+        Assert.Contains("41 different keys, but the key column has only 40", refusal.Message);
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
     [Theory]
     [InlineData(ClassAssignment.Random, 4, 2, "4 sites with 2 classes each cover only 8 of the 10 classes")]
     [InlineData(ClassAssignment.Deterministic, 4, 6, "4 sites with 6 classes each cover only 9 of the 10 classes")]
-    [InlineData(ClassAssignment.Random, 4, 11, "11 classes per site were requested; the data set has 10")]
+    [InlineData(ClassAssignment.Random, 4, 11, "11 classes per site were requested, but the data set has only 10")]
     public void Numbers_that_leave_classes_out_are_refused(ClassAssignment assignment, int centres, int perCentre, string words) =>
         Assert.Contains(words, Assert.Throws<MalformedInputException>(() => new PathologicalPartitioner(perCentre, assignment).Partition(Sample(1000), centres, 1)).Message);
 

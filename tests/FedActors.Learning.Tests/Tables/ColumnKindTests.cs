@@ -267,7 +267,7 @@ public sealed class ColumnKindTests : IDisposable
         string cells = string.Join(',', Enumerable.Range(0, 200).Select(i => i % 20 == 3 ? number : $"{20 + (i * 7 % 79)}"));
         string[] notes = [.. Open(cells, new TableOptions()).Profile.Notes.Where(note => note.StartsWith("suspicious values", StringComparison.Ordinal))];
 
-        Assert.Equal(odd is null ? [] : [$"suspicious values that occur repeatedly, far from all others: x ({odd}). If they represent missing values, set data.csv.missing = [\"{odd}\"]"], notes);
+        Assert.Equal(odd is null ? [] : [$"suspicious values occur repeatedly and lie far from the rest of their column: x ({odd}). If they represent missing values, set data.csv.missing = [\"{odd}\"]"], notes);
         Assert.DoesNotContain(Open(cells, new TableOptions { MissingWords = [number] }).Profile.Notes, note => note.StartsWith("suspicious values", StringComparison.Ordinal));
     }
 

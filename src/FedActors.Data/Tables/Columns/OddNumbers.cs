@@ -17,7 +17,7 @@ internal static class OddNumbers
         (string Name, float Number, string Text)[] found = [.. columns.Where(column => !column.IsCategory && !column.Reading.AreCodes).SelectMany(column => Of(column.Sample).Select(number => (column.Name, number, TextOf(number, column))))];
         string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
         string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
-        return found.Length == 0 ? null : "suspicious values that occur repeatedly, far from all others: "
+        return found.Length == 0 ? null : "suspicious values occur repeatedly and lie far from the rest of their column: "
             + $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}. If they represent missing values, set "
             + $"data.csv.missing = [{string.Join(", ", numbers.Select(number => $"\"{number}\""))}]";
     }

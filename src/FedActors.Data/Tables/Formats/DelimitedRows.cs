@@ -85,7 +85,7 @@ internal sealed class DelimitedRows : CellRows
         {
             // The buffer of the CSV parser (the Sep library) cannot hold a row of more than 16 million characters.
             throw Refuse(
-                "no line ending was found in the next 16 million characters. Add the missing closing quote, or correct "
+                "the row is longer than 16 million characters. Check for a missing closing quote or a wrong "
                 + "data.csv.delimiter.");
         }
     }
@@ -117,7 +117,8 @@ internal sealed class DelimitedRows : CellRows
             bool isFirst = !isOpen && row[..i].TrimEnd(' ') is var before && (before.Length == 0 || before[^1] == delimiter || row[i - 1] == '"');
             if (!isOpen && !isFirst)
             {
-                throw Refuse("an unquoted field contains a quote. Quote the whole field and double its quotes."
+                throw Refuse("an unquoted field contains a quote. Enclose the field in quotes, and write each quote inside it "
+                    + "twice (\"\")."
                     + (row.Contains("\\\"", StringComparison.Ordinal) ? " A backslash does not escape a quote: in R, write with qmethod = \"double\"." : ""));
             }
 

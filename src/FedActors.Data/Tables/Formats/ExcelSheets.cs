@@ -92,7 +92,7 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
         if (!best.HasLabel && best.Wanted == 0 && sheets.Find(sheet => sheet.HasLabel).Name is { } hidden)
         {
             throw new MalformedInputException(source,
-                $"only the hidden sheet \"{hidden}\" has the column \"{options.Label}\". If it is the table, specify it in "
+                $"only the hidden sheet \"{hidden}\" has the column \"{options.Label}\". To read that sheet, specify it in "
                 + "data.csv.sheet.");
         }
 

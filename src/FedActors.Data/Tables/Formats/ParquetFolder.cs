@@ -30,8 +30,8 @@ internal static partial class ParquetFolder
         if (ManagedBy(folder) is { } format)
         {
             throw new MalformedInputException(folder,
-                $"the folder is a table in {format} format, whose files may contain deleted rows. Export the table as plain "
-                + "Parquet.");
+                $"the folder is a table in {format} format, so its files may still contain rows that were deleted from the "
+                + "table. Export the table as plain Parquet.");
         }
 
         ILookup<bool, string> files = FilesOf(folder)
@@ -41,8 +41,8 @@ internal static partial class ParquetFolder
         if (!files[true].Any())
         {
             string found = files[false].Any() ? $"; it contains {Cells.List(files[false])}" : "";
-            throw new MalformedInputException(folder, $"the folder contains no Parquet files{found}. Specify one table, or a "
-                + "folder of Parquet parts.");
+            throw new MalformedInputException(folder, $"the folder contains no Parquet files{found}. Specify a single table "
+                + "file, or a folder of Parquet files.");
         }
 
         ParquetPart PartOf(string file) => new(file, () => TableBytes.OpenFile(Path.Combine(folder, file), options), PartitionOf(file));

@@ -27,7 +27,7 @@ internal static class TableNotes
         Say(layout.HeaderLine > 1, $"the column names are on line {layout.HeaderLine}");
         Say(layout.HasUnits, $"line {layout.LinesBefore} contains units and is skipped");
         Say(scan.NamesAgain > 0,
-            $"the header is repeated among the rows {scan.NamesAgain} time{(scan.NamesAgain == 1 ? "" : "s")}, and is skipped");
+            $"skipped {scan.NamesAgain} row{(scan.NamesAgain == 1 ? " that repeats" : "s that repeat")} the header");
         Say(scan.EmptyRows > 0, $"{scan.EmptyRows} empty row{(scan.EmptyRows == 1 ? " is" : "s are")} skipped");
         NumberSigns signs = scan.Columns.Aggregate(NumberSigns.None, (all, column) => all | (column?.NumberSigns ?? 0));
         Say((signs & NumberSigns.CommaIsDecimal) != 0, "numbers have decimal commas");
@@ -46,12 +46,13 @@ internal static class TableNotes
             "; list a column in data.csv.numeric to read it as numbers");
         HashSet<string> passedOver = [.. profiles.Where(column => column.PassedOver is not null || column.IsConstant).Select(column => column.Name)];
         SayOf(column => column.Words is null && !passedOver.Contains(column.Name) && Identifiers.NamesCodes(column.Name) && column.Sample.Count > 0 && column.Sample.All(value => float.IsNaN(value) || float.IsInteger(value)) ? "" : null,
-            "codes without a leading 0 are read as numbers",
+            "the names of these columns suggest codes, but their values are read as numbers",
                 ". List them in data.csv.categorical if they are not measurements");
         SayOf(column => column.Limit.Line > 0 && column.Reading.IsNumeric ? column.Limit.Text : null,
             "a value with < or > is read as the number without that sign");
         SayOf(column => column.Reading.Unit, "units are removed from numbers");
-        SayOf(column => column.Reading.AreTicks ? "" : null, "a cross, a tick or \"yes\" is read as yes, and an empty cell as no",
+        SayOf(column => column.Reading.AreTicks ? "" : null, "in these columns, a check mark (such as x) or \"yes\" is read as "
+            + "yes, and an empty cell as no",
             ". To treat empty cells as missing, add \"\" to data.csv.missing");
         SayOf(column => column.Dashes > 0 && column.Numbers.Least > 0 ? $"{column.Dashes}" : null, "a dash counts as missing", ". If it means 0, set data.csv.spellings = { \"-\" = 0 }");
         SayOf(column => Dashes.BesideYesNo(column, options) is { Count: > 0 } dashes ? $"{dashes.Sum(word => word.Count)}" : null,
@@ -67,7 +68,7 @@ internal static class TableNotes
     /// Returns the note for an unnamed first column that holds only row numbers or row names, as written by pandas and R.
     /// </summary>
     public static string OfIndex(ColumnProfile index) =>
-        $"the first column has no name and is skipped as a row index: {index.PassedOver}";
+        $"the first column has no name and is skipped as a row index ({index.PassedOver})";
 
     /// <summary>Returns the notes that apply to every use of the table, including prediction.</summary>
     public static IReadOnlyList<string> Surprises(TableScan scan)
