@@ -35,7 +35,7 @@ internal sealed partial class ConfigSection
 
     /// <summary>Reads a boolean: true, yes or on; false, no or off.</summary>
     public bool Bool(string name, bool fallback) =>
-        Read<bool>(name, TryBoolean, _ => true, "true, yes or on, or false, no or off", "true") ?? fallback;
+        Read<bool>(name, TryBoolean, _ => true, "a Boolean value (true/false, yes/no or on/off)", "true") ?? fallback;
 
     /// <summary>Reads a string. Numbers and booleans are returned as they appear in the source text.</summary>
     public string String(string name, string fallback) => ReadText(name) ?? fallback;

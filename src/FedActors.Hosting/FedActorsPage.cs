@@ -19,8 +19,8 @@ public static class FedActorsPage
     public static IEndpointConventionBuilder MapFedActorsPage(this IEndpointRouteBuilder app, string pattern = "/fedactors")
     {
         MemberPage page = app.ServiceProvider.GetService<MemberPage>()
-            ?? throw new InvalidOperationException("This program is not a member of a federation. Call AddFedActorsNode or "
-                + "AddFedActorsSeed first.");
+            ?? throw new InvalidOperationException("This program hosts no FedActors node or seed node. Call AddFedActorsNode "
+                + "or AddFedActorsSeed first.");
         RouteGroupBuilder group = app.MapGroup(pattern);
         group.MapGet("/", page.ShowAsync);
         group.MapGet(Network.Admin.AdminPaths.PageData, page.TellAsync);

@@ -92,7 +92,7 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
         if (seeds is null)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync("The member has not started yet. Try again in a moment.");
+            await context.Response.WriteAsync("The FedActors node has not started yet. Try again in a moment.");
         }
 
         return seeds;

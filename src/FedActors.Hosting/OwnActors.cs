@@ -78,9 +78,9 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
         if (await Task.WhenAny(starting, Task.Delay(StartUsual)) != starting)
         {
             program.GetRequiredService<ILogger<OwnActors>>().LogWarning(
-                "The actors registered with AddAkka have not started after {Seconds} s, and this member cannot join the "
-                + "cluster until they have. Code in WithActors must not wait for the cluster; start an actor that waits "
-                + "instead.", StartUsual.TotalSeconds);
+                "The actors registered with AddAkka have not started after {Seconds} s, and this node cannot join the "
+                + "cluster until they have. Code in WithActors must not wait for the cluster; move any such wait into an "
+                + "actor.", StartUsual.TotalSeconds);
         }
 
         await starting;
@@ -104,8 +104,8 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
     {
         if (!Any)
         {
-            throw new MissingActorRegistryEntryException($"No actor is registered for {key}, because this host's member has no "
-                + $"actors. Add them with AddAkka; if you need only {nameof(AggregatorProxy)}, call AddAkka(_ => {{ }}).");
+            throw new MissingActorRegistryEntryException($"No actor is registered for {key}, because no actors were added to "
+                + $"this host. Add them with AddAkka; if you need only {nameof(AggregatorProxy)}, call AddAkka(_ => {{ }}).");
         }
 
         // Poll instead of calling Akka.Hosting's GetAsync, which can hang forever if the actor is registered during the call.

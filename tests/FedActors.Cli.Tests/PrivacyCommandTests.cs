@@ -101,7 +101,7 @@ public sealed class PrivacyCommandTests : IDisposable
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism distributed", "--dimension is missing")]
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism distributed --dimension 9 --corruption-rate 0.7", "colluders")]
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism distributed --dimension 9 --dropout-rate 1", "--dropout-rate is '1'")]
-    [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism skellam --dimension 9 --accountant pld", "only its Renyi divergence is known")]
+    [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism skellam --dimension 9 --accountant pld", "supports only Renyi (RDP) accounting")]
     [InlineData("plan --rounds 10 --epsilon 1 --delta 1e-3 --mechanism dp-sgd --examples 1000", "1/1000")]
     [InlineData("plan --rounds 10 --epsilon 1 --delta 1e-3 --mechanism dp-sgd", "--examples is missing")]
     [InlineData("plan --set run.rounds=10", "--config")]

@@ -105,7 +105,7 @@ public sealed class ConfigSectionTests
     public void Every_reader_tells_what_it_wants()
     {
         var section = Read("x = {}, neg = -1s, big = 2 GiB, list = [1, a], empty = \"\"");
-        Assert.Contains("true, yes or on, or false, no or off", ErrorOf(() => section.Bool("x", true)));
+        Assert.Contains("a Boolean value (true/false, yes/no or on/off)", ErrorOf(() => section.Bool("x", true)));
         Assert.Contains("expected a text, for example x = \"...\"", ErrorOf(() => section.String("x", "")));
         Assert.Contains("a duration with a unit of ns, us, ms, s, m, h or d", ErrorOf(() => section.Duration("x", TimeSpan.Zero)));
         Assert.Contains("of at least 0 s, for example neg = 30 s", ErrorOf(() => section.Duration("neg", TimeSpan.FromSeconds(30))));

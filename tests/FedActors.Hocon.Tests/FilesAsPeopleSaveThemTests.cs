@@ -43,7 +43,7 @@ public sealed class FilesAsPeopleSaveThemTests
     [InlineData("run { rate = -1,5 }", "t:1:14: run.rate: found -1,5, which has a decimal comma; write -1.5.")]
     [InlineData("wait = 1,5 s, b = 1", "t:1:8: wait: found 1,5, which has a decimal comma; write 1.5.")]
     [InlineData("rate = 0,125", "write 0.125.")]
-    [InlineData("rounds = 1,000", "t:1:10: rounds: found 1,000, which has a comma; write 1000, or 1.000 if it is a decimal comma.")]
+    [InlineData("rounds = 1,000", "t:1:10: rounds: found 1,000, which has a comma; write 1000, or 1.000 if you mean a decimal number.")]
     [InlineData("rounds = 1,000,000", "found 1,000,000, which has thousands separators")]
     [InlineData("rates = [0,05, 0,1]", "t:1:10: rates: found 0,05, which has a decimal comma; write 0.05.")]
     public void Decimal_comma_is_named(string text, string message) => AssertRefused(text, message);
@@ -65,9 +65,9 @@ public sealed class FilesAsPeopleSaveThemTests
     public void Setting_without_a_value_is_named_where_it_stands(string text, string message) => AssertRefused(text, message);
 
     [Theory]
-    [InlineData("a := 1", "found '=' where a value is expected; one '=' or ':' is enough.")]
-    [InlineData("a == 1", "one '=' or ':' is enough.")]
-    [InlineData("[data]\nsource = csv", "a section is written name { ... }, not [name].")]
+    [InlineData("a := 1", "found '=' where a value is expected; remove the extra '=' or ':'.")]
+    [InlineData("a == 1", "remove the extra '=' or ':'.")]
+    [InlineData("[data]\nsource = csv", "write a section as name { ... }, not [name].")]
     [InlineData("a = “my run”", "t:1:5: a: found “my run” in typographic quotes, which would be part of the text; use straight double quotes: \"my run\".")]
     [InlineData("a = „one, two“", "in typographic quotes")]
     [InlineData("a = 'x.csv'", "t:1:5: a: found 'x.csv' in single quotes, which would be part of the text; use straight double quotes: \"x.csv\".")]

@@ -61,8 +61,8 @@ internal sealed record NodeTask(
         {
             throw new MalformedInputException(
                 options.Centre is null ? $"node number {part}" : $"node.centre = {part}",
-                $"data.centres is {parts}, so only parts 0 to {parts - 1} exist. Set data.centres to the same number of parts "
-                + "on all nodes, or specify a part in node.centre.");
+                $"data.centres = {parts} splits the data into parts numbered 0 to {parts - 1}, so this node's part does not "
+                + "exist. Raise data.centres to the same value on all nodes, or set node.centre to an existing part.");
         }
 
         federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };

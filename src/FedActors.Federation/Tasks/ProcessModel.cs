@@ -58,8 +58,9 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         if (isStart && file!.Roles is { OmitsBase: true, FrozenDigest: var wanted } && wanted != tensors.Arranged?.FrozenDigest)
         {
             throw new MalformedInputException(
-                file.Path, $"the model was trained on a different frozen base: {tensors.Describe(isFrozen: true)} differ in "
-                    + "this script. Load the same base weights with the same data type, and train the same tensors.");
+                file.Path, "this script's base model is not the one that the saved model was trained on: "
+                    + $"{tensors.Describe(isFrozen: true)} differ. Load the same base weights with the same data "
+                    + "type, and train the same tensors.");
         }
 
         ModelVector first = isStart ? file!.Read(shape, name => tensors.Find(name)!.Names) : new ModelVector(shape, drawn);

@@ -65,7 +65,7 @@ internal static class ProcessTask
             if (options.Run.Local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } flaw)
             {
                 throw new MalformedInputException("training.example-privacy", "per-example gradients are not available for "
-                    + $"this model: {flaw}. Use privacy.mechanism, or another model.");
+                    + $"this model: {flaw}. Use privacy.mechanism instead of this setting, or use another model.");
             }
 
             var centres = new ProcessSites(processes, examples, secrets);

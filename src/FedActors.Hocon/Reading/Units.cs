@@ -3,7 +3,7 @@ namespace FedActors.Hocon.Reading;
 /// <summary>Parses durations and sizes with units.</summary>
 internal static class Units
 {
-    public const string DurationWanted = "a duration with a unit of ns, us, ms, s, m, h or d (milliseconds without one)";
+    public const string DurationWanted = "a duration with a unit of ns, us, ms, s, m, h or d (the default unit is ms)";
     public const string SizeWanted = "a size with a unit of B, kB, MB, GB, TB, PB (powers of 1000) or KiB, MiB, GiB, TiB, PiB (powers of 1024)";
 
     /// <summary>Parses a duration such as <c>1.5 s</c>, rounded to 100 ns.</summary>

@@ -29,7 +29,7 @@ internal static partial class LikelyCause
                 + "decimals.";
         var point = $"{whole}.{fraction}";
         return fraction.Length == 3 && whole.TrimStart('-') != "0"
-            ? $"found {number}, which has a comma; write {whole}{fraction}, or {point} if it is a decimal comma."
+            ? $"found {number}, which has a comma; write {whole}{fraction}, or {point} if you mean a decimal number."
             : $"found {number}, which has a decimal comma; write {point}.";
     }
 

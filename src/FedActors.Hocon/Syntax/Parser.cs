@@ -42,7 +42,7 @@ internal sealed class Parser
         SkipNewlines();
         if (_token.Kind != TokenKind.End)
         {
-            var cause = root is ArrayNode ? "a section is written name { ... }, not [name]" : "remove it, or the unbalanced brace before it";
+            var cause = root is ArrayNode ? "write a section as name { ... }, not [name]" : "remove it, or the unbalanced brace before it";
             throw Error($"found {_token.Shown} after the end of the top-level value; {cause}.");
         }
 
@@ -182,7 +182,7 @@ internal sealed class Parser
     {
         if (!_token.StartsValue)
         {
-            var fix = _token.Kind == TokenKind.Separator ? "one '=' or ':' is enough" : "write one, such as 10, \"text\", [1, 2] or { name = value }";
+            var fix = _token.Kind == TokenKind.Separator ? "remove the extra '=' or ':'" : "write one, such as 10, \"text\", [1, 2] or { name = value }";
             throw Error($"found {_token.Shown} where a value is expected; {fix}.");
         }
 

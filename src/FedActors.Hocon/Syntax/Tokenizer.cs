@@ -136,7 +136,8 @@ internal sealed class Tokenizer(Source source)
             if (_at == _text.Length || _text[_at] == '\n')
             {
                 var escaped = _text.AsSpan(start, _at - start).TrimEnd().EndsWith("\\\"")
-                    ? "the last \\\" is an escaped quote, so write a path with / instead of \\."
+                    ? "the final \\\" is an escaped quote and does not close the string. If this is a path, write it with / "
+                        + "instead of \\."
                     : "close it on the same line, or use triple quotes.";
                 throw new HoconException(origin, "", $"found a quoted string without its closing quote; {escaped}");
             }

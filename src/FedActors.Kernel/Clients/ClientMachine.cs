@@ -224,7 +224,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         {
             // A new aggregator has requested different work under the same key. The output of the current training could be
             // mistaken for the result of the new task.
-            Decline("the site is still training on a different task with the same key");
+            Decline("the site is still training on a different task with the same round, attempt and slot");
         }
         else
         {
@@ -503,7 +503,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         if (signed.Client != client || !receipt.IsIncluded)
         {
             Report($"discarded a receipt for {signed.Client} in round {receipt.Round}: the receipt belongs to another site or "
-                + "is not included in the round's receipts");
+                + "its inclusion proof is invalid");
             return;
         }
 

@@ -10,7 +10,7 @@ internal interface ISumClient
     string? Validate(ClientMessage.TrainTask task) =>
         task.Query is not null ? "the task is a query, but this site has not approved a computation"
         : task.Masked is not null ? "this site cannot accept masked tasks: it has no signing identity"
-        : task.Deferred is not null ? "an update that was deferred for a masked sum cannot be sent unmasked"
+        : task.Deferred is not null ? "an update that was held back for secure aggregation cannot be sent unmasked"
         : null;
 
     /// <summary>

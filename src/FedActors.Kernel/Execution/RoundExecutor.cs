@@ -226,7 +226,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     /// </summary>
     private OutOfMemoryException NoMemory(OutOfMemoryException error) => new(
         aggregation.Dimension == 0 ? "not enough memory to load the run's model"
-            : $"not enough memory: the model and the sum of {aggregation.Dimension} parameters alone need "
+            : $"not enough memory: a model of {aggregation.Dimension} parameters and the sum of its updates need at least "
                 + $"{BytesPerParameter * (long)aggregation.Dimension >> 20} MiB",
         error);
 }

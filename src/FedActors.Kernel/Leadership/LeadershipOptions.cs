@@ -47,10 +47,12 @@ public sealed record LeadershipOptions
     public LeadershipOptions Validated()
     {
         Require(TimeToLive >= TimeSpan.FromMilliseconds(100) && TimeToLive <= TimeSpan.FromMinutes(10), "lease time-to-live", TimeToLive, "0.1 s to 10 minutes");
-        Require(DemoteAfter > TimeSpan.Zero && DemoteAfter < TimeToLive, "demote-after", DemoteAfter, $"more than zero, less than the time-to-live {TimeToLive}");
+        Require(DemoteAfter > TimeSpan.Zero && DemoteAfter < TimeToLive, "demote-after", DemoteAfter,
+            $"more than zero and less than the lease time-to-live ({TimeToLive})");
         Require(RenewInterval > TimeSpan.Zero && RenewInterval <= DemoteAfter / 2, "renew-interval", RenewInterval,
-            $"more than zero, at most half of demote-after {DemoteAfter}, so that the leader survives one lost renewal");
-        Require(TakeOverJitterMax >= TimeSpan.Zero && TakeOverJitterMax <= TimeToLive, "take-over-jitter-max", TakeOverJitterMax, $"zero to the time-to-live {TimeToLive}");
+            $"more than zero and at most half of demote-after ({DemoteAfter}), so that the leader survives one lost renewal");
+        Require(TakeOverJitterMax >= TimeSpan.Zero && TakeOverJitterMax <= TimeToLive, "take-over-jitter-max", TakeOverJitterMax,
+            $"from zero to the lease time-to-live ({TimeToLive})");
         RequireWaits("retry-delay", RetryDelay, RetryDelayMax);
         RequireWaits("resigned-wait", ResignedWait, ResignedWaitMax);
         return this;
@@ -58,7 +60,7 @@ public sealed record LeadershipOptions
 
     private static void RequireWaits(string setting, TimeSpan first, TimeSpan longest)
     {
-        Require(first > TimeSpan.Zero && first <= longest, setting, first, $"more than zero, at most {setting}-max {longest}");
+        Require(first > TimeSpan.Zero && first <= longest, setting, first, $"more than zero and at most {setting}-max ({longest})");
         Require(longest <= TimeSpan.FromHours(1), $"{setting}-max", longest, "at most 1 hour");
     }
 

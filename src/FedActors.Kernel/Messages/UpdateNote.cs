@@ -52,7 +52,7 @@ public sealed record UpdateNote(
     {
         if (Examples < 1 || Examples > examplesMax)
         {
-            return $"the update claims {Examples} examples; this site announced {examplesMax}, so 1 to {examplesMax} are allowed";
+            return $"the update claims {Examples} examples; expected 1 to {examplesMax}, the number that the site announced";
         }
 
         // A single infinite value would make the whole round's mean infinite.

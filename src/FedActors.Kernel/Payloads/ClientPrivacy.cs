@@ -81,13 +81,14 @@ public sealed record ClientPrivacy
         if (!(Delta > 0 && Delta < 1.0 / PopulationSize))
         {
             return $"delta is {Delta}; allowed: above 0 and below 1 / population-size = {1.0 / PopulationSize:R}, because a "
-                + "delta of 1 / n would allow the data of one site in n to be published";
+                + "larger delta would permit publishing an entire site's data";
         }
 
         if (Noise == NoiseKind.Skellam && (Mechanism != PrivacyMechanism.Distributed || Accountant != AccountantKind.Rdp))
         {
-            return $"noise is skellam with mechanism {Mechanism} and accountant {Accountant}; allowed: distributed and rdp, "
-                + "because Skellam noise is designed for sums of many shares and only its Renyi divergence is known";
+            return $"noise is skellam with mechanism {Mechanism} and accountant {Accountant}; set mechanism = distributed and "
+                + "accountant = rdp, because Skellam noise is designed to be summed across sites and supports only Renyi (RDP) "
+                + "accounting";
         }
 
         if (!AdaptiveClip.Enabled)
@@ -102,7 +103,9 @@ public sealed record ClientPrivacy
         }
 
         return 2 * CountNoise(cohort) > NoiseMultiplier ? null
-            : $"adaptive-clip.count-noise is {CountNoise(cohort)}; allowed: above noise-multiplier / 2 = {NoiseMultiplier / 2:R}, because the count's noise alone would spend the whole budget";
+            : $"adaptive-clip.count-noise is {CountNoise(cohort)}; allowed: above noise-multiplier / 2 = "
+                + $"{NoiseMultiplier / 2:R}, because with less noise, counting the clipped updates would use the whole privacy "
+                + "budget";
     }
 }
 

@@ -54,8 +54,8 @@ internal static class NamedMetrics
         string[] partial = [.. tested.SelectMany(site => site).CountBy(metric => metric.Name).Where(name => name.Value < tested.Length)
             .Take(3).Select(name => $"\"{name.Key}\" is reported by only {name.Value} of {tested.Length} sites")];
         return partial.Length == 0 ? null
-            : $"The metric {string.Join(", and ", partial)}. Return it from every site's evaluate function, and allow it in "
-                + "node.policy.";
+            : $"The metric {string.Join(", and ", partial)}. Make sure that every site's evaluate function returns the same "
+                + "metrics and that each site's node.policy allows them.";
     }
 
     /// <summary>Joins the first few distinct problems into one string. Returns null if there are none.</summary>

@@ -11,7 +11,8 @@ public sealed record RegionShare(int Centres, long Weight)
     /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     /// <param name="weightMax">The weight that the region announced.</param>
     public string? Validate(long weightMax) =>
-        Weight < 1 || Weight > weightMax ? $"the region's sum has weight {Weight}; {weightMax} was announced, so 1 to {weightMax} are allowed"
+        Weight < 1 || Weight > weightMax ? $"the region's sum has weight {Weight}; expected 1 to {weightMax}, the weight that "
+            + "the region announced"
         : Centres < 1 || Centres > Weight ? $"the region's sum has weight {Weight} but claims {Centres} sites; 1 to {Weight} "
             + "are possible"
         : null;

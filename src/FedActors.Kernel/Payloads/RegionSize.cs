@@ -14,7 +14,7 @@ public sealed record RegionSize(int Centres, long WeightMax, long WeightTotal)
     public string? Validate() =>
         Centres is < 1 or > Roster.PopulationMax ? $"a region announced {Centres} sites; 1 to {Roster.PopulationMax} are allowed"
         : WeightMax is < 1 or >= FixedPointScale.WeightEnd ? $"a region announced {WeightMax} as the maximum weight of one "
-            + $"site; 1 to {FixedPointScale.WeightEnd - 1} are allowed"
+            + $"site; the value must be from 1 to {FixedPointScale.WeightEnd - 1}"
         : WeightTotal < Math.Max(Centres, WeightMax) || WeightTotal > Centres * WeightMax
             ? $"a region announced {Centres} sites of weight 1 to {WeightMax}, which is inconsistent with its total weight of "
                 + $"{WeightTotal}"

@@ -55,8 +55,8 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         if (2 * valueMax * Math.ScaleB(1, ExponentMax) < LevelsMin)
         {
             throw new ArgumentException(
-                $"Elements up to {valueMax:R} have fewer than {LevelsMin} levels at the finest ring scale, 2^-{ExponentMax}: "
-                + "use a larger clip bound.", nameof(valueMax));
+                $"Update values up to {valueMax:R} are too small to encode: even the finest scale, 2^-{ExponentMax}, gives "
+                + $"fewer than {LevelsMin} quantisation levels. Use a larger clip bound.", nameof(valueMax));
         }
 
         throw new ArgumentException(
@@ -73,17 +73,17 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
     {
         double end = Math.ScaleB(1, RingBits - 1), levels = 2 * ValueMax * Math.ScaleB(1, Exponent);
         return RingBits is not (32 or 64) || !(ValueMax > 0 && float.IsFinite(ValueMax)) || WeightMax < 1 || NoiseMax < 0 || Exponent is < -ExponentMax or > ExponentMax || cohort < 1
-                ? new(SecAggRule.Setting, $"The ring encoding is invalid. Found (allowed): {RingBits} bits (32 or 64), elements "
-                    + $"up to {ValueMax:R} (positive), weights up to {WeightMax} (1 or more), scale 2^{Exponent} "
-                    + $"(2^-{ExponentMax} to 2^{ExponentMax}), noise up to {NoiseMax} (0 or more), {cohort} clients (1 or "
-                    + "more).")
+                ? new(SecAggRule.Setting, "The ring encoding has an invalid value (allowed values are in parentheses): "
+                    + $"{RingBits} bits (32 or 64), elements up to {ValueMax:R} (positive), weights up to {WeightMax} (1 or "
+                    + $"more), scale 2^{Exponent} (2^-{ExponentMax} to 2^{ExponentMax}), noise up to {NoiseMax} (0 or more), "
+                    + $"{cohort} clients (1 or more).")
             : TermSizeMax > TermMax || cohort * (TermSizeMax + NoiseMax + 1) >= end || cohort * (double)WeightMax >= end
                 ? new(SecAggRule.RingTooSmall, $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and "
                     + $"weights up to {WeightMax} could overflow a ring of {RingBits} bits; use more bits, a smaller weight, or "
                     + "a coarser scale.")
             : levels < LevelsMin
-                ? new(SecAggRule.RingTooSmall, $"An element from -{ValueMax:R} to {ValueMax:R} has {levels:R} levels; at least "
-                    + $"{LevelsMin} are required. Use a ring of 64 bits.")
+                ? new(SecAggRule.RingTooSmall, $"Update values from -{ValueMax:R} to {ValueMax:R} would be encoded with only "
+                    + $"{levels:R} quantisation levels; at least {LevelsMin} are required. Use a ring of 64 bits.")
             : null;
     }
 

@@ -227,9 +227,9 @@ public sealed record SecAggSetting
     {
         if (!PaillierPublicKey.IsLength(KeyBits) || Encoding.RingBits != 64 || CohortMax > KeyCohortMax)
         {
-            return Refused($"The Paillier setting is invalid. Found (allowed): keys of {KeyBits} bits "
-                + $"({PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax}, a multiple of {PaillierPublicKey.BitsStep}), a "
-                + $"ring of {Encoding.RingBits} bits (64), a cohort of {CohortMax} (at most {KeyCohortMax}).");
+            return Refused($"Paillier encryption needs keys of {PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax} bits "
+                + $"(a multiple of {PaillierPublicKey.BitsStep}), a ring of 64 bits and a cohort of at most {KeyCohortMax}; "
+                + $"found keys of {KeyBits} bits, a ring of {Encoding.RingBits} bits and a cohort of {CohortMax}.");
         }
 
         long ciphers = Packing.CiphersFor(Elements), length = PaillierPublicKey.CipherLengthOf(KeyBits), possible = SumLengthMax / length;
@@ -253,9 +253,10 @@ public sealed record SecAggSetting
                 ? new(SecAggRule.Threshold, $"The threshold is {Threshold}, but {ColludersMax} clients may collude, so they "
                     + "could reconstruct a secret. Raise the threshold above the number of colluders.")
             : ParticipantsMin > CohortMax || least > CohortMax || SurvivorsMin < ColludersMax + 2
-                ? new(SecAggRule.TooFew, $"A minimum of {SurvivorsMin} survivors with threshold {Threshold} and {ColludersMax} "
-                    + $"colluders is not possible in a cohort of {CohortMax}. The sum needs {ColludersMax + 2} survivors, so "
-                    + $"that two are honest, and {least} signers; neither number may exceed the cohort size.")
+                ? new(SecAggRule.TooFew, $"A minimum of {SurvivorsMin} survivors (sites that finish the round) is not valid "
+                    + $"with threshold {Threshold}, {ColludersMax} colluders and a cohort of {CohortMax}. At least "
+                    + $"{ColludersMax + 2} sites must finish, so that two are honest, and {least} must sign; neither number may "
+                    + "exceed the cohort size.")
             : null;
     }
 

@@ -74,7 +74,7 @@ public sealed record UpdateCompression
         !(TopShare is > 0 and <= 1) ? $"the fraction of values to send is {TopShare}; it must be above 0 and at most 1"
         : BlockSize is < BlockMin or > BlockMax || !int.IsPow2(BlockSize) ? $"the block size is {BlockSize}; it must be a power "
             + $"of two from {BlockMin} to {BlockMax}"
-        : Rotation && !HasLevels ? "rotation only improves quantisation; it has no effect on values that are sent as "
+        : Rotation && !HasLevels ? "rotation is useful only with quantisation; it has no effect on values that are sent as "
             + "floating-point numbers"
         : Values == ValueCode.Sign && !Rotation && !ErrorFeedback ? "sending only signs biases the mean of the updates; enable "
             + "rotation or error feedback"

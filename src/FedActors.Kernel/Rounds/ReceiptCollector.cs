@@ -18,8 +18,8 @@ internal sealed class ReceiptCollector(string runId, ReceiptDemand demand)
     /// <param name="model">The task's starting model; null if it is no longer known.</param>
     public string? Validate(UpdateNote note, Sha256Digest? model) => demand == ReceiptDemand.Off ? null
         : note.Seal is null && demand == ReceiptDemand.Required
-            ? "the update arrived without a receipt, but run.receipts = required; the site needs a certificate and a release "
-                + "that signs receipts"
+            ? "the update arrived without a receipt, but run.receipts = required; the site needs a certificate and a FedActors "
+                + "version that signs receipts"
         : note.Seal is { } seal && model is { } asked && seal.Model != asked
             ? $"the receipt refers to model {seal.Model.Short}, but the task started from {asked.Short}"
         : null;

@@ -215,11 +215,12 @@ public record RoundOptions
         {
             Require(versions.Validate() is null, "mode", versions.Validate() ?? "", "settings within their permitted ranges");
             Require(UploadsMin <= versions.BufferSize, "uploads-min", UploadsMin, $"1 to the buffer size {versions.BufferSize}");
-            Require(OverSelection == 1, "over-selection", OverSelection, "1 in an asynchronous run: every selected site's "
-                + "update is used");
+            Require(OverSelection == 1, "over-selection", OverSelection, "only 1 in an asynchronous run, because every "
+                + "selected site's update is used");
             Require(Late == LateUpdatePolicy.Refuse, "late", Late,
-                "refuse in an asynchronous run: no update is late, and staleness determines its weight");
-            Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "none in an asynchronous run: sites have no deadline");
+                "only \"refuse\" in an asynchronous run, where older updates are weighted by staleness and never count as late");
+            Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "only in a synchronous run, because an "
+                + "asynchronous run has no deadline");
         }
 
         return this;

@@ -159,7 +159,7 @@ internal sealed class RoundSlots
         bool isSecret = plan.Privacy?.Mechanism == PrivacyMechanism.Central;
         string first = declined < 0 ? "" : $" First reason given{(isSecret ? "" : $", by {plan.Slots[declined].Client}")}: {_slots[declined].Detail}";
         string late = Array.Exists(_slots, slot => slot.Outcome == SlotOutcome.Straggler)
-            ? " Stragglers had not delivered by the deadline; if training takes longer, raise run.deadline." : "";
+            ? " Stragglers are sites that missed the deadline; if training needs more time, raise run.deadline." : "";
         return $"Slots: {string.Join(", ", counts)}.{late}{first}";
     }
 

@@ -44,8 +44,10 @@ public sealed record VersionOptions
     internal string? Validate() =>
         BufferSize is < 1 or > 1 << 20 ? $"buffer is {BufferSize}; allowed: 1 to {1 << 20}"
         : !(MixingRate is > 0 and <= 1) ? $"alpha is {MixingRate}; allowed: above 0, at most 1"
-        : !(Discount.Exponent is > 0 and <= 100) ? $"exponent is {Discount.Exponent}; allowed: above 0, at most 100: older updates must not count for more"
-        : !(Discount.HingeSlope is > 0 and <= 1e6) ? $"hinge.slope is {Discount.HingeSlope}; allowed: above 0, at most 1e6: older updates must not count for more"
+        : !(Discount.Exponent is > 0 and <= 100) ? $"exponent is {Discount.Exponent}; allowed: above 0, at most 100, so that "
+            + "older updates never outweigh newer ones"
+        : !(Discount.HingeSlope is > 0 and <= 1e6) ? $"hinge.slope is {Discount.HingeSlope}; allowed: above 0, at most 1e6, so "
+            + "that older updates never outweigh newer ones"
         : Discount.HingeDelay is < 0 or > 1000 ? $"hinge.delay is {Discount.HingeDelay}; allowed: 0 to 1000"
         : StalenessMax is < 1 or > 1000 ? $"staleness-max is {StalenessMax}; allowed: 1 to 1000"
         : null;

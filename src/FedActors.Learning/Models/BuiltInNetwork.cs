@@ -47,7 +47,8 @@ internal abstract class BuiltInNetwork
     {
         picture ??= PictureShape.Square(features);
         return classes < 2 ? throw new ArgumentException(
-            "the model is a classifier and needs two or more classes, but the examples have none. Use model.kind = mlp")
+            "the model is a classifier and needs two or more classes, but the examples have no class labels. Use model.kind = "
+            + "mlp")
             : picture is null ? throw new ArgumentException(
                 $"the model needs images, but the examples' {features} features are not an image. Use images, or model.kind = "
                 + "mlp")

@@ -44,8 +44,8 @@ internal sealed class ConvolutionalNetwork : BuiltInNetwork
         {
             (int, int) Shrunk(int sideMin, Func<int, int> shrink) => Math.Min(height, width) >= sideMin ? (shrink(height), shrink(width))
                 : throw new ArgumentException(
-                    $"model.layers contains \"{layer}\" at a point where {picture.Height} x {picture.Width} images have shrunk "
-                    + $"to {height} x {width}. Use less pooling");
+                    $"model.layers contains \"{layer}\" at a point where {picture.Height} x {picture.Width} images have already "
+                    + $"shrunk to {height} x {width}, which is too small for that layer. Use fewer pooling layers");
 
             switch (layer)
             {

@@ -25,14 +25,14 @@ internal sealed class ModelSpec
         if (loss == Loss.CrossEntropy && sizes[^1] < 2)
         {
             throw new ArgumentException(
-                $"Cross-entropy needs one output per class, two or more; {sizes[^1]} was given. Use binary cross-entropy for a "
-                + "single output.", nameof(sizes));
+                $"Cross-entropy needs at least two outputs, one per class; {sizes[^1]} was given. Use binary cross-entropy for "
+                + "a single output.", nameof(sizes));
         }
 
         if (groups < 1 || sizes[1..^1].Any(units => units % groups != 0))
         {
             throw new ArgumentException(
-                $"Each hidden layer's size must be divisible by {groups} groups; the hidden sizes are "
+                $"Each hidden layer's size must be divisible by the number of groups, {groups}; the hidden sizes are "
                 + $"[{string.Join(", ", sizes[1..^1])}].", nameof(groups));
         }
 

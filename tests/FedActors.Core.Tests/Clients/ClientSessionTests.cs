@@ -174,7 +174,7 @@ public sealed class ClientSessionTests : ClientMachineCase
         InPhase(ClientPhase.Training);
         Expect(
             Step(new ClientInput.FromAggregator(TaskOf(1) with { Local = new LocalTraining { StepsMax = 3 } })),
-            "decline 1.1.0: the site is still training on a different task with the same key", "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -");
+            "decline 1.1.0: the site is still training on a different task with the same round, attempt and slot", "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -");
     }
 
     [Fact]

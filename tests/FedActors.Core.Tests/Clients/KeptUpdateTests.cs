@@ -56,7 +56,7 @@ public sealed class KeptUpdateTests : ClientMachineCase, IDisposable
     {
         Train();
         Hears(HandInTask() with { Masked = null });
-        Assert.Contains("decline 6.1.0: an update that was deferred for a masked sum cannot be sent unmasked", Lines(_effects));
+        Assert.Contains("decline 6.1.0: an update that was held back for secure aggregation cannot be sent unmasked", Lines(_effects));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class ScarcityTests
         bench.OnAppend = where == "append" ? () => throw new OutOfMemoryException() : null;
         Second(bench);
 
-        Assert.Contains("not enough memory: the model and the sum of 2 parameters", Assert.IsType<OutOfMemoryException>(bench.Cause).Message, StringComparison.Ordinal);
+        Assert.Contains("not enough memory: a model of 2 parameters and the sum of its updates", Assert.IsType<OutOfMemoryException>(bench.Cause).Message, StringComparison.Ordinal);
         Assert.Equal((true, committed), (bench.Kit.HasEnded, bench.Records.Single()));
 
         RoundExecutorBench next = Second(bench.Successor().Spawn().Joins(2));

@@ -70,7 +70,7 @@ public sealed class RoundMachineTests
                 "no timer Deadline", "no timer Resend", "[slot 1 Straggler]", "cancel 3.2.1 -> 11#1", "no timer Deadline", "no timer Resend", "[round 3.2 failed]");
         Assert.Equal(
             "1 of 4 selected sites delivered an update; the quorum is 3. Slots: 1 counted, 1 straggling, 1 dropped out, 1 declined. "
-            + "Stragglers had not delivered by the deadline; if training takes longer, raise run.deadline. "
+            + "Stragglers are sites that missed the deadline; if training needs more time, raise run.deadline. "
             + "First reason given, by client-12: the disk is full",
             round.Machine.FailureReason);
     }
@@ -147,7 +147,7 @@ public sealed class RoundMachineTests
         RoundDriver round = new RoundDriver().Begin().Offers(0, Samples.Note("greedy", examples)).Expect(
             "[slot 0 Refused]", "drop body of 10", "RefusedInvalid 3.2.0 -> 10#1");
         var answer = (ClientMessage.Answer)round.Effects.OfType<RoundEffect.Send>().Single().Message;
-        Assert.Equal($"the update claims {examples} examples; this site announced 100, so 1 to 100 are allowed", answer.Detail);
+        Assert.Equal($"the update claims {examples} examples; expected 1 to 100, the number that the site announced", answer.Detail);
         round.Offers(0).Expect("drop body of 10", "RefusedInvalid 3.2.0 -> 10#1");
     }
 

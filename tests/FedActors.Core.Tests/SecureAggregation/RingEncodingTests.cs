@@ -101,7 +101,7 @@ public sealed class RingEncodingTests
         Assert.Throws<ArgumentException>(() => RingEncoding.For(ringBits, valueMax, weightMax, cohort, noiseMax));
 
     [Theory]
-    [InlineData(1e-30f, 1, "use a larger clip bound")]
+    [InlineData(1e-30f, 1, "Use a larger clip bound")]
     [InlineData(1f, 1L << 27, "a smaller maximum weight")]
     public void A_ring_that_is_refused_names_what_mends_it(float valueMax, long weightMax, string remedy) =>
         Assert.Contains(remedy, Assert.Throws<ArgumentException>(() => RingEncoding.For(32, valueMax, weightMax, 1000)).Message, StringComparison.Ordinal);

@@ -99,7 +99,7 @@ public sealed class HostReaderTests
         Assert.Equal(whole.ExamplesOf(new ClientId(2)), NodeTask.Create(options, new ClientId(2)).Trainer.Examples);
         Assert.Equal(whole.ExamplesOf(new ClientId(1)), NodeTask.Create(options with { Centre = 1 }, new ClientId(2)).Trainer.Examples);
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => NodeTask.Create(options, new ClientId(3)));
-        Assert.Contains("data.centres is 3", error.Message, StringComparison.Ordinal);
+        Assert.Contains("data.centres = 3 splits the data into parts numbered 0 to 2", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

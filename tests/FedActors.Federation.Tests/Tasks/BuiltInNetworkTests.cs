@@ -56,8 +56,8 @@ public sealed class BuiltInNetworkTests
     [Theory]
     [InlineData("picture = [1, 7, 9]", "kind = resnet18", "needs images of at least 8 x 8 pixels, but these are 1 x 7 x 9")]
     [InlineData("features = 64", "kind = cnn, layers = [dense 8, pool 2]", "contains \"pool 2\" after a dense layer")]
-    [InlineData("features = 64", "kind = cnn, layers = [pool 4, pool 4]", "8 x 8 images have shrunk to 2 x 2")]
-    [InlineData("features = 64", "kind = cnn, layers = [conv 4 5x5 valid, conv 4 5x5 valid]", "contains \"conv 4 5x5 valid\" at a point where 8 x 8 images have shrunk to 4 x 4")]
+    [InlineData("features = 64", "kind = cnn, layers = [pool 4, pool 4]", "8 x 8 images have already shrunk to 2 x 2")]
+    [InlineData("features = 64", "kind = cnn, layers = [conv 4 5x5 valid, conv 4 5x5 valid]", "contains \"conv 4 5x5 valid\" at a point where 8 x 8 images have already shrunk to 4 x 4")]
     public void A_network_that_does_not_go_with_the_examples_is_refused(string declared, string model, string reason)
     {
         var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.CreateForSeed(Texts.Options($"data {{ source = declared, declared {{ {declared} }} }}, model {{ {model} }}")));
