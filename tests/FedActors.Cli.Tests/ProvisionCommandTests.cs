@@ -98,7 +98,7 @@ public sealed class ProvisionCommandTests : IDisposable
     {
         Init();
         Done("issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --to kits/hospital-a");
-        Mistake("retire-root --ca ca", ExitCode.Usage, "only one root");
+        Mistake("retire-root --ca ca", ExitCode.Usage, "the only trusted root");
         Assert.Contains("before you renew any kit", Done("rotate --ca ca").Output, StringComparison.Ordinal);
         Mistake("retire-root --ca ca", ExitCode.Usage, "hospital-a");
         Done("renew --ca ca --name hospital-a --to kits/hospital-a --new-key");

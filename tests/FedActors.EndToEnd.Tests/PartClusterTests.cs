@@ -22,7 +22,7 @@ public sealed class PartClusterTests
     {
         using var cluster = new Cluster(Run);
         Site seed = cluster.Seed(), other = cluster.Node(1, "seed=8");
-        Assert.Contains("the other tensors differ", other.Until("stopping").GetProperty("reason").GetString());
+        Assert.Contains("the untrained tensors differ", other.Until("stopping").GetProperty("reason").GetString());
         Assert.NotEqual(0, other.End().Code);
 
         // A node that lacks the file downloads it from the seed node.

@@ -21,7 +21,7 @@ internal abstract record NetworkLayer
         ["pool", var by] when Size(by) > 1 => new Pool(Size(by)),
         ["dense", var units] when Size(units) > 0 => new Dense(Size(units)),
         _ => throw new FormatException(
-            $"found the layer \"{text}\"; expected {Wanted}. Windows must be square, with an odd width."),
+            $"found the layer \"{text}\"; expected {Wanted}. A convolution window must be square, with an odd width."),
     };
 
     private static int Size(string text) => text.All(char.IsAsciiDigit) && int.TryParse(text, out int size) && size <= SizeMax ? size : 0;

@@ -117,6 +117,6 @@ internal sealed class WeightsFile
     private IReadOnlyList<string> NamesOf(string name) => Roles?.NamesOf(name) ?? [name];
 
     private MalformedInputException Misfit(string name, IReadOnlyList<int> dimensions, string found) => new(Path,
-        $"the run's model has {name}[{string.Join(", ", dimensions)}]; the file has {found}. Weights can be loaded only with "
-        + "the same model settings, columns and classes.");
+        $"the run's model has {name}[{string.Join(", ", dimensions)}]; the file has {found}. Use weights from a model with the "
+        + "same model settings, columns and classes.");
 }

@@ -18,7 +18,7 @@ internal static class OnnxExport
         {
             throw new MalformedInputException("ONNX",
                 $"the model has {model.Parameters.Dimension} parameters; the limit for one file is {ParametersMax}. Use the "
-                + "safetensors file.");
+                + "model's safetensors file instead.");
         }
 
         Schema? schema = model.Card.Schema;

@@ -133,7 +133,7 @@ internal sealed class RowEncoder
         SchemaColumn column = _schema.Columns.Append(_schema.Label.AsColumn()).First(column => column.Name == name);
         string[] words = [.. _unknown.Where(word => word.Key.Column == name).OrderByDescending(word => word.Value).Take(NamedMax).Select(word => word.Key.Value)];
         bool isWarned = _columns.Any(encoder => encoder.Column.Name == name && Unheard(encoder) is not null);
-        return isWarned || column.Categories.Count == 0 ? "" : ". If the model uses other names for them, "
+        return isWarned || column.Categories.Count == 0 ? "" : ". If these values are other spellings of the model's levels, "
             + $"{ColumnAdvice.HowToMap(name, words, column.Categories)}";
     }
 

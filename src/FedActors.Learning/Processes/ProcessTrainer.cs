@@ -50,8 +50,8 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
                 $"{tensor} contains non-finite values")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} used no examples. Check the script's batches.")
             : trained.Examples > Examples && processes.Ready.HasState ? new TrainingOutcome.Failed(
-                $"{what} used more examples than the site declared, so the update's weight is too large for the round's sum. "
-                + "Set trainer.examples-max to the maximum that a task can use.")
+                $"{what} used more examples than the site declared, so its update cannot be weighted correctly in the round's "
+                + "sum. Set trainer.examples-max to the largest number of examples that a task can use.")
             : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received)
             {
                 Metrics = metrics?.Select(metric => metric with { IsOfTraining = true }).OrNull(), HasMetricProblem = problem is not null,
@@ -67,12 +67,12 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
     /// </summary>
     private string? FlawOf(TrainingTask task) => task.Local is var local && local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } unknown ?
         "the task requires example privacy (training.example-privacy), but per-example gradients are not available for this "
-        + $"model: {unknown}. Use privacy.mechanism, or another model"
-        : local.ExamplePrivacy is not null && task.Objective is not null ? "the strategy adds a term to the loss, which "
-            + "training with example privacy does not support"
+        + $"model: {unknown}. Use client-level privacy (privacy.mechanism) instead, or choose another model"
+        : local.ExamplePrivacy is not null && task.Objective is not null ? "the strategy adds a term to the loss, which is not "
+            + "supported with example privacy"
         : local.Strategy?.Name == "perfedavg" && processes.ExamplesMax is not null
-            ? "perfedavg derives its number of steps from the number of examples, but this script counts its examples only "
-                + "during training. Use another strategy"
+            ? "the strategy \"perfedavg\" needs the number of examples before training starts, but this script counts its "
+                + "examples only during training. Use another strategy"
         : local.ClassWeights is not { } weights ? null
         : examples is not null ? ClassWeighting.FlawOf(weights, examples, local)
         : weights.IsBalanced ? "training.class-weights = balanced needs the class counts, but the script loads its own "

@@ -113,8 +113,8 @@ public sealed class TrainerPipe(Stream input, Stream output)
         if (bytes / sizeof(float) > ModelShape.DimensionMax)
         {
             throw new IOException(
-                $"it sent {bytes / sizeof(float)} values, but the limit is {ModelShape.DimensionMax}. Train fewer tensors, such "
-                + "as LoRA adapters");
+                $"it sent {bytes / sizeof(float)} values, but the limit is {ModelShape.DimensionMax}. Train fewer tensors, for "
+                + "example only LoRA adapters");
         }
 
         _sharesToo |= isShared;

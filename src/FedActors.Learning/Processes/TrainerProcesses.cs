@@ -334,8 +334,8 @@ internal sealed class TrainerProcesses : IDisposable
             {
                 string flaw =
                     $"the processes of {_own.Count} simulated sites use {held >> 20} MB, more than trainer.memory-max. Each "
-                    + "site needs a separate process if the script modifies an object that it created before its loop, such as "
-                    + "an optimizer. Create that object inside the loop, or keep it in task.state";
+                    + "site needs a separate process if the script modifies an object, such as an optimizer, that was created "
+                    + "before the task loop. Create that object inside the loop, or keep it in task.state";
                 throw new TrainerException(flaw, isOver: false, told: flaw);
             }
         }
@@ -367,8 +367,7 @@ internal sealed class TrainerProcesses : IDisposable
             if (_whole is { } known && ModelDescription.ShapeOf(process.Ready) is var found && !found.Equals(known))
             {
                 string flaw =
-                    $"the trainer process has different parameters from those at the start of the run: {found} instead of "
-                    + $"{known}";
+                    $"the new trainer process has the parameters {found}, but the run started with {known}";
                 throw new TrainerException(flaw, isOver: true, told: flaw);
             }
 

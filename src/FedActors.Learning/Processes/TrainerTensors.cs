@@ -71,7 +71,7 @@ internal sealed class TrainerTensors
             bool isFrozen = taken.FrozenDigest != Arranged.FrozenDigest;
             string flaw =
                 $"{Describe(isFrozen)} differ between two runs of the script, so the sites would train different models. Load "
-                + "them from one file, or initialise them with a fixed random seed";
+                + "these tensors from the same file every time, or initialise them with a fixed random seed";
             throw new TrainerException(flaw, isOver: true, told: flaw);
         }
     }

@@ -101,14 +101,14 @@ internal sealed class ManagedTrainer : ITrainer
         {
             return new TrainingOutcome.Failed(
                 $"Training of {task.Client} in round {task.Round} cannot start: the task requires example privacy, but this "
-                + "trainer has no source of secret randomness.");
+                + "trainer has no secure random number generator for the noise.");
         }
 
         if (task.Objective is not null)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: the strategy adds a term to the loss, which "
-                + "training with example privacy does not support.");
+                $"Training of {task.Client} in round {task.Round} cannot start: the strategy adds a term to the loss, which is "
+                + "not supported with example privacy.");
         }
 
         using var run = new PrivateRun(_plan, _examples, task, secrets.Of(task), secrets.ReleasesMetrics);

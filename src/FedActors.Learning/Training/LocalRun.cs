@@ -109,7 +109,7 @@ internal sealed unsafe class LocalRun : IDisposable
         return double.IsFinite(lossSum) && TensorPrimitives.IsFiniteAll<float>(update)
             ? new TrainingOutcome.Trained(_examples, 0, lossSum / _batchSize, received)
             : Failed(
-                $"cannot compute a gradient: the loss is {lossSum / _batchSize} at the received model",
+                $"cannot compute a gradient: the loss of the received model is {lossSum / _batchSize}",
                 "Check that the features and the model are finite.");
     }
 

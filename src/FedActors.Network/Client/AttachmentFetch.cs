@@ -104,8 +104,8 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
         }
 
         return Sha256Digest.Of(begun.Text) == note.Digest ? begun.Text
-            : throw new WireException(Reasons.DigestMismatch, $"the attachment's digest is {Sha256Digest.Of(begun.Text).Short}; "
-                + $"the message specified {note.Digest.Short}.");
+            : throw new WireException(Reasons.DigestMismatch, "the downloaded attachment has the digest "
+                + $"{Sha256Digest.Of(begun.Text).Short}; the seed node announced {note.Digest.Short}.");
     }
 
     private sealed class Begun(AttachmentNote note) : IBlobSink
@@ -117,8 +117,8 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
         public long Position { get; private set; }
 
         public void Begin(long length) => Position = length == note.Bytes ? 0
-            : throw new WireException(Reasons.Malformed, $"the attachment {note.Digest.Short} is {length} bytes long; the "
-                + $"message specified {note.Bytes}.");
+            : throw new WireException(Reasons.Malformed, $"the attachment {note.Digest.Short} is {length} bytes long; the seed "
+                + $"node announced {note.Bytes} bytes.");
 
         public void Add(ReadOnlySpan<byte> bytes)
         {

@@ -73,8 +73,8 @@ internal static class DialFailure
         // This machine connects only to the proxy, so these socket errors refer to the proxy and not to the seed node.
         return Find<SocketException>(error) is { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain
                 or SocketError.TimedOut or SocketError.NetworkUnreachable or SocketError.HostUnreachable } socket
-            ? $"the proxy {proxy} is unreachable: {socket.Message}. Its address comes from the setting 'proxy', or else from "
-                + "HTTPS_PROXY."
+            ? $"the proxy {proxy} is unreachable: {socket.Message}. The proxy's address comes from the setting 'proxy' or, if "
+                + "that is not set, from HTTPS_PROXY."
             : null;
     }
 
@@ -90,10 +90,10 @@ internal static class DialFailure
     private static string Late(string at) => $"{at} did not answer in time.";
 
     private static string Distrusted(string at, X509Certificate2 own, DateTimeOffset now) =>
-        $"{at} closed the connection during the TLS handshake: it does not trust this certificate ({own.Subject}, issued by "
-        + $"{own.Issuer}, valid {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}; this machine's clock "
-        + $"says {now.UtcDateTime:u}), it is not a seed node, or it has just crashed. If this persists, check that both kits "
-        + "come from the same certificate authority.";
+        $"{at} closed the connection during the TLS handshake. Either it does not trust this certificate ({own.Subject}, issued "
+        + $"by {own.Issuer}, valid {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}; this machine's "
+        + $"clock says {now.UtcDateTime:u}), it is not a seed node, or it has just crashed. If this persists, check that this "
+        + "kit and the seed node's kit come from the same certificate authority.";
 
     private static T? Find<T>(Exception? error)
         where T : Exception

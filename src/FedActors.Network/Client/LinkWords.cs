@@ -87,8 +87,8 @@ internal sealed class LinkWords(TimeProvider time)
         : refusal.Retryable ? TryingAgain
         : refusal.Reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid
             ? "If this machine's clock is right and the certificate is within its validity period, correct that seed node's "
-                + "clock. Otherwise copy a renewed kit over this one; no restart is needed. The node keeps running and retries "
-                + "each seed node within 30 seconds."
+                + "clock. Otherwise replace this node's kit with a renewed one; no restart is needed. The node keeps running "
+                + "and retries each seed node within 30 seconds."
         : "The node will try the other seed nodes and exit only if all of them refuse it.";
 
     private static string Address(Uri seed) => seed.GetLeftPart(UriPartial.Authority);

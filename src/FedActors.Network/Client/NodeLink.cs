@@ -57,8 +57,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         _route.Learn(options.Seeds);
         if (_route.Seeds.Count == 0)
         {
-            throw new ArgumentException($"No seed node is configured: '{string.Join("', '", options.Seeds)}' has no https "
-                + "address such as https://seed-1.example:7443.", nameof(options));
+            throw new ArgumentException($"No seed node is configured: '{string.Join("', '", options.Seeds)}' contains no https "
+                + "address. Specify one such as https://seed-1.example:7443.", nameof(options));
         }
     }
 

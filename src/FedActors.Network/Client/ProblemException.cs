@@ -28,8 +28,8 @@ internal sealed class ProblemException(Problem problem) : Exception($"{problem.R
             }
         }
 
-        return Plain(status, $"the response was {status} {response.ReasonPhrase}, which did not come from a seed node: an "
-            + "intermediate proxy cannot reach the seed node, or another service is listening at this address");
+        return Plain(status, $"the response was {status} {response.ReasonPhrase}, which did not come from a seed node: either a "
+            + "proxy in between cannot reach the seed node, or another service is listening at this address");
     }
 
     // An error that does not come from a seed node may be temporary, so it is marked retryable and must not stop a node.

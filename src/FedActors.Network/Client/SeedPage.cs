@@ -65,7 +65,7 @@ internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> se
         }
         catch (WireException)
         {
-            return $"the response was {answer.Status} and did not come from a seed node.";
+            return $"the response (HTTP status {answer.Status}) did not come from a seed node.";
         }
     }
 

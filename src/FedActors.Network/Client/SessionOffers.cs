@@ -49,6 +49,7 @@ internal sealed class SessionOffers(WelcomeTerms terms)
 
         return offer?.Note.Seal is { } seal
             ? new ClientMessage.Receipted(receipt.Complete(new SignedReceipt(seal.ReceiptOf(terms.RunId, offer.Key, terms.Client, offer.Note), seal), _seed.Hear(receipt.Certificate)))
-            : throw new WireException(Reasons.Malformed, "a receipt is for an update that was not offered in this session.");
+            : throw new WireException(Reasons.Malformed, "the seed node sent a receipt for an update that this node did not "
+                + "offer in this session.");
     }
 }

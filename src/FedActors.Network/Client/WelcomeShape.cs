@@ -43,15 +43,15 @@ internal static class WelcomeShape
         // strategy's tensors.
         shape = run;
         return own is null || own.Equals(SharedLayout.ModelOf(run)) ? own is null || fit is not null || rest == terms.Rest ? null
-                : $"run '{terms.RunId}' trains only some tensors, and the other tensors differ: their digest is "
+                : $"run '{terms.RunId}' trains only some tensors, and the untrained tensors differ: their digest is "
                     + $"{rest?.Short ?? "none"} here and {terms.Rest?.Short ?? "none"} on the seed nodes. Give the node the "
-                    + "same initial model as the seed nodes: the same random seed if it is generated, or the same file in "
-                    + "model.from."
+                    + "same initial model as the seed nodes: use the same file in model.from or, for a generated model, the "
+                    + "same random seed."
             : $"run '{terms.RunId}' trains a model with the tensors {Short(run)}; this node is set up for {Short(own)}. "
                 + (fit?.Advice(SharedLayout.ModelOf(run))
-                ?? "Give the node the same model section as the seed node. If the seed node's settings declare the data's "
-                    + "dimensions, they must specify the same number of features (the last dimension of the first tensor) and "
-                    + "classes (the length of the last tensor) as the nodes' data.");
+                ?? "Give the node the same model section as the seed node. If the seed node's settings declare the numbers of "
+                    + "features and classes, both must match the nodes' data. In the shapes shown, the features are the last "
+                    + "dimension of the first tensor, and the classes are the length of the last tensor.");
     }
 
     /// <summary>

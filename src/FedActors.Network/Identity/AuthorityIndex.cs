@@ -44,7 +44,7 @@ internal sealed record AuthorityIndex
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new MalformedInputException(directory, "this directory contains no certificate authority. Create one with "
-                + "`fedactors provision init`, or specify its directory with --ca.");
+                + "`fedactors provision init`, or specify the directory of an existing one with --ca.");
         }
         catch (JsonException error)
         {

@@ -34,7 +34,7 @@ internal sealed class AuthorityLock : IDisposable
             catch (DirectoryNotFoundException)
             {
                 throw new MalformedInputException(directory, "this directory contains no certificate authority. Create one "
-                    + "with `fedactors provision init`, or specify its directory with --ca.");
+                    + "with `fedactors provision init`, or specify the directory of an existing one with --ca.");
             }
             catch (IOException error)
             {

@@ -153,7 +153,7 @@ internal sealed class CertificateAuthority
         IssuedRoot old = index.Trusted.Last();
         if (old.Number == index.Current.Number)
         {
-            throw new ArgumentException("there is only one root, so it cannot be retired. Begin a root rotation with "
+            throw new ArgumentException("the only trusted root certificate cannot be retired. First add a new one with "
                 + "`fedactors provision rotate`.");
         }
 
@@ -162,7 +162,8 @@ internal sealed class CertificateAuthority
         if (dependent.Length > 0 && !isForced)
         {
             throw new ArgumentException($"the newest certificates of {string.Join(", ", dependent)} are signed by root "
-                + $"{old.Number}. Renew them with `fedactors provision renew` first, or pass --force to invalidate them.");
+                + $"{old.Number}, which is to be retired. Renew them with `fedactors provision renew` first, or pass --force to "
+                + "invalidate them.");
         }
 
         old = old with { RetiredAt = Now };

@@ -107,8 +107,9 @@ internal sealed class ExaminedCertificate
         if (now < _notBefore)
         {
             return new CertificateVerdict(Reasons.CertificateNotYetValid,
-                $"The certificate of {identity} is valid from {_notBefore:u}, but the clock of the machine that checks it says "
-                + $"{now.ToUniversalTime():u}. Compare the clocks.", identity);
+                $"The certificate of {identity} is only valid from {_notBefore:u}, but the clock of the machine that checks it "
+                + $"says {now.ToUniversalTime():u}. Check that the clocks of that machine and of the certificate authority are "
+                + "correct.", identity);
         }
 
         if (now > _notAfter)

@@ -27,8 +27,8 @@ internal static class IssueRules
         IReadOnlyList<IssuedCertificate> earlier = index.Of(order.Name);
         if (earlier.FirstOrDefault(certificate => certificate.Role != order.Role) is { } other)
         {
-            throw new ArgumentException($"'{order.Name}' is the name of a {PeerUrn.Word(other.Role)}; a name can be used for "
-                + $"only one role. Choose another name for the {PeerUrn.Word(order.Role)}.");
+            throw new ArgumentException($"'{order.Name}' is already in use with the role {PeerUrn.Word(other.Role)}; a name can "
+                + $"be used for only one role. Choose another name for the {PeerUrn.Word(order.Role)}.");
         }
 
         if (earlier.LastOrDefault(certificate => certificate.IsInForce(now)) is { } present)
@@ -93,8 +93,8 @@ internal static class IssueRules
     {
         if (order.Role != PeerRole.Node)
         {
-            return order.Number is null ? null : throw new ArgumentException($"--number is {order.Number}; only nodes have "
-                + $"numbers, and '{order.Name}' has the role {PeerUrn.Word(order.Role)}.");
+            return order.Number is null ? null : throw new ArgumentException($"--number is {order.Number}, but only nodes have "
+                + $"numbers; '{order.Name}' has the role {PeerUrn.Word(order.Role)}. Omit --number.");
         }
 
         if (earlier is [.., { Number: { } own }])
@@ -120,8 +120,8 @@ internal static class IssueRules
     {
         if (role != PeerRole.Seed)
         {
-            return hosts.Count == 0 ? [] : throw new ArgumentException($"--host is {hosts[0]}; only seed nodes have hosts, and "
-                + $"'{name}' has the role {PeerUrn.Word(role)}, which accepts no connections.");
+            return hosts.Count == 0 ? [] : throw new ArgumentException($"--host is {hosts[0]}, but only seed nodes have hosts; "
+                + $"'{name}' has the role {PeerUrn.Word(role)} and accepts no connections. Omit --host.");
         }
 
         return hosts.Count > 0 ? [.. hosts.Select(HostName.Require).Distinct()]

@@ -42,7 +42,8 @@ internal sealed class ReceiptChecks
                 $"the site signed its update for run {words.RunId}, {words.Key} (digest {words.Body.Short}, {words.Examples} "
                 + "examples)",
                 "the signature is not the site's, or the receipt was changed"),
-            Finding("proof", receipt.IsIncluded, $"it is receipt {receipt.Index + 1} of {receipt.Count} in round {receipt.Round}",
+            Finding("proof", receipt.IsIncluded, $"this is receipt {receipt.Index + 1} of {receipt.Count} in round "
+                + $"{receipt.Round}",
                 "the inclusion proof does not match the root hash of the round's receipts"),
             Certificate("seed-certificate", receipt.Certificate, PeerRole.Seed, _ => null),
             Finding("countersignature", CertificateSignature.Verifies(receipt.Certificate, receipt.Text(), receipt.Signature),
@@ -56,8 +57,8 @@ internal sealed class ReceiptChecks
                 $"the record has the hash {receipt.Record.Short}", $"the record has the hash {record.Hash.Short} and belongs to "
                     + $"round {record.Round}; the seed node signed the hash {receipt.Record.Short} for round {receipt.Round}"));
             findings.Add(Finding("record-root", record.ReceiptsRoot == receipt.Root,
-                "the record covers these receipts", "the record's receipts root is "
-                    + $"{record.ReceiptsRoot?.Short ?? "missing"}; the receipt's is {receipt.Root.Short}"));
+                "the record covers these receipts", "the root hash of the round's receipts is "
+                    + $"{record.ReceiptsRoot?.Short ?? "missing"} in the record but {receipt.Root.Short} in the receipt"));
             findings.Add(Finding("record-update", record.RunId == words.RunId && record.Accepted.Any(update => update.Key == words.Key && update.Client == words.Client && update.Body == words.Body),
                 "the record counts this update", "the record does not count this update"));
         }

@@ -26,8 +26,9 @@ internal static class SigningRequest
         {
             if (File.Exists(Path.Combine(directory, file)))
             {
-                throw new MalformedInputException(Path.Combine(directory, file), "the file already exists, and a key is never "
-                    + "overwritten. Specify a new directory, or send the existing request.");
+                throw new MalformedInputException(Path.Combine(directory, file), "the file already exists and will not be "
+                    + "overwritten. Specify a new directory, or send the existing signing request to the federation's "
+                    + "operator.");
             }
         }
 

@@ -77,8 +77,8 @@ internal sealed class TrustAnchors
 
         if (present?.Bundle.Lists.Keys.Any(root => !next.Lists.ContainsKey(root) && next.Roots.Any(trusted => trusted.Thumbprint == root)) == true)
         {
-            throw new MalformedInputException(lists, "the file is missing; the previous list stays in force. Copy revoked.crl "
-                + "from the authority.");
+            throw new MalformedInputException(lists, "the file is missing; the previous revocation list stays in force. Copy "
+                + "revoked.crl from the authority.");
         }
 
         _seen.RequireNotOlder(next, lists);

@@ -83,8 +83,8 @@ internal sealed class TrustBundle
                 X509Certificate2[] named = [.. roots.Where(list.NamesIssuer)];
                 if (named.Length > 0 && !named.Any(list.IsSignedBy))
                 {
-                    throw new MalformedInputException(file, $"a list names '{named[0].Subject}' as its issuer, but that root "
-                        + $"has not signed it: it is forged or damaged. {Fix}");
+                    throw new MalformedInputException(file, $"a revocation list names '{named[0].Subject}' as its issuer, but "
+                        + $"that root has not signed it: the list is forged or damaged. {Fix}");
                 }
 
                 // Ignore revocation lists from untrusted roots instead of failing, because the roots file and the lists file
@@ -93,7 +93,8 @@ internal sealed class TrustBundle
                 {
                     if (!lists.TryAdd(root.Thumbprint, list))
                     {
-                        throw new MalformedInputException(file, $"the file contains two lists for '{root.Subject}'. {Fix}");
+                        throw new MalformedInputException(file, $"the file contains two revocation lists for '{root.Subject}'. "
+                            + $"{Fix}");
                     }
                 }
             }
@@ -104,8 +105,8 @@ internal sealed class TrustBundle
         }
 
         return coversAll && roots.FirstOrDefault(root => !lists.ContainsKey(root.Thumbprint)) is { } bare
-            ? throw new MalformedInputException(file, $"the file contains no list for the root '{bare.Subject}', which ca.pem "
-                + "trusts. Copy ca.pem and revoked.crl together.")
+            ? throw new MalformedInputException(file, $"the file contains no list for the root '{bare.Subject}', which is in "
+                + "ca.pem. Copy both ca.pem and revoked.crl from the authority again.")
             : lists;
     }
 }

@@ -146,7 +146,7 @@ internal sealed class AdminEndpoint(ISeedView view)
 
         return wish is { } known
             ? await Ask(context, () => (view.SetWish(RunOf(context), known, NameOf(context), out Problem? problem) ? order : null, problem), AdminJson.Default.WishOrder)
-            : Malformed("The request body must be {\"wish\": \"run\"}, \"pause\" or \"stop\".");
+            : Malformed("The request body must be {\"wish\": \"run\"}, {\"wish\": \"pause\"} or {\"wish\": \"stop\"}.");
     }
 
     /// <summary>

@@ -67,7 +67,7 @@ public sealed class BuiltInNetworkTests
 
     [Theory]
     [InlineData("kind = cnn, layers = [conv 4]", "found the layer \"conv 4\"; expected \"conv 32 5x5\"")]
-    [InlineData("kind = cnn, layers = [conv 4 2x2]", "Windows must be square, with an odd width")]
+    [InlineData("kind = cnn, layers = [conv 4 2x2]", "A convolution window must be square, with an odd width")]
     [InlineData("kind = mlp, layers = [dense 4]", "model.kind = mlp does not use them")]
     public void Layers_that_are_none_are_refused_where_they_stand(string model, string reason)
     {

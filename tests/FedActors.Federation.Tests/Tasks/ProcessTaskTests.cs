@@ -93,7 +93,7 @@ public sealed class ProcessTaskTests : IDisposable
             """, out _, out FederatedTask task, "data.centres = 1, run.cohort = 1");
 
         Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 1));
-        Assert.Contains("has different parameters from those at the start of the run: w[2] instead of w[1]", Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 2)).Reason);
+        Assert.Contains("has the parameters w[2], but the run started with w[1]", Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 2)).Reason);
         File.Delete(changed);
         Assert.IsType<TrainingOutcome.Trained>(Train(task, round: 3));
     }

@@ -59,7 +59,7 @@ public sealed class TablePredictorTests : IDisposable
         Assert.Equal(
             [
                 "2 missing values filled from the model's schema: temp 1, ward 1",
-                "2 values unknown to the model and treated as missing: ward \"hall\" 2. If the model uses other names for them, map them: "
+                "2 values unknown to the model and treated as missing: ward \"hall\" 2. If these values are other spellings of the model's levels, map them: "
                     + "--set 'data.csv.spellings={\"ward\"={\"hall\"=...}}', replacing the dots with \"a\" or \"b\"",
             ],
             predictor.Notes);

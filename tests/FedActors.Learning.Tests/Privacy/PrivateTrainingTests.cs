@@ -189,7 +189,7 @@ public sealed class PrivateTrainingTests
         ExampleSet examples = TrainingFixtures.ExamplesFor(Specs[0], 50);
         var local = new LocalTraining { ExamplePrivacy = new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 1 } };
         TrainingFixtures.Train(Specs[0], examples, local, Specs[0].Initialise(5).Values.ToArray(), out TrainingOutcome outcome);
-        Assert.Contains("no source of secret randomness", Assert.IsType<TrainingOutcome.Failed>(outcome).Reason, StringComparison.Ordinal);
+        Assert.Contains("no secure random number generator", Assert.IsType<TrainingOutcome.Failed>(outcome).Reason, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -147,7 +147,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     public void A_name_has_one_role_and_one_certificate_in_force()
     {
         Issue("hospital-a");
-        Refused(() => _federation.Seed("hospital-a"), "the name of a node");
+        Refused(() => _federation.Seed("hospital-a"), "already in use with the role node");
         Refused(() => Issue("hospital-a"), "has a certificate that is valid until", "provision renew");
         _clock.Now += TimeSpan.FromDays(31);
         Assert.Equal(0, Issue("hospital-a").Number);
@@ -178,7 +178,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     public void Roll_overs_follow_one_another()
     {
         Issue("hospital-a");
-        Refused(() => Authority.RetireRoot(false), "only one root", "provision rotate");
+        Refused(() => Authority.RetireRoot(false), "the only trusted root", "provision rotate");
         Assert.Equal(2, Authority.Rotate(TimeSpan.FromDays(99)).Number);
         Refused(() => Authority.Rotate(TimeSpan.FromDays(99)), "a root rotation is in progress: roots 2 and 1");
         Refused(() => Authority.RetireRoot(false), "hospital-a", "--force");

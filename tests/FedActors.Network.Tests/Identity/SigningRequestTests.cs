@@ -108,7 +108,7 @@ public sealed class SigningRequestTests : IDisposable
         string place = Path.Combine(_federation.Path, "site");
         SigningRequest.Make(place, "hospital-a");
         string key = File.ReadAllText(Path.Combine(place, SiteKit.KeyFile));
-        Assert.Contains("a key is never overwritten", Assert.Throws<MalformedInputException>(() => SigningRequest.Make(place, "hospital-a")).Message, StringComparison.Ordinal);
+        Assert.Contains("will not be overwritten", Assert.Throws<MalformedInputException>(() => SigningRequest.Make(place, "hospital-a")).Message, StringComparison.Ordinal);
         Assert.Contains("--csr", Assert.Throws<ArgumentException>(() => KitDirectory.RequireRoom(place, null)).Message, StringComparison.Ordinal);
         using ECDsa other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         string foreign = new CertificateRequest("CN=x", other, HashAlgorithmName.SHA256).CreateSigningRequestPem();
