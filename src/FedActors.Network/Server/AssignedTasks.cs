@@ -132,7 +132,7 @@ internal sealed class AssignedTasks
 
     private static Problem Void(ClientId client, TaskKey key) => new(
         410, Reasons.StaleRound, $"This aggregator has not assigned {client} the task for {key}. Tasks from a previous "
-            + "aggregator are no longer valid, and are sent again if still needed.", Retryable: false);
+            + "aggregator are no longer valid; the task will be sent again if it is still needed.", Retryable: false);
 
     private static Problem Stale(TaskKey key, (int Round, int Attempt) open) => new(
         410, Reasons.StaleRound, $"The update is for {key}, which accepts no more updates; the open round is {open.Round}, "

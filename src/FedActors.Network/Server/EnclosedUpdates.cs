@@ -21,8 +21,8 @@ internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, Se
 
         if (file.Length > limits.EnclosedBytesMax || peer.Quota.UploadBytes.Take(0) > TimeSpan.Zero)
         {
-            return new Problem(413, Reasons.TooLarge, $"An update offer contained {file.Length} bytes of inline data; at most "
-                + $"{limits.EnclosedBytesMax} bytes are accepted inline, and only while the node is within its upload "
+            return new Problem(413, Reasons.TooLarge, $"An update was sent inline with {file.Length} bytes of data; inline data "
+                + $"is accepted only up to {limits.EnclosedBytesMax} bytes, and only while the node is within its upload "
                 + "quota.", Retryable: true);
         }
 

@@ -96,7 +96,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         string shown = ShownText.OneLine(run, 200, '?');
         return (null, now.NotLeading ?? (_ended.ContainsKey(run)
             ? new Refusal(Reasons.RunEnded, $"run {shown} has ended and accepts no more updates.", Retryable: false)
-            : new Refusal(Reasons.UnknownRun, $"no concurrent run is named {shown}; {WirePaths.ConcurrentRuns} lists them.",
+            : new Refusal(Reasons.UnknownRun, $"no concurrent run is named {shown}; {WirePaths.ConcurrentRuns} lists the "
+                + "concurrent runs.",
                 Retryable: false)));
     }
 

@@ -106,10 +106,11 @@ internal readonly record struct StateFigure(string Name, string Help, double? Va
         new("rounds_committed", "Committed rounds of the run, as known to this seed node.", status.Run?.Committed),
         new("round_asked", "Sites selected for the open round.", status.Run?.Round?.Asked),
         new("round_counted", "Updates counted in the open round.", status.Run?.Round?.Counted),
-        new("loss", "Loss of the last committed round: measured on the seed node's test examples if available, otherwise on "
-            + "the sites' test examples; without either, the training loss.", status.Run?.Loss),
-        new("privacy_epsilon", "Epsilon spent by the run's population, at the run's delta.", status.Run?.Epsilon),
-        new("privacy_epsilon_max", "The privacy budget of the run's population.", status.Run?.EpsilonMax),
+        new("loss", "Loss of the last committed round: the test loss on the seed node's examples, or else on the sites' "
+            + "examples; the training loss if there are no test examples.", status.Run?.Loss),
+        new("privacy_epsilon", "Privacy budget (epsilon) spent so far on the run's population, at the run's "
+            + "delta.", status.Run?.Epsilon),
+        new("privacy_epsilon_max", "Total privacy budget (maximum epsilon) of the run's population.", status.Run?.EpsilonMax),
         new("accuracy", "Accuracy of the last committed round on the same examples as the loss, 0 to 1; absent if not "
             + "measured.", status.Run?.Accuracy),
         new("runs", "Runs that have not ended, both queued and concurrent; reported only by the leader.",
@@ -135,7 +136,8 @@ internal sealed record RunFigure(string Name, string Help, Func<RunStatus, doubl
         new("run_round_counted", "Updates counted in the run's open round.", run => run.Round?.Counted),
         new("run_last_loss", "Loss of the run's last committed round.", run => run.Loss),
         new("run_last_accuracy", "Accuracy of the run's last committed round, 0 to 1.", run => run.Accuracy),
-        new("run_privacy_epsilon", "Epsilon spent by the run's population, at the run's delta.", run => run.Epsilon),
-        new("run_privacy_epsilon_max", "The privacy budget of the run's population.", run => run.EpsilonMax),
+        new("run_privacy_epsilon", "Privacy budget (epsilon) spent so far on the run's population, at the run's "
+            + "delta.", run => run.Epsilon),
+        new("run_privacy_epsilon_max", "Total privacy budget (maximum epsilon) of the run's population.", run => run.EpsilonMax),
     ];
 }

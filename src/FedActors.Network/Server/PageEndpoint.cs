@@ -29,8 +29,8 @@ internal sealed class PageEndpoint(IPageSource source)
         IQueryCollection query = context.Request.Query;
         if (!TryRead(query["after"], int.MaxValue, out long after) || !TryRead(query["heard"], long.MaxValue, out long heard))
         {
-            await context.Refuse(new Problem(400, Reasons.Malformed, "The parameters \"after\" (the dashboard's last round) "
-                + "and \"heard\" (the value that the dashboard last received) must be whole numbers, 0 or more.",
+            await context.Refuse(new Problem(400, Reasons.Malformed, "The query parameters \"after\" (a round number) and "
+                + "\"heard\" (the cursor from the previous response) must be whole numbers, 0 or more.",
                 Retryable: false));
             return;
         }

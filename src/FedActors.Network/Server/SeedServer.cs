@@ -57,8 +57,8 @@ internal sealed class SeedServer : IAsyncDisposable
         catch (IOException error)
         {
             throw new Core.MalformedInputException(string.Join(", ", _options.Endpoints),
-                $"the seed node cannot listen there: {error.Message} Stop the process that uses this port, or choose another "
-                + "address or port.");
+                $"the seed node cannot listen on this address: {error.Message} Stop the process that uses this port, or choose "
+                + "another address or port.");
         }
 
         ICollection<string> addresses = _app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;

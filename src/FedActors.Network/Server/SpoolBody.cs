@@ -131,8 +131,8 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
         if (found != digest)
         {
             return new Problem(400, Reasons.DigestMismatch,
-                $"The digest of the values is {found.Short}, but the path specifies {digest.Short}. The upload was discarded; "
-                + "send it again from the beginning.", Retryable: true, Offset: 0);
+                $"The digest of the uploaded values is {found.Short}, but the request path specifies {digest.Short}. The upload "
+                + "was discarded; send it again from the beginning.", Retryable: true, Offset: 0);
         }
 
         Source = values is null ? source : new Core.Vectors.UpdateVector(values);

@@ -24,8 +24,8 @@ internal sealed class SpoolDirectory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(root, $"updates cannot be stored there: {error.Message} Specify a directory that "
-                + "this user can write to.");
+            throw new MalformedInputException(root, $"updates cannot be stored in this directory: {error.Message} Specify a "
+                + "directory that this user can write to.");
         }
     }
 
@@ -48,8 +48,8 @@ internal sealed class SpoolDirectory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(root, $"updates of other runs cannot be removed there: {error.Message} Specify a "
-                + "directory that only this seed node uses.");
+            throw new MalformedInputException(root, "updates left by other runs cannot be removed from this directory: "
+                + $"{error.Message} Specify a directory that only this seed node uses.");
         }
 
         return Path.Combine(root, name);

@@ -147,7 +147,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
             {
                 return new Problem(409, Reasons.OffsetMismatch,
                     $"The chunk begins at byte {range.From}, but {body.Received} of {body.Total} bytes have been received. "
-                    + "Resume from that offset.", Retryable: true, Offset: body.Received);
+                    + "Resume the upload at the first missing byte.", Retryable: true, Offset: body.Received);
             }
 
             if (await Receive(context, lane, peer, address, range, form, body, turn) is { } problem)

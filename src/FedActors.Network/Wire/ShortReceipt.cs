@@ -30,7 +30,7 @@ internal sealed record ShortReceipt(
 
     /// <summary>Returns the reason why the receipt is malformed, or null if it is valid.</summary>
     public string? Validate() => Path.Length % DigestBytes == 0 ? null : $"\"path\" has {Path.Length} bytes, which is not a "
-        + "whole number of digests";
+        + "multiple of the digest length";
 
     /// <summary>Shortens a receipt by omitting the parts that the node itself sent.</summary>
     public static ShortReceipt Of(CountersignedReceipt receipt, byte[] certificate)

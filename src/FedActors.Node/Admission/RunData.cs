@@ -108,9 +108,10 @@ internal sealed class RunData : IDisposable
             && request with { Set = null, Shuffled = null } != data.RequestForSites with { Set = null, Shuffled = null })
         {
             const string Problem =
-                "the run selects rows or columns, but the site does not have its own table";
+                "the run selects rows or columns, but the site's data is not its own table";
             throw new DataRequestException("data.source",
-                $"{Problem}. Use source = csv or sql with centres = 1, or remove the selection from the run.", Problem);
+                $"{Problem}. Set data.source to \"csv\" or \"sql\", with data.centres = 1, or remove the selection from the "
+                + "run.", Problem);
         }
     }
 }

@@ -40,8 +40,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (description?.Validation is not null && (!RunData.FollowsSchema(options) || options.Federation is { Data.IsTable: false }
             or { Model.IsOfProcess: true } or { DrawsUpdates: true } || (site.HasTrainer && options.State == site.Options.State)))
         {
-            const string Needs = "validation.folds requires the site's own table and does not support a script or a custom "
-                + "trainer";
+            const string Needs = "validation.folds requires the site's data to be its own table, and does not support a script "
+                + "or a custom trainer";
             return new(run, description, options) { Refusal = new(Needs, Needs) };
         }
 
@@ -153,9 +153,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (claim?.Rows is not { } usable)
         {
             string why = selected.Length < cellMin ? $"which is below the minimum of {cellMin}"
-                : $"which differ by fewer than {cellMin} from those of an earlier or active run";
+                : $"but this selection differs from that of an earlier or active run by fewer than {cellMin} rows";
             return new RunRefusal(FilterRefused, $"the run selects {Figures.Count(selected.Length, "row")}, {why} "
-                + "(node.policy.cell-min), so its results would reveal individual rows")
+                + "(node.policy.cell-min), so the results would reveal individual rows")
             {
                 MayPass = true,
             };
@@ -164,9 +164,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (usable.Length < selected.Length)
         {
             string cause = data.Study is null ? $"fewer than {cellMin} rows have changed since an earlier run"
-                : $"the complete rows differ by fewer than {cellMin} from those of an earlier run";
-            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: {cause} "
-                + "(node.policy.cell-min), so comparing the two runs would reveal the rows that differ"
+                : $"the set of rows without missing values differs from that of an earlier run by fewer than {cellMin} rows";
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} excluded from this "
+                + $"run: {cause} (node.policy.cell-min), so comparing the two runs would reveal the rows that differ"
                 + (data.Study is null ? ". They will be used when more rows have changed" : ""));
         }
 

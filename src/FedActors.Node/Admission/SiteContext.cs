@@ -17,8 +17,8 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
         {
             if (new SiteResults(Options.State).Keep(run, result))
             {
-                string text = $"{result.Title}: {result.Method} This result stays at the site; `fedactors site results --kit "
-                    + $"{Path.GetFullPath(Options.Kit)}` shows the details";
+                string text = $"{result.Title}: {result.Method} This result is not sent to the seed nodes; `fedactors site "
+                    + $"results --kit {Path.GetFullPath(Options.Kit)}` shows the details";
                 log.Event(LogLevel.Information, "private-result", SafeText.Line(text), ("run", run));
             }
         }

@@ -48,8 +48,9 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     {
         if (hasTrainer || !RunData.FollowsSchema(options) || !options.Federation.Data.IsTable)
         {
-            const string Problem = "analyses need a table, but the site does not have its own table";
-            throw new DataRequestException("data.source", $"{Problem}. Use source = csv or sql with centres = 1.", Problem);
+            const string Problem = "analyses require the site's data to be its own table";
+            throw new DataRequestException("data.source", $"{Problem}. Set data.source to \"csv\" or \"sql\", with data.centres "
+                + "= 1.", Problem);
         }
 
         using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, request, Needs.Columns, Needs.UsesFeatures);

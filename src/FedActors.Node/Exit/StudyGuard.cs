@@ -66,16 +66,16 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
             return;
         }
 
-        string danger = $"the difference between this run and run {earlier.Run} reveals the masked contribution of "
+        string danger = $"comparing this run with run {earlier.Run} reveals the masked contribution of "
             + string.Join(" and ", entry.ExposedBeside(earlier));
         if (!MayChangeSites)
         {
-            throw new QueryRefusedException($"policy: permissions: {danger}. Use the sites of that run "
-                + $"({string.Join(", ", earlier.Sites)}), or ask each site to add changed-sites to node.policy.permissions");
+            throw new QueryRefusedException($"policy: permissions: {danger}. Use the same sites as the earlier run "
+                + $"({string.Join(", ", earlier.Sites)}), or ask each site to add \"changed-sites\" to node.policy.permissions");
         }
 
         log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that "
-            + "disclosure", ("run", part.Run));
+            + "disclosure (node.policy.permissions)", ("run", part.Run));
     }
 
     private void RequireSameRows(AnsweredStudy entry, long? incomplete)
@@ -83,16 +83,16 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
         if (history.RowsOf(entry.Run) != entry.Rows)
         {
             throw new QueryRefusedException(
-                "the site's rows have changed since the run began, or its node.state was lost, so its answers would be "
-                + "inconsistent with the earlier ones. Start the study again under another name");
+                "the site's rows have changed since the run began, or its node.state directory was lost, so new answers would "
+                + "be inconsistent with earlier ones. Start the study again under another name");
         }
 
         if (!history.TrySum(entry, _study.Table.Fingerprints, incomplete))
         {
             throw new QueryRefusedException(
                 $"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier run "
-                + "(node.policy.cell-min), and comparing the two runs would reveal the rows that differ. Start the study again "
-                + "under another name: the site then holds back a few rows, and the result includes a note about this");
+                + "(node.policy.cell-min), so comparing the two runs would reveal the rows that differ. Start the study again "
+                + "under another name; the site will then exclude a few rows, and the result will note this");
         }
     }
 }

@@ -19,8 +19,9 @@ internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
             [.. found.Metrics.Tested().Where(metric => isFew || _policy.IsSmall(metric)).Select(metric => metric.Name)];
         if (small.Length > 0)
         {
-            Withheld?.Invoke("These metrics stay at this site, because their count or the number of test examples is below "
-                + $"node.policy.cell-min = {cellMin}: {string.Join(", ", small)}. Check the counts that the script reports.");
+            Withheld?.Invoke($"Metrics withheld: {string.Join(", ", small)}. Each metric's count, or the number of test "
+                + $"examples, is below the disclosure threshold (node.policy.cell-min = {cellMin}). Check the counts that the "
+                + "script reports.");
         }
 
         return isFew

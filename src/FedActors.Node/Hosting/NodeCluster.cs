@@ -10,8 +10,8 @@ internal static class NodeCluster
     {
         if (options.Membership != NodeMembership.Member)
         {
-            return actors is null ? null : throw new ArgumentException("node.membership is guest, but this program has its own "
-                + "actors, which require cluster membership. Set node.membership = member.");
+            return actors is null ? null : throw new ArgumentException("node.membership is \"guest\", but this program has its "
+                + "own actors, which require cluster membership. Set node.membership = member.");
         }
 
         var member = new MemberOptions { Akka = options.Akka, Actors = actors };

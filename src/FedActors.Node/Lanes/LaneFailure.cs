@@ -9,8 +9,8 @@ internal static class LaneFailure
     public static void LogAndRest(NodeContext node, string reason, CancellationToken stopping)
     {
         node.Log.Event(LogLevel.Error, "run-trouble",
-            $"this node has left {(node.Lane.IsQueue ? "the queue's" : "the")} run: {reason.TrimEnd('.')}. It will try again in "
-            + $"{Rest.TotalSeconds} s; its other runs are not affected", ("reason", reason));
+            $"this node has left {(node.Lane.IsQueue ? "the run queue's current" : "the")} run: {reason.TrimEnd('.')}. The node "
+            + $"will try again in {Rest.TotalSeconds} s; its other runs are not affected", ("reason", reason));
         stopping.WaitHandle.WaitOne(Rest);
     }
 }

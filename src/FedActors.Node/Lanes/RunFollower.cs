@@ -46,8 +46,8 @@ internal sealed class RunFollower(
             when (error.Problem.Reason == Reasons.NotFound && node is { Lane.IsQueue: true, Options.HasDefaultDataSet: true })
         {
             _log.Event(LogLevel.Warning, "columns",
-                "the seed nodes run an earlier release: this node's columns are matched by position and scaled using only its "
-                + "own rows");
+                "the seed nodes run an earlier release of FedActors, so this node matches columns by position and scales them "
+                + "using only its own rows");
             return SessionFollower.Run(node, admission, node.TaskFor(node.Options));
         }
         finally
@@ -192,8 +192,8 @@ internal sealed class RunFollower(
         if (!part.HasOwnData && !part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
             _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not allow disclosing column names, so this node "
-                + "reads its table with the schema that the other sites agree on. Add columns to that setting; also add "
-                + "column-sums to contribute to the pooled means and standard deviations.");
+                + "reads its table with the schema that the other sites agree on. Add \"columns\" to node.policy.metrics; also "
+                + "add \"column-sums\" to contribute to the pooled means and standard deviations.");
         }
 
         _described = part;

@@ -35,7 +35,8 @@ internal static class StudyStep
         NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
         node.Log.Event(LogLevel.Information, "computing",
             $"run {part.Run}: {Figures.Count(part.Data.Study.Table.Rows, "local row")}; results are summed "
-            + $"{(site.IsMasked ? "with" : "without")} masking across {SafeText.Line(string.Join(", ", brief.Sites!))}", ("run", part.Run));
+            + $"{(site.IsMasked ? "with" : "without")} secure aggregation across "
+            + $"{SafeText.Line(string.Join(", ", brief.Sites!))}", ("run", part.Run));
         using IDisposable? batching = trainsTrees ? node.Site.Ledgers.Memory(options).SaveInBatches(brief.Run) : null;
         return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
     }

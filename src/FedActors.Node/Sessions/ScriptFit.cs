@@ -8,7 +8,8 @@ namespace FedActors.Node.Sessions;
 /// </summary>
 internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, ILogger log) : IFollowingFit
 {
-    private const string WriteFirst = "create the seed nodes' model.from by running \"fedactors model first\" with this script";
+    private const string WriteFirst = "create the seed nodes' initial model (model.from) by running \"fedactors model first\" "
+        + "with this script";
 
     private readonly TaskCompletionSource<ModelShape> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _warnedFor;
@@ -69,6 +70,7 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
 
         void Warn(string found) => log.Event(
             LogLevel.Warning, "tensor-roles",
-                $"the seed nodes of run {terms.RunId} do not know {found}. Use seed nodes of this release, and {WriteFirst}");
+                $"the seed nodes of run {terms.RunId} do not know {found}. Run the same FedActors release on the seed nodes as "
+                + $"on this node, and {WriteFirst}");
     }
 }

@@ -41,8 +41,8 @@ internal static class TimelineChart
         // short to read.
         bool hasOneScale = longest <= OneScaleRatioMax * lengths.Order().ElementAt(lengths.Length / 2);
         var svg = new SvgCanvas(Width, (lines * (panelHeight + Gap)) - Gap, "Timeline of the selected sites",
-            $"{shown.Length} of {attempts.Length} attempts; each bar runs from sending the task until the update arrives, the "
-            + "site drops out or the round closes");
+            $"{shown.Length} of {attempts.Length} attempts; each bar starts when the task is sent and ends when the update "
+            + "arrives, the site drops out or the round closes");
         HashSet<(int, int)> failed = [.. failures.Select(failure => (failure.Round, failure.Attempt))];
         for (int i = 0; i < shown.Length; i++)
         {

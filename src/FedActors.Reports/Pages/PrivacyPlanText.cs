@@ -62,9 +62,10 @@ internal static class PrivacyPlanText
         }
 
         yield return $"each site adds {plan.Noise} noise with multiplier {shares.NoiseMultiplier:0.0000} to its own update";
-        yield return $"a round's sum is unmasked only with at least {shares.SurvivorsMin} of {plan.Cohort} updates; if "
-            + $"{shares.ColludersMax} of these sites collude, noise with multiplier {shares.LeastMultiplier:0.0000} remains. "
-            + $"With no dropouts, the sum's multiplier is {shares.WholeMultiplier:0.0000}.";
+        yield return $"a round's sum is unmasked only with at least {shares.SurvivorsMin} of {plan.Cohort} updates; even if "
+            + $"{shares.ColludersMax} of these sites collude, the remaining noise has multiplier "
+            + $"{shares.LeastMultiplier:0.0000}. With no dropouts, the noise on the sum has multiplier "
+            + $"{shares.WholeMultiplier:0.0000}.";
     }
 
     private static IEnumerable<string> Signal(PrivacyPlan plan)
@@ -86,11 +87,11 @@ internal static class PrivacyPlanText
     private static string Sampling(PrivacyPlan plan) => plan.SamplingRate < 1
         ? "The accounting assumes Poisson sampling: each site is selected independently, so cohorts vary in size, but the sum "
             + $"is always divided by {plan.Cohort}. These numbers do not cover a run that selects exactly {plan.Cohort} sites; "
-            + $"without amplification by sampling, its epsilon is {plan.EpsilonWithoutSampling:0.00}."
+            + $"such a run has no amplification by sampling, so its epsilon is {plan.EpsilonWithoutSampling:0.00}."
         : plan.Cohort == plan.Population
             ? "Every site takes part in every round, so there is no amplification by sampling."
-            : "Sites that add noise know that they take part, so the accounting claims no amplification by sampling: it "
-                + "assumes that every site is in every round.";
+            : "Sampling does not reduce epsilon here, because the sites add the noise themselves and know when they are "
+                + "selected. The accounting assumes that every site takes part in every round.";
 
     private static string Costs(double noise, double epsilon, string accountant) => $"noise multiplier {noise:0.0000} costs epsilon {epsilon:0.0000} ({accountant})";
 

@@ -179,7 +179,8 @@ internal sealed class ReportPage(ReportContents contents)
         }
 
         string shown = chart.Shown < chart.Attempts ? $"{chart.Shown} of {chart.Attempts} attempts, evenly spaced. " : "";
-        string left = contents.BarsLeftOut > 0 ? $" {Figures.Count(contents.BarsLeftOut)} later bars were not recorded." : "";
+        string left = contents.BarsLeftOut > 0 ? $" {Figures.Count(contents.BarsLeftOut)} later bars were not recorded, because "
+            + "the recording limit was reached." : "";
         string note = $"<p class=\"soft\">{shown}Bars show seconds since the round "
             + $"began{(chart.HasOneScale ? "" : ", each round on its own scale")}, and are labelled with site numbers. At most "
             + $"{TimelineChart.BarsMax} sites are drawn per round.{left}</p>\n";
