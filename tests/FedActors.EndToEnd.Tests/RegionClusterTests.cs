@@ -134,7 +134,7 @@ public sealed class RegionClusterTests
         Site other = top.Node(0, "data.blobs.features=9", "node.exit-when-run-ends=true");
         other.End();
         region = north.Seed();
-        AssertPassedOver("wider", "its last model");
+        AssertPassedOver("wider", "the parent run's last model");
 
         string[] settings = ["compression.values=int8", "strategy.name=fedadam"];
         Start("small", settings);

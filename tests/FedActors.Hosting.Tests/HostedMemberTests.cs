@@ -125,7 +125,8 @@ public sealed class HostedMemberTests
         await federation.SaysAsync("node anna is a member of the cluster");
         await federation.NodeAsync("ben", 1, _ => { });
 
-        await federation.SaysAsync("the cluster has reached its limit of 1 sites (seed-node.limits.members); this node takes part in rounds as a non-member");
+        await federation.SaysAsync("the cluster has reached its limit of 1 sites (seed-node.limits.members); "
+            + "this node still takes part in rounds, but not as a cluster member");
         await federation.SaysAsync("counted 2/2");
         Assert.DoesNotContain(federation.Said, said => said.Contains("node ben is a member", StringComparison.Ordinal));
     }

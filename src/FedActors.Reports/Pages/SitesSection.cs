@@ -44,8 +44,8 @@ internal static class SitesSection
             Figures.Percent(row.Accuracy), Figures.Loss(row.Loss),
             .. isScored ? (string[])[MetricText.Score(row.Metrics?.Auc), Figures.Percent(row.Metrics?.Recall), row.Metrics?.RarestClassExamples is { } few ? Figures.Count(few, "row") : "-"] : [], .. isPersonal ? (string[])[Figures.Percent(row.PersonalAccuracy)] : [], .. isWorth ? (string[])[Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain)] : [],
         ]));
-        string note = shown.Count < sorted.Length ? $"<p class=\"soft\">{shown.Count} of {sorted.Length} sites, evenly spaced; "
-            + "centres.csv has all of them.</p>\n" : "";
+        string note = shown.Count < sorted.Length ? $"<p class=\"soft\">Showing {shown.Count} of {sorted.Length} sites, taken "
+            + "at even intervals from the sorted list; centres.csv has all of them.</p>\n" : "";
         return $"{note}{table}";
     }
 

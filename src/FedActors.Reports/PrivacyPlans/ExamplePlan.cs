@@ -82,7 +82,7 @@ internal sealed record ExamplePlan : NoisePlan
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(examples);
         return privacy.Delta < 1.0 / examples ? privacy : throw new ArgumentException(
             $"delta is {privacy.Delta:0.######e+0} with {examples} examples at a site; allowed: above 0 and below 1/{examples} "
-            + $"= {1.0 / examples:0.###e+0}, because at delta = 1/n a mechanism could publish one of the n examples unchanged "
-            + "and still satisfy the privacy guarantee.");
+            + $"= {1.0 / examples:0.###e+0}. With a larger delta, the privacy guarantee would hold even if one example were "
+            + "published unchanged.");
     }
 }

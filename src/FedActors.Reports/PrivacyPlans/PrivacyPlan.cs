@@ -126,6 +126,6 @@ internal sealed record PrivacyPlan : NoisePlan
         }
 
         return within > 0 ? within : throw new ArgumentException($"epsilon is {budget:0.####}, but one round costs "
-            + $"{after(1):0.####}, so no round could start; allowed: at least the cost of one round.");
+            + $"{after(1):0.####}, so no round could start. Set the epsilon budget to at least the cost of one round.");
     }
 }

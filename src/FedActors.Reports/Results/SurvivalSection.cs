@@ -18,7 +18,8 @@ internal static class SurvivalSection
         int perPanel = (curves.Count + panels - 1) / panels;
         bool hasBands = perPanel <= SurvivalChart.BandsMax;
         page.Figure(
-            $"Kaplan-Meier estimates{(hasBands ? " with pointwise 95% confidence bands" : "; survival.csv has their intervals")}."
+            "Kaplan-Meier "
+            + $"estimates{(hasBands ? " with pointwise 95% confidence bands" : "; the confidence intervals are in survival.csv")}."
             + (result.Statistics?.TryGetValue("logRankPValue", out double p) == true
                 ? $" Log-rank test: p {(StudyNumbers.PValue(p) is var text && char.IsAsciiDigit(text[0]) ? "= " : "")}{text}." : "")
             + (study.CellMin > 1 ? $" Each step covers at least {study.CellMin} events, so a curve overestimates survival "

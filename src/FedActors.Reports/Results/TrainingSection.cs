@@ -20,7 +20,7 @@ internal static class TrainingSection
             Note = "The gain of a split is the reduction in training loss."
                 + (others == 0 ? ""
                     : $" Not shown: {Figures.Count(others, "feature")} with "
-                    + $"{training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the gain."),
+                        + $"{training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the total gain."),
         };
     }
 

@@ -34,8 +34,8 @@ internal static class StudyProse
                 + "of all sites. The sites' rows are kept separate only when the run uses a cluster.");
         yield return ("Masks", !study.IsMasked ? $"None.{(isCluster ? " The seed node saw each site's sums." : "")}"
             : !isCluster ? "The sums were masked as on a cluster. Within one process, masking provides no protection."
-            : "Each site masked its sums (secure aggregation), so the seed node saw only totals over all sites. Masks do not "
-                + "hide values that are computed for a single site, such as results by site.");
+            : "Each site masked its sums (secure aggregation), so the seed node saw only totals over all sites. Secure "
+                + "aggregation does not hide values that are computed for a single site, such as results by site.");
         yield return ("Disclosure threshold", study.CellMin <= 1 ? "None. Small counts are not withheld."
             : $"{study.CellMin} rows, the highest of the sites' thresholds. Smaller counts other than zero are withheld."
                 + (study.IsMasked ? " The seed node sees the totals before the threshold is applied." : ""));
@@ -47,14 +47,14 @@ internal static class StudyProse
 
         if (isCluster && facts.Permissions.HasFlag(SitePermissions.EventTimes))
         {
-            yield return ("Event times", "The sites permitted sums at each point of a time grid. The difference between "
+            yield return ("Event times", "The sites permitted sums for each point of a time grid. The difference between "
                 + "consecutive sums can reveal one person's data.");
         }
 
         if (isCluster && facts.Permissions.HasFlag(SitePermissions.LeaveOneSiteOut))
         {
-            yield return ("Leave one site out", "The sites permitted sums over all sites but one, which reveal each site's "
-                + "contribution.");
+            yield return ("Leave one site out", "The sites permitted sums that leave out one site at a time. Comparing these "
+                + "sums reveals each site's contribution.");
         }
 
         if (isCluster && study.Label is not null)

@@ -65,8 +65,8 @@ internal static class StudyText
             ]),
             .. Paragraph(missing.Length > 0 ? $"Missing values: {missing}" : null),
             .. Paragraph(withholds
-                ? "A count is withheld if a site's policy requires it, or if it is or would reveal a count below "
-                    + $"{study.CellMin}." : null),
+                ? $"A count is withheld if a site's policy requires it, if the count is below {study.CellMin}, or if it would "
+                    + "reveal another count that small." : null),
             .. StudyWarnings.Of(study, participants).SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }

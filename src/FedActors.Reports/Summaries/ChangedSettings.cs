@@ -38,8 +38,8 @@ internal static class ChangedSettings
             .. now.Keys.Union(before.Keys).Where(name => counting.Contains(name) && before.GetValueOrDefault(name) != now.GetValueOrDefault(name))
                 .Select(name => $"{name} = {Shown(before, name)} (here {Shown(now, name)})"),
         ];
-        return changed.Length == 0 ? $"its configuration, {run.Configuration.Short} (here {here.Configuration.Short}), was "
-            + "written by another release"
+        return changed.Length == 0 ? $"its configuration was written by another release (digest {run.Configuration.Short}, here "
+            + $"{here.Configuration.Short})"
             : $"{string.Join(", ", changed.Take(ShownMax))}{(changed.Length > ShownMax ? $" and {changed.Length - ShownMax} more" : "")}";
     }
 

@@ -19,8 +19,8 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
     {
         if (settings.FirstOrDefault(setting => setting.Range is not null) is { } drawn)
         {
-            throw new FormatException($"{drawn.Path} is a range, which a grid search cannot enumerate: list values, or use "
-                + "--search random or halving.");
+            throw new FormatException($"{drawn.Path} is a range, which a grid search cannot enumerate: list the values, or use "
+                + "--search random or --search halving.");
         }
 
         double count = settings.Aggregate(1.0, (product, setting) => product * setting.Values.Count);

@@ -15,7 +15,7 @@ internal sealed record SweptSetting(string Path, IReadOnlyList<string> Values, S
         string path = mark < 1 ? "" : text[..mark].Trim(), tried = text[(mark + 1)..].Trim();
         if (path.Length == 0 || tried.Length == 0)
         {
-            throw new FormatException($"'{text}' is not a setting to sweep; write path=value,value or path=low..high, for "
+            throw new FormatException($"'{text}' is not a setting to sweep; write SETTING=VALUE,VALUE or SETTING=LOW..HIGH, for "
                 + "example training.learning-rate=0.01,0.1.");
         }
 
@@ -70,7 +70,7 @@ internal sealed record SweptRange(double Low, double High, bool IsWhole, bool Is
         return units[0] != units[1] ? throw new FormatException($"{path}={text}: write both ends of a range with the same unit, for example 500ms..60000ms.")
             : low >= high || (isLogarithmic && low <= 0)
             ? throw new FormatException($"{path}={text}: a range must go from a lower number to a higher "
-                + $"one{(isLogarithmic ? ", both above 0 with :log" : "")}.")
+                + $"one{(isLogarithmic ? ", and both must be above 0 in a :log range" : "")}.")
             : new SweptRange(low, high, ends.All(end => long.TryParse(end, NumberStyles.AllowLeadingSign | NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out _)), isLogarithmic, units[0]);
     }
 

@@ -161,10 +161,11 @@ public abstract class CohortClient : IDisposable
 
     private protected void RequireMessage(SecAggStage stage, Sha256Digest context)
     {
-        SecAggRule.WrongStage.Require(Stage == stage, $"The message belongs to stage {stage}; slot {Slot} is at {Stage}.");
+        SecAggRule.WrongStage.Require(Stage == stage, $"The message belongs to stage {stage}, but slot {Slot} is at stage "
+            + $"{Stage}.");
         SecAggRule.ForeignMessage.Require(
-            context == _context, $"The message is bound to context {context.Short}, but the context of round {Setting.Round} "
-                + $"attempt {Setting.Attempt} with this model and these settings is {_context.Short}.");
+            context == _context, $"The message belongs to another round, attempt, model or configuration: its context digest is "
+                + $"{context.Short}, but round {Setting.Round} attempt {Setting.Attempt} expects {_context.Short}.");
     }
 
     private protected RevealedShares Answer(RevealedShare[] alive, RevealedShare[] dropped, byte[]? sum = null) =>
@@ -180,7 +181,8 @@ public abstract class CohortClient : IDisposable
         foreach (KeyAdvertisement one in advertised)
         {
             SecAggRule.ForeignMessage.Require(
-                one.Context == _context, $"The keys of slot {one.Slot} were advertised for another round or setting.");
+                one.Context == _context, $"The keys of slot {one.Slot} were advertised for another round or for different "
+                    + $"settings.");
             SecAggRule.Duplicate.Require(
                 seen.Add(Sha256Digest.Of(one.ShareKey.Bytes)) && seen.Add(Sha256Digest.Of(one.MaskKey.Bytes)),
                 $"A key of slot {one.Slot} appears in the list twice; all keys must be distinct.");
@@ -205,7 +207,8 @@ public abstract class CohortClient : IDisposable
             stranger < 0, $"Slot {stranger} is listed as a survivor, but never shared its secrets with slot {Slot}.");
         SecAggRule.Survivors.Require(
             survivors.Contains(Slot),
-            $"Slot {Slot} is not among the survivors; its update is not in the sum, so it reveals no shares.");
+            $"Slot {Slot} is not among the survivors, so its update is not in the sum and the site will not reveal its secret "
+            + $"shares.");
     }
 
     private void RequireSignatures(IReadOnlyList<SurvivorSignature> signatures)

@@ -85,7 +85,8 @@ internal abstract class CohortServer
     {
         Participant participant = RequireSender(shares.Slot, SecAggStage.Sharing, shares.Context);
         SecAggRule.ForeignMessage.Require(
-            shares.Cohort == Cohort.Cohort, $"Slot {shares.Slot} used a different list of keys when it shared its secrets.");
+            shares.Cohort == Cohort.Cohort, $"Slot {shares.Slot} shared its secrets using a list of keys that differs from the "
+                + $"server's list.");
         IReadOnlyList<int> neighbours = ReceiversOf(shares.Slot);
         SecAggRule.UnknownSlot.Require(
             shares.Shares.Select(share => share.Slot).SequenceEqual(neighbours),
@@ -138,7 +139,7 @@ internal abstract class CohortServer
         Participant participant = RequireSender(slot, SecAggStage.Masking, Context);
         long length = (long)body.Length * sizeof(float), wanted = (long)Setting.BodyValues * sizeof(float);
         SecAggRule.WrongLength.Require(
-            length == wanted, $"The body from slot {slot} is {length} bytes long; expected {wanted}.");
+            length == wanted, $"The masked update from slot {slot} is {length} bytes long; expected {wanted}.");
         AddBody(body);
         participant.Reached = SecAggStage.Signing;
     }
@@ -160,7 +161,7 @@ internal abstract class CohortServer
         Participant participant = RequireSender(signature.Slot, SecAggStage.Signing, signature.Context);
         SecAggRule.BadSignature.Require(
             _verifier.Verify(signature.Slot, Cohort.SurvivorText(Survivors), signature.Signature),
-            $"Slot {signature.Slot} did not sign the list of {Survivors.Length} survivors.");
+            $"The signature from slot {signature.Slot} does not match the list of {Survivors.Length} survivors.");
         (participant.Signature, participant.Reached) = (signature, SecAggStage.Revealing);
     }
 
@@ -277,10 +278,11 @@ internal abstract class CohortServer
 
     private void RequireMessage(SecAggStage stage, Sha256Digest context)
     {
-        SecAggRule.WrongStage.Require(Stage == stage, $"The message belongs to stage {stage}; the attempt is at {Stage}.");
+        SecAggRule.WrongStage.Require(Stage == stage, $"The message belongs to stage {stage}, but the attempt is at stage "
+            + $"{Stage}.");
         SecAggRule.ForeignMessage.Require(
-            context == Context, $"The message is bound to context {context.Short}, but the context of round {Setting.Round} "
-                + $"attempt {Setting.Attempt} with this model and these settings is {Context.Short}.");
+            context == Context, $"The message belongs to another round, attempt, model or configuration: its context digest is "
+                + $"{context.Short}, but round {Setting.Round} attempt {Setting.Attempt} expects {Context.Short}.");
     }
 
     private Participant RequireSender(int slot, SecAggStage stage, Sha256Digest context)

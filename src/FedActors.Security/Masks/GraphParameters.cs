@@ -68,7 +68,7 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         }
 
         throw new ArgumentException(
-            $"A cohort of {cohort} with {colluders} colluders needs {threshold} surviving key holders, which cannot be "
+            $"A cohort of {cohort} sites with {colluders} colluders needs {threshold} surviving key holders, which cannot be "
             + $"guaranteed at a drop-out rate of {dropoutRate:P0}. Use a larger cohort, or allow for fewer drop-outs or "
             + "colluders.", nameof(cohort));
     }
@@ -95,9 +95,9 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         if (least > living)
         {
             throw new ArgumentException(
-                $"A cohort of {cohort} with {corrupt} colluders needs {least} surviving neighbours to unmask, but a drop-out "
-                + $"rate of {dropoutRate:P0} guarantees only {living}. Use a larger cohort, or allow for fewer drop-outs or "
-                + "colluders.", nameof(cohort));
+                $"A cohort of {cohort} sites with {corrupt} colluders needs {least} surviving neighbours to unmask the sum, but "
+                + $"a drop-out rate of {dropoutRate:P0} guarantees only {living}. Use a larger cohort, or allow for fewer "
+                + "drop-outs or colluders.", nameof(cohort));
         }
 
         return new GraphParameters(cohort - 1, Math.Clamp(majority, least, living));

@@ -66,12 +66,12 @@ internal static class MetricDigits
             if (places.Any(shared.Contains))
             {
                 left = $"\"{same.Key.Name}\" cannot be summed with secure aggregation, because sites report different metrics. "
-                    + "Report the same names and kinds at every site.";
+                    + "Make every site report metrics with the same names and kinds.";
             }
             else if (same.Count() < SitesMin)
             {
-                left ??= $"\"{same.Key.Name}\" is withheld: a masked total needs {SitesMin} sites, but only {same.Count()} "
-                    + "reported it. Check the other sites' test data and node.policy.";
+                left ??= $"\"{same.Key.Name}\" is withheld: secure aggregation needs {SitesMin} sites, but only {same.Count()} "
+                    + "reported it. Check that the other sites have test data and that their node.policy allows metrics.";
             }
             else
             {

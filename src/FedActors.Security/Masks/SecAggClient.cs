@@ -49,7 +49,7 @@ internal sealed class SecAggClient(
 
         SecAggRule.TooFew.Require(
             inbox.Shares.Count >= Setting.Threshold,
-            $"Only {inbox.Shares.Count} neighbours shared their secrets; the threshold is {Setting.Threshold}.");
+            $"Only {inbox.Shares.Count} neighbours shared their secrets; at least {Setting.Threshold} are required.");
         (SecretShare OfSelf, SecretShare OfKey)[] opened = [.. inbox.Shares.Select(Opened)];
         for (int i = 0; i < opened.Length; i++)
         {
@@ -100,7 +100,8 @@ internal sealed class SecAggClient(
         foreach (int slot in request.Alive.Concat(request.Dropped))
         {
             SecAggRule.UnknownSlot.Require(
-                _neighbours.GetValueOrDefault(slot)?.HasShares == true, $"Slot {Slot} holds no shares of slot {slot}.");
+                _neighbours.GetValueOrDefault(slot)?.HasShares == true, $"Slot {Slot} holds no shares of the secrets of slot "
+                    + $"{slot}.");
         }
 
         // The signed survivor list determines which of a neighbour's two secrets may be revealed, so the server never obtains
@@ -131,7 +132,8 @@ internal sealed class SecAggClient(
         byte[] key = Cohort.Key(_neighbours[share.Slot].Agreement, KeyPurpose.Share, share.Slot, Slot);
         SecAggRule.BadShare.Require(
             ShareSeal.Open(key, Cohort.Label(KeyPurpose.Share, share.Slot, Slot), share.Bytes, plain),
-            $"The share from slot {share.Slot} cannot be decrypted as a message to slot {Slot} in this attempt.");
+            $"The share from slot {share.Slot} cannot be decrypted: it is corrupt, or was not encrypted for slot {Slot} in this "
+            + $"attempt.");
         var opened = (SecretShare.Read(Slot, plain[..SecretShare.Length])!.Value, SecretShare.Read(Slot, plain[SecretShare.Length..])!.Value);
         CryptographicOperations.ZeroMemory(plain);
         return opened;

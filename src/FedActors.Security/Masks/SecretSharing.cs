@@ -68,7 +68,7 @@ internal static class SecretSharing
             points[i] = PointOf(holder);
             SecAggRule.Duplicate.Require(
                 holder >= 0 && !points.AsSpan(0, i).Contains(points[i]),
-                $"Slot {holder} is invalid or supplied two shares; each holder counts once.");
+                $"Slot {holder} is invalid or supplied two shares; each slot may supply only one.");
         }
 
         UInt128 first = 0, second = 0;

@@ -30,8 +30,8 @@ internal sealed class PaillierClient : CohortClient
     {
         if (ring.Length != Setting.RingLength || body.Length != Setting.BodyLength)
         {
-            throw new ArgumentException($"The vector has {ring.Length} bytes and the body {body.Length}; expected "
-                + $"{Setting.RingLength} and {Setting.BodyLength}.", nameof(body));
+            throw new ArgumentException($"The vector has {ring.Length} bytes and the output buffer has {body.Length} bytes; "
+                + $"expected {Setting.RingLength} and {Setting.BodyLength} respectively.", nameof(body));
         }
 
         RequireMessage(SecAggStage.Masking, inbox.Context);
@@ -82,7 +82,8 @@ internal sealed class PaillierClient : CohortClient
     {
         SecAggRule.UnknownSlot.Require(
             _isHolder && request.Alive.Count + request.Dropped.Count == 0,
-            $"Slot {Slot} holds no shares of secrets{(_isHolder ? "" : ", and no key")} in this attempt.");
+            $"Slot {Slot} cannot answer the unmasking request: it holds no secret "
+            + $"shares{(_isHolder ? "" : " and no decryption key")} in this attempt.");
         SecAggRule.WrongLength.Require(
             request.Sum?.Length == Setting.SumLength,
             $"The sum for slot {Slot} is {request.Sum?.Length ?? 0} bytes long; expected {Setting.SumLength}.");

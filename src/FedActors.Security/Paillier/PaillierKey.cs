@@ -46,7 +46,7 @@ internal sealed class PaillierKey
         if (!PaillierPublicKey.IsLength(bits))
         {
             throw new ArgumentOutOfRangeException(nameof(bits), bits,
-                $"A Paillier key must have {PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax} bits, a multiple of "
+                $"A Paillier key must have {PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax} bits, in multiples of "
                 + $"{PaillierPublicKey.BitsStep}.");
         }
 

@@ -87,8 +87,8 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
             $"Slot {shares.Slot} revealed shares that differ from the requested ones.");
         SecAggRule.WrongLength.Require(
             shares.Sum?.Length == numbers.Length * sizeof(ulong) && SumField.TryRead(shares.Sum, numbers),
-            $"Slot {shares.Slot} sent {shares.Sum?.Length ?? 0} decrypted bytes; expected {numbers.Length} numbers below "
-            + $"2^{SumField.Bits} - 1, of eight bytes each.");
+            $"Slot {shares.Slot} sent {shares.Sum?.Length ?? 0} decrypted bytes; expected {numbers.Length} eight-byte numbers, "
+            + $"each below 2^{SumField.Bits} - 1.");
         _opened.Add((place, numbers));
     }
 

@@ -29,7 +29,7 @@ internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versio
         else if (_trainees is { AreAllDone: true, AnyDeclined: true })
         {
             _trainees.ForgetDeclined();
-            string reason = $"{_trainees.Done} sites have trained and the others declined; a model version needs "
+            string reason = $"{_trainees.Done} sites have trained and the others declined, but each new model version needs "
                 + $"{versions.BufferSize} updates";
             Run.Effects.Add(new RoundEffect.Report(new RunEvent.RoundFailed(round, Run.NextAttempt(), reason)));
             Run.RetryOrFail(round, reason);

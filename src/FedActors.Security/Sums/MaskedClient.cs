@@ -24,7 +24,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
             : setting.Round != task.Key.Round || setting.Attempt != task.Key.Attempt || setting.Model != task.Model
                 || task.Key.Slot >= setting.CohortMax ? "secure aggregation: the settings belong to another task"
             : task.Local.ClipNorm is not { } clip || clip > setting.Encoding.ValueMax
-                ? "secure aggregation: updates are not clipped to the range that the ring can hold"
+                ? "secure aggregation: updates are not clipped to the range of values that a masked sum can represent"
             : limit.Validate(task) is { } spent ? spent
             : masked.CountDeviation is not null != setting.CountsClip || (setting.CountsClip && !task.Local.TellWithinClip)
                 ? "secure aggregation: the task's settings disagree on whether to count the updates that are within the clip "

@@ -97,7 +97,8 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
         return refusal;
     }
 
-    private static string OtherSlot(int slot, int said) => $"the site in slot {slot} sent a message for slot {said}";
+    private static string OtherSlot(int slot, int said) => $"the site in slot {slot} sent a message that claims to come from "
+        + $"slot {said}";
 
     private static string? Refusal(Action step)
     {

@@ -26,8 +26,8 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     /// </summary>
     public static string? BudgetSpent(ClientPrivacy privacy, PrivacyStanding budget) => budget.EpsilonNext <= privacy.EpsilonMax ? null
         : $"the privacy budget of population \"{privacy.Population}\" is spent: epsilon {budget.Epsilon:0.####} at delta "
-            + $"{privacy.Delta:0.##E+0}, one more round would make it {budget.EpsilonNext:0.####}, and the limit is "
-            + $"{privacy.EpsilonMax:0.####}";
+            + $"{privacy.Delta:0.##E+0} has been used, and one more round would make it {budget.EpsilonNext:0.####}, above the "
+            + $"limit of {privacy.EpsilonMax:0.####}";
 
     public override bool Allows(RoundSetting setting, int cohort)
     {

@@ -20,7 +20,7 @@ internal sealed class SeedCluster
         endpoint.Revoked = _membership.Expel;
         endpoint.MemberRefusal = who => _elsewhere ?? (HasPlace(MemberName.Of(who)!.Value, membersMax) ? null : new Refusal(
             Reasons.Overloaded, $"the cluster has reached its limit of {membersMax} sites (seed-node.limits.members); this node "
-                + "takes part in rounds as a non-member.", Retryable: true));
+                + "still takes part in rounds, but not as a cluster member.", Retryable: true));
         endpoint.Attach = (who, outgoing) =>
         {
             _connected[MemberName.Of(who)!.Value] = who;

@@ -225,8 +225,8 @@ internal sealed class SeedHost : ILeadershipHost
         if (!_ending.Wait(StoreWorkMax))
         {
             _log.Event(LogLevel.Warning, "work-left",
-                $"the store did not finish the aggregator's pending operations within {StoreWorkMax.TotalSeconds:0} s; the "
-                + "process exits anyway, and the next leader resumes from the store's contents");
+                $"the store did not finish the aggregator's pending operations within {StoreWorkMax.TotalSeconds:0} s; exiting "
+                + "anyway. The next leader will resume from what the store has saved");
         }
 
         _log.Event(LogLevel.Information, "stopped", "stopped");

@@ -90,9 +90,9 @@ internal static class SeedProgram
             InstalledMethods.NeedsOf(options.Federation);
             if (options.Federation.Data.IsTable)
             {
-                log.Event(LogLevel.Warning, "setting", "a seed node does not read a table for analyses, and does not send "
-                    + "data.csv or data.sql to the sites. Settings such as categorical, missing, spellings and group take "
-                    + "effect only in a node's file.");
+                log.Event(LogLevel.Warning, "setting", "a seed node does not read a table for analyses, and does not send the "
+                    + "data.csv or data.sql settings to the sites. Set table options such as \"categorical\", \"missing\", "
+                    + "\"spellings\" and \"group\" in each node's configuration file; they have no effect here.");
             }
         }
         else

@@ -25,7 +25,7 @@ internal static class WarmUp
         {
             // Not an error: the advertised address may be reachable only from other machines.
             log.Event(LogLevel.Debug, "not-dialled", "this seed node cannot reach its own address, so it cannot warm up its "
-                + $"connections, and the first one will be slightly slower: {error.Message}",
+                + $"network code; its first connection will be slightly slower: {error.Message}",
                 ("reason", error.Message));
         }
 

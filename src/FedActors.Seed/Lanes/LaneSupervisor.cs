@@ -138,8 +138,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         else if (by is not null && lane == lanes.Queue && plan.End!.Reason != RunEndReason.Failed)
         {
-            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} remains the current run, because it was the most "
-                + "recent one",
+            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} is over, but remains the current run because no "
+                + "other run has started since",
                 ("run", name), ("by", by));
         }
 

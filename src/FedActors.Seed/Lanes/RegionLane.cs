@@ -160,8 +160,8 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
             lane.Log.Event(LogLevel.Warning, "above-last-run",
-                "cannot read the region's last run, so that run will not be resumed if the parent run has ended: "
-                + $"{error.Message}",
+                "cannot read the region's last run from the store, so the region cannot resume it if the parent run has "
+                + $"already ended: {error.Message}",
                 ("reason", error.Message));
             return null;
         }

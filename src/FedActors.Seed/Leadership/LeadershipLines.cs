@@ -34,9 +34,9 @@ internal static class LeadershipLines
                 break;
             case LeadershipEvent.StoreWentBack reset:
                 log.Event(LogLevel.Error, "store-went-back",
-                    $"the store is at epoch {reset.Found} but earlier reported {reset.Seen}: it was reset or restored from a "
-                    + "backup. There is no leader until the store reaches that epoch again; restart the seed nodes if the "
-                    + "restore was intended.",
+                    $"the store is at epoch {reset.Found} but earlier reported epoch {reset.Seen}: it was reset or restored "
+                    + $"from a backup. There is no leader until the store reaches epoch {reset.Seen} again; restart the seed "
+                    + "nodes if the restore was intended.",
                     ("seen", reset.Seen.Value), ("found", reset.Found.Value));
                 break;
             case LeadershipEvent.Waits waits:

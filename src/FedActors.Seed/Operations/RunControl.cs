@@ -74,8 +74,8 @@ internal sealed class RunControl(
 
         FederationOptions options = FederationReader.ReadText(known.Settings, $"settings of run {run}");
         string? error = parent is not null && change.UploadsMin is not null
-            ? "A region's quorum cannot change during a run, because it limits what the parent run can learn about individual "
-                + "sites."
+            ? "A region's quorum cannot change during a run, because the quorum limits what the parent run can learn about "
+                + "individual sites."
             : options.Study is not null ? new StudyStart(state, runs).QuorumRefusal(known, options, change)
             : FewerSites.Refusal(options.Run, runs.Store.Quorums.Of(run), change);
         problem = Refusal(known, RunWish.Run)
@@ -104,8 +104,8 @@ internal sealed class RunControl(
         {
             problem = new Problem(
                 409, Reasons.BadSettings,
-                $"This federation is a region, so its parent decides when the run ends: stop it at {parent}, or pause it here "
-                + "to stop taking part.",
+                $"This federation is a region, so its parent decides when the run ends: stop the run at {parent}, or pause the "
+                + "run here so that the region stops taking part.",
                 Retryable: false);
             return true;
         }

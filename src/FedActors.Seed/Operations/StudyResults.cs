@@ -114,8 +114,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
         {
             warnings.Add($"The cross-validation models were trained for at most {folds.Run.RoundsMax} rounds and the final "
-                + $"model for {rounds}, so these scores reflect less training than the final model had. Start the run under a "
-                + "new name to validate with the full number of rounds.");
+                + $"model for {rounds}, so these scores may not represent the final model. Start the run under a new name to "
+                + "validate with the full number of rounds.");
         }
 
         AnalysisResult Warned(AnalysisResult one) => one with { Warnings = [.. warnings, .. one.Warnings ?? []] };
@@ -133,7 +133,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
         string? detail = status?.Detail?.TrimEnd('.');
         string? end = run.Study is null && runs.Journal().Last(run.Name) is not null
-            ? "its folds were not scored; see the event \"validation\" in the leader's log"
+            ? "its cross-validation folds were not scored; see the event \"validation\" in the leader's log"
             : runs.Store.Failures.Of(run.Name) is { } failure ? $"it has failed: {failure.TrimEnd('.')}"
             : status is { Phase: "ended" } ? detail ?? "it ended early; see the leader's log for the reason"
             : runs.Find(run.Name)?.Wish == RunWish.Stop ? StoredEnds.StoppedDetail : null;

@@ -35,8 +35,8 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
         string[] left = [.. sites.Except(without)];
         string? error = run.Study is null ? "it trains a model; to continue without a site, use `fedactors resume "
             + "--members-min N`."
-            : sites.Count == 0 ? "its list of sites is not final yet. `fedactors resume --members-min N` lets it begin with N "
-                + "sites."
+            : sites.Count == 0 ? "its list of sites is not final yet. Use `fedactors resume --members-min N` to let the run "
+                + "begin with N sites."
             : without.Except(sites).FirstOrDefault() is { } other ? $"{other} is not one of its sites, which are "
                 + $"{string.Join(", ", sites)}."
             : left.Length == 0 ? "no site would be left." : null;
@@ -55,9 +55,10 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
     /// <summary>Returns the reason why the quorum change cannot apply to this run, or null if it can.</summary>
     public string? QuorumRefusal(RegisteredRun known, FederationOptions run, QuorumChange change) =>
         run.Run.Sites.Count > 0 || FixedCohort.Find(runs.Store, known.RunId, known.Configuration) is not null
-            ? $"Run {known.RunId} computes analyses over a fixed set of sites, each of which answers every query. `fedactors "
-                + "resume --without SITE` restarts the run without the named site."
-        : change.UploadsMin is not null ? "Every site answers every query of an analysis, so --uploads-min has no effect. Use --members-min."
+            ? $"Run {known.RunId} computes analyses over a fixed set of sites, all of which must answer every query. `fedactors "
+                + "resume --without SITE` restarts the run without that site."
+        : change.UploadsMin is not null ? "Every site must answer every query of an analysis, so --uploads-min has no effect. "
+            + "Use --members-min."
         : change.MembersMin < run.Run.UploadsMin ? $"The run file requires every sum to cover at least {run.Run.UploadsMin} "
             + "sites (run.uploads-min)."
         : run.Run.Encryption is not null && change.MembersMin < SecAggSetting.CohortMin

@@ -20,7 +20,7 @@ internal static class RegionCentres
     /// </summary>
     public static string? LeftOut(SeedOptions options, int centres) => options.Federation.Run is var run && HasCohort(options) && centres > run.CohortSize
         ? $"the region has {centres} sites, but each round uses only {run.CohortSize} of them, because the region's file sets "
-            + $"run.cohort = {run.CohortSize}. To include all sites, restart its seed nodes with --set "
+            + $"run.cohort = {run.CohortSize}. To include all sites, restart the region's seed nodes with --set "
             + "seed-node.ask-all-centres=true; the run will resume."
         : null;
 
@@ -32,8 +32,8 @@ internal static class RegionCentres
     {
         Stage = RunStage.Wait,
         IsRefused = true,
-        Detail = $"run {brief.Run} has no schema, which a region needs to read its tables: set data.schema in the run file on "
-            + "the parent's seed nodes. Sites with tables do not take part until then.",
+        Detail = $"run {brief.Run} has no schema, which a region needs to read its sites' tables: set data.schema in the run "
+            + "file on the parent's seed nodes. Until it is set, sites with tabular data do not take part.",
     };
 
     private static bool HasCohort(SeedOptions options) => options.SaysCohort && !options.AskAllCentres;

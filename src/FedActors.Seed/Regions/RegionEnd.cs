@@ -39,14 +39,14 @@ internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport t
         }
         catch (TransferException error) when (error.IsMalformed && counted is null or { Value: 0 })
         {
-            misfit($"its last model does not match the region's file: {error.Message}");
+            misfit($"the parent run's last model does not match the model in the region's run file: {error.Message}");
             return true;
         }
         catch (Exception error)
         {
             if (!leaving.IsCancellationRequested)
             {
-                log.Event(LogLevel.Warning, "above-last-model", "parent run: cannot fetch its last model yet: "
+                log.Event(LogLevel.Warning, "above-last-model", "cannot fetch the parent run's last model yet: "
                     + $"{error.Message}", ("reason", error.Message));
             }
 

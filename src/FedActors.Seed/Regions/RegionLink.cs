@@ -149,7 +149,7 @@ internal sealed class RegionLink : IAsyncDisposable
         {
             _log.Event(LogLevel.Warning, "above-superseded",
                 "parent run: another process has joined as this region. This seed node will rejoin in "
-                + $"{ComesBackAfter.TotalSeconds:0} s if it is still the leader. If this keeps happening, another region has "
+                + $"{ComesBackAfter.TotalSeconds:0} s if it is still the leader. If this keeps happening, two regions are using "
                 + "the same kit.");
             _comingBack = ComeBackAsync();
         }

@@ -79,7 +79,8 @@ public sealed class PrivateRoundTests
 
         run.ExpectEnd(RunEndReason.BudgetSpent, 0);
         Assert.Equal(
-            "the privacy budget of population \"default\" is spent: epsilon 9.5 at delta 1E-2, one more round would make it 10.5, and the limit is 10", run.End.Detail);
+            "the privacy budget of population \"default\" is spent: epsilon 9.5 at delta 1E-2 has been used, "
+            + "and one more round would make it 10.5, above the limit of 10", run.End.Detail);
         Assert.DoesNotContain(run.Effects, effect => effect is RoundEffect.OpenSum);
     }
 

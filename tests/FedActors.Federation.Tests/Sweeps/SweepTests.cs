@@ -97,12 +97,12 @@ public sealed class SweepTests
     }
 
     [Theory]
-    [InlineData("training.learning-rate", "write path=value")]
-    [InlineData("training.learning-rate=", "write path=value")]
+    [InlineData("training.learning-rate", "write SETTING=VALUE")]
+    [InlineData("training.learning-rate=", "write SETTING=VALUE")]
     [InlineData("a=1,,2", "empty value")]
     [InlineData("a=3..1", "lower number to a higher")]
     [InlineData("a=500ms..60s", "the same unit")]
-    [InlineData("a=0..1:log", "both above 0")]
+    [InlineData("a=0..1:log", "both must be above 0")]
     public void What_cannot_be_tried_is_refused_with_the_reason(string text, string words) =>
         Assert.Contains(words, Assert.Throws<FormatException>(() => SweptSetting.Parse(text)).Message, StringComparison.Ordinal);
 
