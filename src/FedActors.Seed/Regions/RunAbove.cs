@@ -114,7 +114,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             });
             if (_passedOver is { } passed && brief.Run == passed.Run && !IsOver(brief))
             {
-                waits($"run {brief.Run} is skipped, and the next one has not begun");
+                waits($"this region skips run {brief.Run}, and the next run has not begun");
                 telling = isStudy && brief.Stage != RunStage.Compute ? await DeclineLaterAsync(passed, cancellation) : telling;
                 continue;
             }
@@ -205,7 +205,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         if (own.Study is not null)
         {
             throw new MalformedInputException("the region's file", "the file defines analyses, but the parent run trains a "
-                + "model. Give the region's seed nodes the parent's run file.");
+                + "model. Start the region's seed nodes with the parent's run file.");
         }
 
         if (own.Run.Privacy is not null)

@@ -49,6 +49,6 @@ internal static class SettingsAbove
     private static bool IsTaken(string name) => Array.Exists(Taken, start => name.StartsWith(start, StringComparison.Ordinal));
 
     private static MalformedInputException Misfit(string changed) =>
-        new("the region's file", $"the parent run has different settings: {changed}. Use the same values here, or include the "
-            + "parent's run file.");
+        new("the region's file", $"the parent run has different settings: {changed}. Use the same values here, or load the "
+            + "parent's run file with an `include` statement.");
 }

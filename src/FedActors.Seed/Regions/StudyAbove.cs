@@ -28,8 +28,8 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
         {
             throw new MalformedInputException("the region's file", own.Run.Privacy is not null
                 ? "the file sets privacy.mechanism, but analyses do not support differential privacy."
-                : "the file sets aggregation.encryption, but the parent's analyses are not masked. Masking them requires at "
-                    + "least three sites or regions.");
+                : "the file sets aggregation.encryption, but the parent's analyses do not use secure aggregation, which "
+                    + "requires at least three sites or regions in the parent run.");
         }
 
         bool trainsTrees = description.Study!.TrainsTrees;

@@ -17,8 +17,8 @@ internal static class UpstreamKit
         if (!File.Exists(Path.Combine(place, SiteKit.CertificateFile)))
         {
             throw new MalformedInputException(place, $"seed-node.upstream is {above}, but there is no kit for that federation. "
-                + "The parent federation's operator issues one (`fedactors provision issue --ca ca --role node --name "
-                + $"NAME-OF-THE-REGION --seed {above} --to upstream`); copy that directory here.");
+                + "Ask the parent federation's operator to issue one (`fedactors provision issue --ca ca --role node --name "
+                + $"NAME-OF-THE-REGION --seed {above} --to upstream`), and copy the resulting directory to this path.");
         }
 
         SiteKit kit = SiteKit.Load(place);

@@ -47,8 +47,9 @@ internal static class MaskedCohort
             string fix = encryption.Kind == SecAggKind.Secagg ? "Set aggregation.encryption = secagg-plus, or lower run.cohort."
                 : "Lower aggregation.dropout-rate or aggregation.corruption-rate.";
             throw new MalformedInputException("aggregation.encryption",
-                $"in a cohort of {run.SlotsMax}, each site shares its secrets with {degree} others; a cluster allows at most "
-                + $"{WireLimits.NeighboursMax}, because the encrypted shares are sent in one message. {fix}");
+                $"in a cohort of {run.SlotsMax} sites, each site sends shares of its secure aggregation keys to {degree} "
+                + $"others, but a cluster allows at most {WireLimits.NeighboursMax}, because the shares must fit in one "
+                + $"message. {fix}");
         }
     }
 }

@@ -20,12 +20,12 @@ internal static class StartedRuns
         });
         string? flaw = options.Data.IsOfFiles
             ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} refers to files, which seed nodes do not "
-                + "have. The data is at the nodes: set data.source = declared."
+                + "have. Set data.source = declared, so that each node reads its own data."
             : options.Strategy.Assembly is not null
             ? "strategy.assembly refers to executable code, which seed nodes load only for the run in their own configuration."
             : SubRuns.IsSubRun(options.Name)
-            ? $"the name {options.Name} has a form that is reserved for a run's column sums or scores; give this run another "
-                + "name."
+            ? $"the name {options.Name} has a form that is reserved for the internal runs that compute column sums or scores; "
+                + "give this run another name."
             : null;
         if (flaw is not null)
         {

@@ -83,7 +83,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         StalenessMax = 0,
         Welcome = terms.Welcome with { Tensors = [], Design = null },
         Refusal = node => cohort.Cohort.Contains(node.Client!.Value) ? null : new Refusal(Reasons.NotInCohort,
-            $"run {terms.Welcome.RunId} computes analyses over a set of sites that does not include this one; connect "
+            $"this site is not included in the analyses of run {terms.Welcome.RunId}; connect "
             + "again.", Retryable: true, RetryAfterMilliseconds: 2000),
     };
 

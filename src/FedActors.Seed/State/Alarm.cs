@@ -70,7 +70,7 @@ internal abstract record Alarm
 
         public override string Cause => $"run {Run} has no schema, which a region needs to read its tables";
 
-        public override string Concerns => "The region's sites with tables do not take part";
+        public override string Concerns => "The region's sites that have tabular data cannot take part";
 
         public override string Next => "ask the parent federation's operators to set data.schema in that run's file";
     }
@@ -95,7 +95,8 @@ internal abstract record Alarm
 
         public override string Cause => Finding;
 
-        public override string Concerns => "Nodes, operators and other seed nodes authenticate this seed node by its kit";
+        public override string Concerns => "Nodes, operators and other seed nodes can authenticate this seed node only while "
+            + "its kit is valid";
 
         public override string Next => "apply the fix described in this alarm; replaced kit files take effect within a second, "
             + "without a restart";

@@ -3,7 +3,8 @@ namespace FedActors.Seed.State;
 /// <summary>Advice and validation for continuing a run with fewer sites than it began with.</summary>
 internal static class FewerSites
 {
-    private const string StartAnew = "export the model, stop the run, and start a new one with that file as model.from";
+    private const string StartAnew = "export the model, stop the run, and start a new run with model.from set to the exported "
+        + "file";
 
     /// <summary>
     /// Returns a clause that explains how to continue with the given number of sites, or null if nothing needs to change or
@@ -15,7 +16,7 @@ internal static class FewerSites
         string options = (sites < run.MembersMin ? $" --members-min {sites}" : "") + (sites < run.UploadsMin ? $" --uploads-min {sites}" : "");
         return sites < 1 ? null
             : Obstacle(run, sites) is { } obstacle ? $"{obstacle}, so {StartAnew}"
-            : options.Length > 0 ? $"`fedactors resume{options}` continues with {Figures.Count(sites, "site")}"
+            : options.Length > 0 ? $"run `fedactors resume{options}` to continue with {Figures.Count(sites, "site")}"
             : null;
     }
 

@@ -113,9 +113,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
         run.Log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
             ? $"{string.Join(", ", silent)}: the site's policy does not allow disclosing column names, so columns are matched "
-                + "by position as in data.declared, and each site scales them using only its own rows. A wrong column order "
-                + "cannot be detected. Add columns and column-sums to node.policy.metrics, or set data.schema in the run file"
-            : "no site has a table; inputs are matched by position, as in data.declared");
+                + "by position (see data.declared) and a wrong column order cannot be detected. Each site scales its columns "
+                + "using only its own rows. Add \"columns\" and \"column-sums\" to node.policy.metrics, or set data.schema in "
+                + "the run file"
+            : "no site has a table; inputs are matched by position (see data.declared)");
         return new AgreedColumns(null);
     }
 
@@ -136,9 +137,9 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         string cause = giving.Length == 0 ? "no site discloses column sums"
             : "too few sites disclose column sums for secure aggregation";
         run.Log.Event(LogLevel.Warning, "columns",
-            $"{cause}: each site scales numeric columns using only its own rows, which makes the model worse if the sites "
-            + "differ. A site discloses column sums if it has at least node.policy.cell-min rows and allows column-sums in "
-            + "node.policy.metrics. Alternatively, set data.schema to a schema with means and standard deviations.");
+            $"{cause}: each site scales numeric columns using only its own rows, which makes the model worse if the sites' data "
+            + "differs. To disclose column sums, a site needs \"column-sums\" in node.policy.metrics and at least "
+            + "node.policy.cell-min rows. Alternatively, set data.schema to a schema with means and standard deviations.");
         return AgreedColumns.Unscaled(draft);
     }
 

@@ -131,7 +131,7 @@ internal sealed class ScoreStep : IRunStep
         if (results[0].HasScores)
         {
             SummedScores summed = ScoreDigits.Read(totals.Values)
-                ?? throw new IOException("the sites' contributions are inconsistent");
+                ?? throw new IOException("the scores that the sites contributed are inconsistent");
             Publish(run, (last.Best?.Round ?? last.Round).Value, PublishedScores.Of(summed, scores.CellMin));
         }
 
@@ -150,8 +150,8 @@ internal sealed class ScoreStep : IRunStep
         if (found.Metrics is not { } metrics)
         {
             run.Log.Event(LogLevel.Warning, "model",
-                $"run {run.Name}: the metrics of the model of round {round} are withheld: they are based on too few test rows "
-                + "(cell-min)",
+                $"run {run.Name}: the metrics for the model of round {round} are withheld, because they are based on too few "
+                + "test rows (see node.policy.cell-min)",
                 ("run", run.Name), ("round", round), ("sites", found.Sites));
             return;
         }

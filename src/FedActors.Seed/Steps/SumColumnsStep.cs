@@ -21,18 +21,18 @@ internal sealed class SumColumnsStep : IRunStep
             catch (SiteDeclinedException error)
             {
                 // Start again without the site that declined, so that it does not affect the schema or the scales.
-                run.Log.Event(LogLevel.Warning, "columns", $"the sites must agree on their columns again: {error.Message}",
+                run.Log.Event(LogLevel.Warning, "columns", $"restarting the comparison of the sites' columns: {error.Message}",
                     ("reason", error.Message));
                 _restarts++;
-                _ = run.Aggregator.StopAsync("the sites must agree on their columns again");
+                _ = run.Aggregator.StopAsync("the comparison of the sites' columns is restarting");
                 await new DescribeStep(isAgain: true).RunAsync(run, cancellation);
                 continue;
             }
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
                 run.Log.Event(LogLevel.Error, "columns",
-                    $"the columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numeric columns using only "
-                    + "its own rows.",
+                    $"the sites' column statistics cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numeric "
+                    + "columns using only its own rows.",
                     ("reason", error.Message));
                 run.Columns = AgreedColumns.Unscaled(draft);
             }

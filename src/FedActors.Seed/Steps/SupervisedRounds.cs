@@ -37,7 +37,7 @@ internal sealed class SupervisedRounds(RunScope run)
         return options with
         {
             Corrected = before => run.Log.Event(LogLevel.Warning, "corrected",
-                "the run has no committed round yet, so it adopts this seed node's settings; previous settings: "
+                "the run has no committed round yet, so its settings are replaced by this seed node's; previous settings: "
                 + $"{before}", ("before", before)),
             Opened = (_, last, wish) =>
             {

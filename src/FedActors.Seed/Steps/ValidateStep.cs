@@ -44,8 +44,8 @@ internal sealed class ValidateStep : IRunStep
         if (run.Lane.Tables.Present.FirstOrDefault(site => site.HasOwnData) is { } other)
         {
             throw new MalformedInputException(
-                "validation.folds", $"{other.Site} is a region or loads its own data, so it cannot hold out rows. Remove "
-                    + "validation.folds, or use analysis.kind = glm.");
+                "validation.folds", $"{other.Site} is a region or loads its own data, so it cannot hold out rows for "
+                    + "cross-validation. Remove validation.folds, or use analysis.kind = glm.");
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed class ValidateStep : IRunStep
         RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
     {
         // Refuse nodes that do not poll for the run's steps: they are unaware of folds and would train on all their rows.
-        var unaware = new Refusal(Reasons.ColumnsFirst, "the sites are cross-validating the model first; connect again.",
+        var unaware = new Refusal(Reasons.ColumnsFirst, "the sites are still cross-validating the model; connect again.",
             Retryable: true, RetryAfterMilliseconds: 300);
         run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));
         run.Wait(new RunNotice.Validating(step));

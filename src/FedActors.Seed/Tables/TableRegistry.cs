@@ -167,7 +167,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// </summary>
     public Refusal? RefusalOf(PeerIdentity node) =>
         _gate.Read<Refusal?>(() => _told.TryGetValue(node.Client!.Value, out ReportedTable? told) && told.Table is { GivesSums: true } ? null
-            : new Refusal(Reasons.ColumnsFirst, "the sites are summing their columns first; connect "
+            : new Refusal(Reasons.ColumnsFirst, "the sites are still computing their column statistics; connect "
                 + "again.", Retryable: true, RetryAfterMilliseconds: 200));
 
     /// <summary>Returns the refusal for a node without scores while scores are being summed; null for other nodes.</summary>
@@ -176,12 +176,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     /// <summary>The refusal for all sessions while the sites describe their tables.</summary>
     public static Refusal ColumnsFirst { get; } = new(
-        Reasons.ColumnsFirst, "the sites are agreeing on their columns first; connect "
+        Reasons.ColumnsFirst, "the sites' columns are still being compared; connect "
             + "again.", Retryable: true, RetryAfterMilliseconds: 300);
 
     /// <summary>The refusal for training sessions while the sites score a run's last model.</summary>
     public static Refusal ScoresFirst { get; } =
-        new(Reasons.ScoresFirst, "the run has ended, and the sites are summing the scores of its last model; connect "
+        new(Reasons.ScoresFirst, "the run has ended, and the sites' scores for the last model are being summed; connect "
             + "again.", Retryable: true, RetryAfterMilliseconds: 300);
 
     public async Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation)

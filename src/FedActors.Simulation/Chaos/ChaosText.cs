@@ -24,11 +24,12 @@ internal static class ChaosText
                 $"duplication {cluster.Network.Duplication:0.00}, reordering {cluster.Network.Reorder:0.00}",
             $"  machines: {cluster.Devices.Compute.Median:0} examples/s {cluster.Devices.Compute.Distribution}, dropout rate "
             + $"{cluster.Vanish.Probability:0.00}; journal: share of unknown outcomes {cluster.Journal.UnknownShare:0.00}",
-            $"  store: latency {cluster.Store.Latency.TotalMilliseconds:0.#} ms, late {cluster.Store.LateShare:0.00}, clock x "
-            + $"{cluster.Store.ClockRate:0.00}; seed nodes' clocks: offset {cluster.Clocks.OffsetMax.TotalSeconds:0} s, drift "
-            + $"{cluster.Clocks.DriftMax:0.00}; lease {cluster.Leadership.TimeToLive.TotalSeconds:0.0} s",
-            $"  faults for {world.FaultSpan.TotalSeconds:0} s, then {world.RoundsAfterHealing} rounds " +
-                $"within {world.LivenessLimit.TotalSeconds:0} s:",
+            $"  store: latency {cluster.Store.Latency.TotalMilliseconds:0.#} ms, share of late requests "
+            + $"{cluster.Store.LateShare:0.00}, clock rate {cluster.Store.ClockRate:0.00}; seed nodes' clocks: offset "
+            + $"{cluster.Clocks.OffsetMax.TotalSeconds:0} s, drift {cluster.Clocks.DriftMax:0.00}; lease "
+            + $"{cluster.Leadership.TimeToLive.TotalSeconds:0.0} s",
+            $"  faults for {world.FaultSpan.TotalSeconds:0} s, after which {world.RoundsAfterHealing} rounds must be committed "
+            + $"within {world.LivenessLimit.TotalSeconds:0} s:",
             .. cluster.Faults.Select(fault => $"    {fault}"),
         ];
         return string.Join('\n', lines);
@@ -75,7 +76,7 @@ internal static class ChaosText
         RunEvent.WaitingForMembers { Missing: { } missing } => $"waiting for {string.Join(", ", missing)}",
         RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} sites available, {waiting.Needed} needed",
         RunEvent.ClientsInvited invited => $"{invited.Plan.Slots.Count} sites were selected for version {invited.Plan.Round}",
-        RunEvent.UpdateLate late => $"late update of {late.Client} for {late.Key}: {(late.Counted ? "counted" : "refused")}",
+        RunEvent.UpdateLate late => $"late update from {late.Client} for {late.Key}: {(late.Counted ? "counted" : "refused")}",
         _ => happened.ToString(),
     };
     private static string Tell(Fault fault)

@@ -34,7 +34,8 @@ internal sealed class CommitChecker : WorldChecker
             {
                 Require(
                     "reported-means-committed", run.Journal.Holds(record),
-                    $"aggregator {process.Number} reports round {record.Round} as {record.Hash.Short}; the journal does not hold it");
+                    $"aggregator {process.Number} reported round {record.Round} as committed with hash {record.Hash.Short}, but "
+                    + $"that record is not in the journal");
             }
         };
     }
@@ -65,7 +66,8 @@ internal sealed class CommitChecker : WorldChecker
         {
             Require(
                 "acknowledged-round-kept", round <= disk.Count && disk[round - 1].Hash == hash,
-                $"round {round} was acknowledged as {hash.Short}; on disk: {(round > disk.Count ? "nothing" : disk[round - 1].Hash.Short)}");
+                $"round {round} was acknowledged with hash {hash.Short}; on disk: "
+                + $"{(round > disk.Count ? "nothing" : disk[round - 1].Hash.Short)}");
         }
     }
 
@@ -83,7 +85,8 @@ internal sealed class CommitChecker : WorldChecker
         if (!_acknowledged.TryAdd(record.Round.Value, hash))
         {
             Sha256Digest before = _acknowledged[record.Round.Value];
-            Require("acknowledged-round-unchanged", before == hash, $"round {record.Round} was acknowledged as {before.Short} and again as {hash.Short}");
+            Require("acknowledged-round-unchanged", before == hash, $"round {record.Round} was acknowledged twice with "
+                + $"different hashes: {before.Short} and {hash.Short}");
             return;
         }
 

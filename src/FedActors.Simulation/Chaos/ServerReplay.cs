@@ -82,8 +82,8 @@ internal sealed class CentreReplay(SimulatedRun run)
             memory.Settle(record.Round);
             if (made is not LocalUpdate.Ready ready || ready.Note.Body != update.Body)
             {
-                return $"round {record.Round}: {update.Client} sent {update.Body.Short}; replaying the site with only its "
-                    + $"counted updates gives {(made as LocalUpdate.Ready)?.Note.Body.Short ?? "nothing"}";
+                return $"round {record.Round}: {update.Client} sent update {update.Body.Short}, but a replay of only the site's "
+                    + $"counted tasks produces {(made as LocalUpdate.Ready)?.Note.Body.Short ?? "nothing"}";
             }
         }
 
@@ -107,7 +107,8 @@ internal sealed class CentreReplay(SimulatedRun run)
             double mean = _memories.Values.Sum(memory => memory.Find("control", new RoundNumber(int.MaxValue))?[i] ?? 0.0) / run.Task.Centres;
             if (!(Math.Abs(mean - model.Values[length + i]) <= MeanErrorMax))
             {
-                return $"c[{i}] is {model.Values[length + i]:R}; the mean of the sites' control variates is {mean:R}";
+                return $"element {i} of the server's control variate is {model.Values[length + i]:R}, but the mean of the "
+                    + $"sites' control variates is {mean:R}";
             }
         }
 

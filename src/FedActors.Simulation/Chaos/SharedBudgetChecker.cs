@@ -39,7 +39,7 @@ internal sealed class SharedBudgetChecker : WorldChecker
                 [.. earlier.Append(run).Where(each => each.Journal.LastRound > 0).Select(ReleasesOf)], privacy.Delta);
             Require(
                 "shared-budget-holds", spent <= privacy.EpsilonMax + Tolerance,
-                $"run {run.Name} and the runs before it have spent epsilon {spent} of {privacy.EpsilonMax}");
+                $"run {run.Name} and the runs before it have spent epsilon {spent}, but the budget is {privacy.EpsilonMax}");
         }
     }
 

@@ -62,7 +62,7 @@ internal sealed class SlotChecker : WorldChecker
         {
             Require(
                 "no-run-starves", wait.Overtaken[run] <= site.LastTask[wait.Run] + ReservationMax,
-                $"{site.Id} started another task of run {Cluster.Runs[run].Name}, which had already trained for "
+                $"{site.Id} started another task of run {Cluster.Runs[run].Name}, although that run had already trained for "
                 + $"{wait.Overtaken[run].TotalSeconds} s while run {Cluster.Runs[wait.Run].Name} waited");
         }
     }

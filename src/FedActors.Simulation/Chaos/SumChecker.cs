@@ -49,8 +49,8 @@ internal sealed class SumChecker : WorldChecker
             float[] values = new float[body.Length];
             body.Read(0, values);
             _bodies.TryAdd(order.Body, values);
-            Require("body-as-named", Sha256Digest.Of(values) == order.Body, $"round {order.Into}: the body added for "
-                + $"{order.Client} does not have the digest {order.Body.Short}");
+            Require("body-as-named", Sha256Digest.Of(values) == order.Body, $"round {order.Into}: the update from "
+                + $"{order.Client} that was added to the sum does not have the declared digest {order.Body.Short}");
         };
     }
 
@@ -82,7 +82,8 @@ internal sealed class SumChecker : WorldChecker
         AcceptedUpdate? unseen = record.Accepted.FirstOrDefault(update => !_bodies.ContainsKey(update.Body));
         if (!Require(
                 "models-follow-each-other", record.Model == name,
-                $"round {record.Round} started from {record.Model.Short}; round {record.Round.Value - 1} had ended with {name.Short}")
+                $"round {record.Round} started from model {record.Model.Short}, but round {record.Round.Value - 1} ended with "
+                + $"model {name.Short}")
             || !Require("counted-means-folded", unseen is null, $"round {record.Round} counts update {unseen!.Body.Short} from "
                 + $"{unseen.Client}, but that update was never added to a sum"))
         {
@@ -125,7 +126,7 @@ internal sealed class SumChecker : WorldChecker
         name = ModelFile.Digest(next);
         return Require(
                 "sum-equals-recomputation", name == record.NextModel,
-                $"round {record.Round}: the record's {record.Accepted.Count} updates give {name.Short}, but "
+                $"round {record.Round}: the record's {record.Accepted.Count} updates produce model {name.Short}, but model "
                 + $"{record.NextModel.Short} was committed")
             && Require(
                 "server-remembers", _server is null || record.ServerVectors == _server.Own,

@@ -57,12 +57,13 @@ internal sealed class BoundsChecker : WorldChecker
     public BoundsChecker(SimulatedRun run, Action<Violation> report)
         : base(run, report) => run.Observed += (process, _, _) => Require(
             "bounded-queues", process.UpdateStore.Count <= UpdateStore.BodiesPerClientMax * run.Task.Centres,
-            $"{process.UpdateStore.Count} update bodies are stored for {run.Task.Centres} sites");
+            $"{process.UpdateStore.Count} updates are stored, which exceeds the limit for {run.Task.Centres} sites");
 
     public override void Finish()
     {
         Require("no-actor-fails", Cluster.Failure is null, $"{Cluster.Failure!.GetType().Name}: {Cluster.Failure.Message}");
-        Require("bounded-queues", Cluster.Loop.Overflows == 0, $"{Cluster.Loop.Overflows} inputs arrived at a full mailbox");
+        Require("bounded-queues", Cluster.Loop.Overflows == 0, $"{Cluster.Loop.Overflows} messages arrived at a full actor "
+            + $"mailbox");
         foreach (SiteClient process in Run.Clients)
         {
             Require("stopped-means-gone", process.Machine.Phase != ClientPhase.Stopped, $"{process.Client} "

@@ -32,20 +32,22 @@ internal sealed record ScriptedFault
 
     internal static SettingSection<ScriptedFault> Settings { get; } = new SettingSection<ScriptedFault>()
         .Set("at", Span, o => o.At, (o, v) => o with { At = v }, "The time at which the fault occurs.")
-        .Set("kind", OneOf<FaultKind>() with { Read = (section, name, _) => section.RequiredChoice<FaultKind>(name) }, o => o.Kind, (o, v) => o with { Kind = v }, "One of the kinds above; required.", usual: "")
+        .Set("kind", OneOf<FaultKind>() with { Read = (section, name, _) => section.RequiredChoice<FaultKind>(name) }, o => o.Kind, (o, v) => o with { Kind = v },
+            "The kind of fault, from the list above. This setting is required.", usual: "")
         .Set("duration", Span, o => o.Duration, (o, v) => o with { Duration = v }, "The fault's duration.")
-        .Set("centre", Whole(), o => o.Centre, (o, v) => o with { Centre = v }, "For a centre- fault: the affected site, "
-            + "counted from 0. Alternatively, set share.", usual: "")
+        .Set("centre", Whole(), o => o.Centre, (o, v) => o with { Centre = v }, "For kinds that start with \"centre-\": the "
+            + "affected site, counted from 0. To affect several sites, set \"share\" instead.", usual: "")
         .Set("share", Number(0, 1).OrNull(0), o => o.Share, (o, v) => o with { Share = v },
-            "For a centre- fault: the fraction of the sites that are affected, instead of one site. The random seed determines "
-            + "which sites.", usual: "")
-        .Set("seed", Whole(), o => o.Seed, (o, v) => o with { Seed = v }, "For a seed- fault: the affected seed node, counted "
-            + "from 0.")
+            "For kinds that start with \"centre-\": the fraction of the sites that are affected, instead of one site. The "
+            + "random seed determines which sites.", usual: "")
+        .Set("seed", Whole(), o => o.Seed, (o, v) => o with { Seed = v }, "For kinds that start with \"seed-\": the affected "
+            + "seed node, counted from 0.")
         .Set("region", Whole().OrNull(0), o => o.Region, (o, v) => o with { Region = v },
-            "With cluster.regions: the region, counted from 0, whose seed nodes or store are affected instead of the run's. A "
-            + "centre- fault affects the region's link to the run.", usual: "")
-        .Set("run", TextOrNull, o => o.Run, "For a run- fault: the name of the affected run. The default is the scenario's "
-            + "main run.", usual: "")
+            "With cluster.regions: the affected region, counted from 0. The fault affects that region's seed nodes or store "
+            + "instead of the parent run's. Kinds that start with \"centre-\" affect the region's link to the parent "
+            + "run.", usual: "")
+        .Set("run", TextOrNull, o => o.Run, "For kinds that start with \"run-\": the name of the affected run. The default is "
+            + "the scenario's main run.", usual: "")
         .Then(RefuseTarget)
         .Then(RefuseRunSettings);
 

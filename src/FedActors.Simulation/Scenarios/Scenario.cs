@@ -114,8 +114,8 @@ internal sealed class Scenario
         int sites = own.Options.Data.Centres;
         return concurrent.FirstOrDefault(run => run.Options.Data.Centres != sites) is { } other
             ? throw other.Root.Error(
-                "data.centres", $"found {other.Options.Data.Centres} in run {other.Options.Name}; all runs have the same "
-                    + $"{sites} sites. Use run.cohort to select fewer.")
+                "data.centres", $"found {other.Options.Data.Centres} in run {other.Options.Name}, but all runs must have the "
+                    + $"same {sites} sites. Use run.cohort to select fewer.")
             : [own, .. concurrent];
     }
 

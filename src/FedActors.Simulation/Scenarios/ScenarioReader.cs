@@ -102,16 +102,16 @@ internal static class ScenarioReader
         if (excluded is not null)
         {
             throw root.Error(excluded, "with membership.on-demand = true, no site state is kept between tasks, so sites cannot "
-                + "join or leave, have scripted faults, deliver late updates or switch to another seed node; remove one of the "
-                + "two settings.");
+                + "join or leave, have scripted faults, deliver late updates or switch to another seed node; remove this "
+                + "setting or membership.on-demand.");
         }
     }
 
     private static void RefuseRegions(ConfigSection section, ClusterOptions cluster, int centres)
     {
         string? flaw = cluster.Regions == 0 ? null
-            : cluster.OnDemand ? "with membership.on-demand = true no site state is kept between tasks, although a region "
-                + "needs that state; remove one of the two settings"
+            : cluster.OnDemand ? "regions need site state between tasks, which is not kept with membership.on-demand = true; "
+                + "remove one of the two settings"
             : cluster.Regions > Math.Min(centres, cluster.Run.CohortSize) ? "each region needs at least one selected site, and "
                 + $"run.cohort selects {cluster.Run.CohortSize} of {centres} sites; use fewer regions or a larger cohort"
             : RegionOptions.ValidateSums(cluster.Run);

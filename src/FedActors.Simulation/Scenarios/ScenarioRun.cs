@@ -30,7 +30,8 @@ internal static class ScenarioRun
         if (wantsContributions && scenario.Cluster.Regions > 0)
         {
             throw new MalformedInputException(
-                "contributions", "the run sees only the regions' sums, not the sites' updates; set cluster.regions = 0.");
+                "contributions", "contributions cannot be measured with regions, because the run sees only the regions' sums, "
+                    + "not the sites' updates; set cluster.regions = 0.");
         }
 
         RunRecorder[] recorders = [.. scenario.Runs.Zip(logs, (run, log) => new RunRecorder(run, log, wantsContributions))];

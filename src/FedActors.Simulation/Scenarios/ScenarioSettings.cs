@@ -35,63 +35,67 @@ internal static class ScenarioSettings
 
     private static SettingSection<SpeedOptions> Speed(string device) => new SettingSection<SpeedOptions>()
         .Set("distribution", OneOf<DistributionKind>(), o => o.Distribution, (o, v) => o with { Distribution = v },
-            "constant gives every site the median; log-normal spreads sites around it; pareto gives a heavy tail of slower "
-            + "sites.")
+            "How the value varies between sites: \"constant\" gives every site the median; \"log-normal\" spreads the sites "
+            + "around the median; \"pareto\" gives a heavy tail of slower sites.")
         .Set("median", Number(above: 0, max: 1e15), o => o.Median, (o, v) => o with { Median = v },
-            "The speed or bandwidth of the median site; with pareto, of the fastest site.")
+            "The speed or bandwidth of the median site. With distribution = pareto, this is the value for the fastest site "
+            + "instead.")
         .Set("sigma", Number(0, 5), o => o.Sigma, (o, v) => o with { Sigma = v },
-            "With log-normal: the standard deviation of the logarithm. 0.5 puts two thirds of the sites within a factor of 1.6 "
-            + "of the median.")
+            "With distribution = log-normal: the standard deviation of the value's logarithm. At 0.5, two thirds of the sites "
+            + "are within a factor of 1.6 of the median.")
             .In(Drawn(device, DistributionKind.LogNormal))
         .Set("tail-exponent", Number(0.1, 100), o => o.TailExponent, (o, v) => o with { TailExponent = v },
-            "With pareto: the tail's exponent. At 1.5, one site in thirty is ten times slower than the fastest; smaller values "
-            + "give more slow sites.")
+            "With distribution = pareto: the tail's exponent. At 1.5, one site in thirty is ten times slower than the fastest; "
+            + "smaller values give more slow sites.")
             .In(Drawn(device, DistributionKind.Pareto))
         .Set("slow-share", Number(0, 1), o => o.SlowShare, (o, v) => o with { SlowShare = v },
-            "The fraction of sites that are slowed down further, in [0, 1], to create stragglers for the deadline and "
-            + "over-selection.")
+            "The fraction of sites, in [0, 1], that are also slowed down by slow-factor. Use these stragglers to test "
+            + "run.deadline and run.over-selection.")
         .Set("slow-factor", Number(1, 1e6), o => o.SlowFactor, (o, v) => o with { SlowFactor = v },
             "The factor by which the slow sites are slower.")
             .In(SettingScope.When($"devices.{device}.slow-share above 0", use => use.Root.Double($"devices.{device}.slow-share", 0) > 0));
 
     private static readonly SettingSection<DeviceOptions> Devices = new SettingSection<DeviceOptions>()
         .Section("compute", Speed("compute"), o => o.Compute, (o, v) => o with { Compute = v },
-            "Training speed in examples per second. A task takes overhead + examples x epochs / speed of virtual time, "
-            + "regardless of real time.")
+            "Training speed in examples per second. A task's simulated duration is overhead + (examples x epochs) / speed, "
+            + "regardless of how long the training really takes.")
         .Set("overhead", Span, o => o.Overhead, (o, v) => o with { Overhead = v }, "The fixed time that a task takes before it "
             + "processes its first example. It is a lower bound on a round's duration.")
         .Set("duration-sigma", Number(0, 5), o => o.DurationSigma, (o, v) => o with { DurationSigma = v },
-            "Standard deviation of the logarithm of a task's duration from task to task; 0 makes a site's duration constant.")
+            "How much a site's task duration varies from task to task, as the standard deviation of its logarithm; 0 makes the "
+            + "duration constant.")
         .Section("upload", Speed("upload"), o => o.Upload, (o, v) => o with { Upload = v },
-            "Upload bandwidth in bytes per second. An update of d parameters has 4 d bytes, or fewer with compression.")
+            "Upload bandwidth in bytes per second. An update takes 4 bytes per parameter, or fewer with compression.")
         .Section("download", Speed("download"), o => o.Download, (o, v) => o with { Download = v },
-            "Download bandwidth in bytes per second. A model of d parameters has 4 d bytes.")
+            "Download bandwidth in bytes per second. A model takes 4 bytes per parameter.")
         .Set("availability", OneOf<AvailabilityKind>(), o => o.Availability, (o, v) => o with { Availability = v },
-            "always keeps every site available; day-night makes each site unavailable for a part of each period, with a random "
-            + "phase; trace follows a file.")
+            "When sites are reachable: \"always\" keeps every site available; \"day-night\" makes each site unavailable for "
+            + "part of each period, at a random offset; \"trace\" reads the times from trace-file.")
         .Set("period", Duration(TimeSpan.FromSeconds(1), DurationMax), o => o.Period, (o, v) => o with { Period = v },
-            "With day-night: the length of a day. A short day makes sites join and leave within a run.").In(DayNight)
+            "With availability = day-night: the length of a simulated day. A short day makes sites join and leave within a "
+            + "run.").In(DayNight)
         .Set("awake-share", Number(above: 0, max: 1), o => o.AwakeShare, (o, v) => o with { AwakeShare = v },
-            "With day-night: the fraction of the day during which a site is reachable, in (0, 1]; 1 means always.").In(DayNight)
+            "With availability = day-night: the fraction of the day during which a site is reachable, in (0, 1]; 1 means "
+            + "always.").In(DayNight)
         .Set("trace-file", Text, o => o.TraceFile, (o, v) => o with { TraceFile = v },
-            "With trace: a CSV file with the header seconds,centre,state, relative to the scenario. Sites go up and down at "
-            + "the listed times.");
+            "With availability = trace: the path of a CSV file, relative to the scenario file, with the header "
+            + "seconds,centre,state. Sites go up and down at the listed times.");
 
     private static readonly SettingSection<ClusterOptions> Cluster = new SettingSection<ClusterOptions>()
         .Set("seeds", Whole(1, SeedsMax), o => o.Seeds, (o, v) => o with { Seeds = v },
-            "The number of seed nodes, up to 9. With one, an aggregator crash lasts for its scripted duration; with more, "
-            + "another seed node takes over.")
+            "The number of seed nodes, up to 9. With one, the run waits until a crashed seed node restarts; with more, another "
+            + "seed node takes over.")
         .Set("store-latency", Duration(TimeSpan.Zero, TimeSpan.FromMilliseconds(100)), o => o.Store.Latency, (o, v) => o with { Store = o.Store with { Latency = v } },
             "Median one-way delay between a seed node and the store.")
         .Set("regions", Whole(0, RegionsMax), o => o.Regions, (o, v) => o with { Regions = v },
-            "The number of regions between the sites and the run; 0 for none. Each has its own seed nodes and store, and an "
-            + "equal part of the sites and the cohort. The run receives one sum from each region, and the model is identical "
-            + "bit for bit if the same sites are counted.");
+            "The number of regions (groups of sites whose updates are summed before they reach the run); 0 for none. Each "
+            + "region has its own seed nodes and store, and an equal share of the sites and the cohort. If the same sites are "
+            + "counted, the model is bit-identical to that of a run without regions.");
 
     private static readonly SettingSection<MembershipOptions> Members = new SettingSection<MembershipOptions>()
         .Set("initial", Whole(1), o => o.Initial, (o, v) => o with { Initial = v },
-            "The number of sites that are present at the start; the rest join later. null means all of data.centres. The first "
-            + "round waits for a whole cohort, unless run.members-min is set.", usual: "null")
+            "The number of sites that are present at the start; the rest join later. null means all sites (data.centres). The "
+            + "first round waits until run.cohort sites have joined, unless run.members-min is set.", usual: "null")
         .Set("joins-from", Span, o => o.JoinsFrom, (o, v) => o with { JoinsFrom = v }, "The time at which the first late site "
             + "joins.")
             .In(Changing)
@@ -107,14 +111,15 @@ internal static class ScenarioSettings
 
     private static readonly SettingSection<ClusterOptions> Membership = new SettingSection<ClusterOptions>()
         .Set("on-demand", Flag, o => o.OnDemand, (o, v) => o with { OnDemand = v },
-            "Sites exist only while they have a task, and all count as members, so a million fit into memory. This cannot be "
-            + "combined with membership.initial, devices.availability, site faults or late = carry.")
+            "Creates each site only while it has a task, so that a million sites fit in memory; every site still counts as "
+            + "connected. This cannot be combined with membership.initial, devices.availability, site faults or run.late = "
+            + "carry.")
         .With(Members, o => o.Membership ?? new MembershipOptions { Initial = 1 }, (o, v) => o with { Membership = v });
 
     private static readonly SettingSection<VanishOptions> Vanish = new SettingSection<VanishOptions>()
         .Set("probability", Number(0, 1), o => o.Probability, (o, v) => o with { Probability = v },
-            "The fraction of tasks during which the site vanishes. The round closes without it, or fails if it misses the "
-            + "quorum.")
+            "The probability that a site vanishes during a task. The round then closes without that site, or fails if too few "
+            + "updates arrive.")
         .Set("returns-after", Span, o => o.ReturnsAfter, (o, v) => o with { ReturnsAfter = v },
             "How long a vanished site stays away before it rejoins.")
             .In(SettingScope.When("faults.vanish.probability above 0", use => use.Root.Double("faults.vanish.probability", 0) > 0));
@@ -134,17 +139,18 @@ internal static class ScenarioSettings
             + "attackers, chosen by the random seed. A sampled cohort may contain a larger fraction.")
             .In(Attacked)
         .Set("strength", Number(above: 0, max: 1e6).OrNull(1), o => o.Strength, (o, v) => o with { Strength = v },
-            "The strength of the attack; null uses the default in brackets above.")
+            "The strength of the attack; null uses the default for the attack's kind, shown in parentheses above.")
             .In(Attacked);
 
     private static readonly SettingSection<JournalFaultOptions> Journal = new SettingSection<JournalFaultOptions>()
         .Set("unknown-share", Number(0, 0.99), o => o.UnknownShare, (o, v) => o with { UnknownShare = v },
-            "Fraction of appends whose outcome the aggregator does not learn. It then appends the record again.")
+            "Fraction of journal writes for which the aggregator never learns whether they succeeded. The aggregator then "
+            + "writes the record again.")
         .Set("lost-share", Number(0, 1), o => o.LostShare, (o, v) => o with { LostShare = v },
             "Fraction of unacknowledged writes that a crash loses completely. The round is then run again.")
         .Set("torn-share", Number(0, 1), o => o.TornShare, (o, v) => o with { TornShare = v },
-            "Fraction of unacknowledged writes that a crash leaves torn, to be truncated at the next start. Together with "
-            + "lost-share, at most 1.")
+            "Fraction of unacknowledged writes that a crash leaves partly written; they are discarded at the next start. The "
+            + "sum of this setting and lost-share must be at most 1.")
         .Then((section, o) => o.LostShare + o.TornShare <= 1
             ? o
             : throw section.Error(section.HasValue("torn-share") ? "torn-share" : "lost-share",
@@ -155,8 +161,8 @@ internal static class ScenarioSettings
         .Section("vanish", Vanish, o => o.Vanish, (o, v) => o with { Vanish = v }, "Ordinary dropouts: selected sites that "
             + "vanish at a random point in their task.")
         .Section("attack", Attack, o => o.Attack, (o, v) => o with { Attack = v },
-            "Malicious sites, which follow the protocol but forge their updates after all clipping. aggregation.rule is the "
-            + "defence.")
+            "Malicious sites, which follow the protocol but forge their updates after any clipping has been applied. To defend "
+            + "against them, set aggregation.rule.")
         .Section("journal", Journal, o => o.Journal, (o, v) => o with { Journal = v },
             "Journal faults. Acknowledged writes are always durable, but any other write may be lost or torn.")
         .Set("aggregator-restart", Duration(TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1)), o => o.Leadership.ResignedWait,
@@ -209,18 +215,18 @@ internal static class ScenarioSettings
 
     private static readonly SettingSection<ClusterOptions> Concurrent = new SettingSection<ClusterOptions>()
         .Set("training-slots", Whole(1, ScriptedRun.RunsMax), o => o.TrainingSlots,
-            "The number of tasks that a site trains at once, like node.training-slots, each at the full speed of its device. "
-            + "Other tasks wait in a queue that is fair between runs.")
+            "The number of tasks that a site trains at once, like node.training-slots. Each task runs at the full speed of the "
+            + "device. Further tasks wait in a queue that shares training time fairly between runs.")
             .In(SettingScope.When("concurrent.runs", use => use.Root.SectionList("concurrent.runs").Count > 0))
         .List("runs", ScriptedRun.Settings, new ScriptedRun(), o => o.ScriptedRuns,
-            "The runs, for example { name = quick, at = 30 s, settings { run.rounds = 5 } }; at most 15. Runs with the same "
-            + "privacy.population take turns.");
+            "Up to 15 additional runs, for example { name = quick, at = 30 s, settings { run.rounds = 5 } }. Runs with the "
+            + "same privacy.population run one after another.");
 
     private static readonly SettingSection<TableAxis> Axis = new SettingSection<TableAxis>()
-        .Set("setting", Text, o => o.Setting, (o, v) => o with { Setting = v }, "The setting's path, for example "
-            + "aggregation.rule. If it is empty, the scenario runs once, unchanged.")
-        .Set("values", Texts, o => o.Values, (o, v) => o with { Values = v }, "The setting's values, for example [mean, "
-            + "median].")
+        .Set("setting", Text, o => o.Setting, (o, v) => o with { Setting = v }, "The path of the setting to vary, for example "
+            + "aggregation.rule. If the path is empty, the scenario runs once, unchanged.")
+        .Set("values", Texts, o => o.Values, (o, v) => o with { Values = v }, "The values to try for that setting, for example "
+            + "[mean, median].")
         .Then((section, o) => o.Setting.Length > 0 == o.Values.Count > 0
             ? o
             : throw section.Error(o.Setting.Length == 0 ? "setting" : "values", "only one of 'setting' and 'values' is set; "
@@ -256,8 +262,8 @@ internal static class ScenarioSettings
             "Runs that start alongside the scenario's main run, as with `fedactors start --now`. They share seed nodes, sites, "
             + "network and faults.")
         .Section("table", Table, _ => ScenarioTable.None, (o, _) => o,
-            "Runs the scenario once for every combination of the values of two settings, and prints a table of the last "
-            + "models' accuracies. The data is loaded only once if neither setting changes it.");
+            "Runs the scenario once for every combination of the values of two settings, and prints a table of each run's "
+            + "final accuracy. The data is loaded only once if neither setting affects the data.");
 
     public static SettingFile Reference { get; } = new(
         "simulation.conf",

@@ -49,7 +49,7 @@ public sealed class FewerSitesTests : IDisposable
     [InlineData("run.uploads-min = 6", 5, "`fedactors resume --members-min 5 --uploads-min 5`")]
     [InlineData(Masked, 5, "`fedactors resume --members-min 5`")]
     [InlineData(Masked, 1, "secure aggregation (aggregation.encryption) requires")]
-    [InlineData($"{Masked}, run.uploads-min = 6", 5, "start a new one")]
+    [InlineData($"{Masked}, run.uploads-min = 6", 5, "start a new run")]
     [InlineData("aggregation.rule = krum", 4, "aggregation.rule = krum needs 5 updates")]
     public void Status_names_who_has_left_and_how_the_others_can_continue(string settings, int staying, string advice)
     {

@@ -42,7 +42,7 @@ public sealed class RegionScenarioTests
     [InlineData("run.mode=fedbuff | run.uploads-min=1", "run.mode is asynchronous")]
     [InlineData("run.late=carry", "use run.late = refuse")]
     [InlineData("run.cohort=5 | run.uploads-min=5", "use fewer regions")]
-    [InlineData("membership.on-demand=true", "a region needs that state")]
+    [InlineData("membership.on-demand=true", "regions need site state between tasks")]
     [InlineData("faults.script=[{ at = 1s, kind = aggregator-crash, region = 6 }]", "from 0 to 5")]
     public void What_the_sum_of_a_region_cannot_answer_is_refused(string setting, string reason)
     {
