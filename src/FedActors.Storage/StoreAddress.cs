@@ -66,8 +66,8 @@ internal abstract record StoreAddress
         return PostgresSchemes.Any(scheme => text.StartsWith(scheme, StringComparison.Ordinal))
             ? ParsePostgres(text, source)
             : throw new MalformedInputException(
-                source, $"\"{WithoutPassword(text)}\" is not a store address. Write sqlite:DIRECTORY for a store on this "
-                    + "machine, or postgres://user@host:port/database?schema=name for one that several seed nodes share.");
+                source, $"\"{WithoutPassword(text)}\" is not a store address. Use sqlite:DIRECTORY for a store on this machine, "
+                    + "or postgres://user@host:port/database?schema=name for a store that several seed nodes share.");
     }
 
     private static Postgres ParsePostgres(string text, string source)

@@ -33,7 +33,7 @@ public sealed class StoreAddressTests
         Assert.Equal(tls, Assert.IsType<StoreAddress.Postgres>(StoreAddress.Parse($"postgres://fed@{host}/trials{settings}")).TlsMode);
 
     [Theory]
-    [InlineData("", "is not a store address. Write sqlite:DIRECTORY")]
+    [InlineData("", "is not a store address. Use sqlite:DIRECTORY")]
     [InlineData("data", "\"data\" is not a store address.")]
     [InlineData("sqlite:", "does not specify a directory")]
     [InlineData("mysql://a@b/c", "is not a store address.")]

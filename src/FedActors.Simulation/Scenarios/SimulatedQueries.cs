@@ -56,8 +56,8 @@ internal static class SimulatedQueries
             && Math.Min(world.Regions, computation.Sites / world.Regions) < SecAggSetting.CohortMin
             ? ("cluster.regions",
                 $"secure aggregation needs {SecAggSetting.CohortMin} or more regions with {SecAggSetting.CohortMin} or more "
-                + $"sites each, but there are {computation.Sites} sites in {world.Regions} regions. Change either number, or "
-                + "set aggregation.encryption = none.")
+                + $"sites each, but there are {computation.Sites} sites in {world.Regions} regions. Change the number of sites "
+                + "or regions, or set aggregation.encryption = none.")
         : null;
 
     private static RunEnd EndEarly(SimulatedRun run, IReadOnlyList<ClientId> missing, bool isInterrupted)

@@ -44,7 +44,7 @@ internal sealed record ScriptedRun
         if (FederationReader.SimulatorSections.Append("threads").FirstOrDefault(changes.Fields.ContainsKey) is { } shared)
         {
             throw entry.Error(
-                $"settings.{shared}", "found a setting that all runs share; move it to the top level of the scenario.");
+                $"settings.{shared}", "this setting cannot differ between runs; move it to the top level of the scenario.");
         }
 
         HoconObject alone =

@@ -24,7 +24,8 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
         {
             return budget is null
                 ? inner.Train(task, model, update, cancellation)
-                : Refused(task, "this site trains only with example privacy (node.example-privacy); set training.example-privacy for the run");
+                : Refused(task, "this site requires example-level differential privacy (node.example-privacy); set "
+                    + "training.example-privacy for the run");
         }
 
         if (!AddsNoise)

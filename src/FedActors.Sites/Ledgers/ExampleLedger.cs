@@ -65,7 +65,8 @@ internal sealed class ExampleLedger
 
             if (after.Count > KindsMax)
             {
-                return $"this site's example privacy ledger has reached its limit of {KindsMax} kinds of training steps";
+                return $"this site's privacy ledger is full: it can record at most {KindsMax} distinct configurations of "
+                    + "private training";
             }
 
             if (budget is not null && accountant.Epsilon(EventsOf(after), budget.Delta) is var epsilon && !(epsilon <= budget.EpsilonMax))

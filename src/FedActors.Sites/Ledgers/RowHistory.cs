@@ -143,8 +143,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         }
         catch (JsonException)
         {
-            throw new MalformedInputException(path, "this record of a run's column statistics is damaged. Restore the file, or "
-                + "delete it to discard the record.");
+            throw new MalformedInputException(path, "this file, which records a run's column statistics, is damaged. Restore "
+                + "it from a backup, or delete it to discard the record.");
         }
     }
 
@@ -201,8 +201,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
         && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
             ? new Answer(() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(path).AsSpan()).ToArray(), count, rows, filter)
-            : throw new MalformedInputException(path, "this record of the rows that a run has used is damaged. Restore the "
-                + "file, or delete it to discard the record."))];
+            : throw new MalformedInputException(path, "this file, which records the rows that a run has used, is damaged. "
+                + "Restore it from a backup, or delete it to discard the record."))];
 
     private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter);
 

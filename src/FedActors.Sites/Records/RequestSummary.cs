@@ -144,8 +144,8 @@ internal static class RequestSummary
 
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))
         {
-            yield return "sums of the errors on the held-out rows, and counts of those rows by predicted probability, masked "
-                + "if there are at least three sites"
+            yield return "sums of the errors on the held-out rows and counts of those rows by predicted probability (masked if "
+                + "at least three sites take part)"
                 + (run.Protection.IsMasked ? "" : ", and this site's own scores if its policy allows them");
         }
 

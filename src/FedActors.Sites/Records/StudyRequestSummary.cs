@@ -30,14 +30,14 @@ internal static class StudyRequestSummary
         {
             yield return ("Caution",
                 $"an earlier masked study of these rows included the sites {string.Join(", ", earlier)}. If this run adds or "
-                + "omits one or two sites, the difference between the results reveals their contribution. By approving the "
+                + "omits one or two sites, comparing the two results reveals what those sites contributed. By approving the "
                 + "run, you accept that risk");
         }
     }
 
     public static string Rows(SiteRequest request) =>
-        (request.Description.Data.Where is { } filter ? $"rows where {filter}, if they" : "all rows that")
-        + " have a value in each needed column"
+        (request.Description.Data.Where is { } filter ? $"rows where {filter}" : "all rows")
+        + ", excluding rows that lack a value in a needed column"
         + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "");
 
     public static string Columns(SiteRequest request)
@@ -68,8 +68,8 @@ internal static class StudyRequestSummary
             + (request.Description.Protection.IsMasked ? ", masked" : "");
         if (request.Description.Study!.TrainsTrees)
         {
-            yield return "those sums are histograms of each feature, for every node of every tree, and a bin can hold a single "
-                + "row";
+            yield return "these counts and sums include a histogram of each feature for every tree node, and a histogram bin "
+                + "might describe a single row";
         }
 
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })

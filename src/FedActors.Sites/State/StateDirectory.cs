@@ -38,8 +38,8 @@ internal sealed class StateDirectory : IDisposable
             catch (IOException)
             {
                 throw new MalformedInputException(path, "another process is using this directory: the node of this kit is "
-                    + "already running and was not affected. Stop that node before you start it again; a second node needs its "
-                    + $"own kit and its own {setting}.");
+                    + "already running and has not been interrupted. To restart that node, stop it first. A second node needs "
+                    + $"its own kit and a different {setting}.");
             }
         }
     }

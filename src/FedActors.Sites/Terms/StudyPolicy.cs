@@ -64,8 +64,8 @@ internal static class StudyPolicy
         if (!rules.Metrics.Allows(Needed))
         {
             return ("metrics",
-                $"{(plan.TrainsTrees ? "trees" : "analyses")} disclose column names and row counts, so the site must add columns "
-                + "and examples to node.policy.metrics");
+                $"{(plan.TrainsTrees ? "trees" : "analyses")} disclose column names and row counts, so the site must add "
+                + "\"columns\" and \"examples\" to node.policy.metrics");
         }
 
         SitePermissions lacking = required & ~rules.Permissions;

@@ -85,14 +85,14 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
             + $"accountant are {found}; the run's settings specify {wanted}.");
         notes.Require(
             charge.Epsilon <= promised.EpsilonMax, record.RunId, record.Round, "the round raised epsilon to "
-                + $"{charge.Epsilon:R}; the run's settings allow {promised.EpsilonMax:R}.");
+                + $"{charge.Epsilon:R}, but the run's settings allow at most {promised.EpsilonMax:R}.");
         if (promised.Mechanism == PrivacyMechanism.Distributed && options.Encryption is { } encryption)
         {
             int survivors = encryption.SurvivorsOf(record.Cohort.Count, Math.Min(options.UploadsMin, record.Cohort.Count));
             notes.Require(
                 record.Accepted.Count >= survivors, record.RunId, record.Round,
-                $"{record.Accepted.Count} sites added their shares of the noise; the noise level used for privacy accounting "
-                + $"requires {survivors} or more sites.");
+                $"only {record.Accepted.Count} sites added their shares of the noise, but the recorded privacy cost assumes "
+                + $"noise from {survivors} or more sites.");
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
 
         Receipts += kept.Count;
         notes.Require(SignedReceipt.RootOf(kept) == root, record.RunId, record.Round, $"the round's receipts were changed: "
-            + $"their root is {SignedReceipt.RootOf(kept)?.Short}, but the record has {root.Short}.");
+            + $"their root hash is {SignedReceipt.RootOf(kept)?.Short}, but the record has {root.Short}.");
         foreach (SignedReceipt receipt in kept)
         {
             Check(record, receipt);
@@ -60,8 +60,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
         }
         else if (_ofOneProcess.Add(record.RunId))
         {
-            notes.Warning(record.RunId, null, "the run's receipts were signed within one process, using temporary keys that no "
-                + "longer exist: the signatures were not checked.");
+            notes.Warning(record.RunId, null, "the signatures on the run's receipts were not checked, because the run took "
+                + "place in a single process and used temporary keys that no longer exist.");
         }
 
         if (signerFlaw?.Invoke(receipt) is { } flaw)

@@ -109,7 +109,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
         notes.Require(
             record.Accepted.Select(answer => answer.Client).Order().SequenceEqual(_cohort.Order()), runId, record.Round,
             $"the round's sum does not cover exactly the run's {_cohort.Count} sites, each of which must answer every query.");
-        notes.Require(!_hasResult, runId, record.Round, "this round follows the round that produced the run's result.");
+        notes.Require(!_hasResult, runId, record.Round, "this round was committed after the run had already produced its "
+            + "result.");
         _hasResult = QueryBlob.IsResult(record);
     }
 

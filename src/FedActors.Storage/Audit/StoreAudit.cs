@@ -103,7 +103,7 @@ internal static class StoreAudit
         else if (read is not null && read.Configuration != settings.Configuration)
         {
             notes.Damage(run, null, $"the stored settings have the digest {read.Configuration.Short}, but the run began with "
-                + $"{settings.Configuration.Short}: they were changed afterwards.");
+                + $"{settings.Configuration.Short}: the settings were changed afterwards.");
         }
     }
 

@@ -225,7 +225,7 @@ internal sealed class FileBlobs : IBlobStore
         {
             throw new MalformedInputException(
                 path, "the file does not match the digest in its name: it was changed or damaged. Restore it from a backup, or "
-                    + "delete it if a later round is committed.");
+                    + "delete it if the run has since committed a later round.");
         }
 
         lock (_lock)

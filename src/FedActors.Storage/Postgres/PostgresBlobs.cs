@@ -33,8 +33,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
         catch (MalformedInputException error)
         {
             throw new MalformedInputException(
-                $"{database.Name}: blob {digest.Short}", $"the stored bytes are damaged ({error.Message}). Restore the database from a backup, or delete the "
-                    + "blob's row if a later round is committed.");
+                $"{database.Name}: blob {digest.Short}", $"the stored bytes are damaged ({error.Message}). Restore the database "
+                    + "from a backup, or delete the blob's row if the run has since committed a later round.");
         }
     }
 

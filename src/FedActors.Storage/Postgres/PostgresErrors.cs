@@ -14,8 +14,8 @@ internal static class PostgresErrors
     /// The advice shown if the connection's session settings do not reach the database, as happens behind a connection pooler.
     /// </summary>
     public const string PastThePooler = "A connection pooler such as PgBouncer is in front of the database, and it does not "
-        + "forward the connection settings and timeouts that leader election needs. Use the address of the database server "
-        + "itself: a seed node opens few connections.";
+        + "forward the connection settings and timeouts that leader election needs. Connect directly to the database server; a "
+        + "seed node opens only a few connections.";
 
     /// <summary>
     /// Returns the exception for the caller: either a transient failure or one that needs an operator's action.
@@ -31,9 +31,8 @@ internal static class PostgresErrors
                 + "address is correct; the operation will be retried.", error),
         { InnerException: AuthenticationException } => new StoreException(
             store, doing, $"The database's certificate was rejected ({Plain(error.InnerException.Message)}). Set PGSSLROOTCERT "
-                + "to its root certificate and connect by a host name that the certificate lists. Alternatively, "
-                + "sslmode=require in the address encrypts without verifying the server. The operation will be "
-                + "retried.", error),
+                + "to the root certificate file, and use a host name that the server's certificate lists. To encrypt without "
+                + "verifying the server, add sslmode=require to the address instead. The operation will be retried.", error),
         { InnerException: null } when error.Message.Contains(NoTls, StringComparison.Ordinal) => new StoreException(
             store, doing, "The database does not accept encrypted connections. Set ssl = on in its postgresql.conf or, on a "
                 + "trusted network, add sslmode=disable to the address. The operation will be retried.", error),
@@ -68,7 +67,7 @@ internal static class PostgresErrors
         {
             PostgresErrorCodes.ProtocolViolation when error.MessageText.Contains("startup parameter", StringComparison.Ordinal) => NeedsHand(PastThePooler),
             PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification => NeedsHand(
-                "Check the user, and the password in PGPASSWORD, PGPASSFILE or the address."),
+                "Check the user name and the password, which is read from PGPASSWORD, PGPASSFILE or the store address."),
             PostgresErrorCodes.InvalidCatalogName => NeedsHand("Create the database, or correct its name in the address."),
             PostgresErrorCodes.InsufficientPrivilege => NeedsHand(
                 "Grant the user the missing privileges: CREATE on the database for a new schema, USAGE on the schema, and "

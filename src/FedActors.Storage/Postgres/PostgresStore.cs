@@ -121,8 +121,8 @@ internal sealed class PostgresStore : FederationStore
         if (closed.Length > 0)
         {
             throw new MalformedInputException(
-                Name, $"the user lacks privileges on {string.Join(", ", closed)}. Run: grant {rights} on all tables in schema "
-                    + $"{schema} to this user.");
+                Name, $"the database user lacks privileges on {string.Join(", ", closed)}. Grant this user {rights} on all "
+                    + $"tables in schema {schema}.");
         }
     }
 

@@ -23,8 +23,9 @@ internal sealed record JournalEntry(
         if (found != Hash)
         {
             throw new MalformedInputException(
-                place, $"the record's hash is {found.Short}; {Hash.Short} was committed. The record was changed or damaged "
-                    + "afterwards: restore the store from a backup. `fedactors verify` lists all problems.");
+                place, $"the record's hash is {found.Short}, but it was {Hash.Short} when the round was committed, so the "
+                    + "record has been changed or damaged. Restore the store from a backup. `fedactors verify` lists all "
+                    + "problems.");
         }
 
         return record ?? throw damage!;

@@ -7,8 +7,8 @@ namespace FedActors.Storage.Sql;
 /// </summary>
 internal sealed class StoreMemory(string store)
 {
-    private const string Fix = "It was restored from an older backup or failed over to a lagging replica. Recover the missing "
-        + "rounds, or restart every seed node to accept their loss.";
+    private const string Fix = "The database was probably restored from an older backup or failed over to a lagging replica. "
+        + "Recover the missing rounds, or restart every seed node to continue without them.";
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (int Round, Sha256Digest Hash)> _rounds = [];

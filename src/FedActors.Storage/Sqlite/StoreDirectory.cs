@@ -83,8 +83,8 @@ internal sealed class StoreDirectory : IDisposable
     {
         if (!File.Exists(DatabasePath))
         {
-            throw new MalformedInputException(DatabasePath, "there is no store here. Specify the directory that contains this "
-                + "file.");
+            throw new MalformedInputException(DatabasePath, "there is no store here. Specify the directory that contains the "
+                + "store's database file.");
         }
     }
 
@@ -118,9 +118,9 @@ internal sealed class StoreDirectory : IDisposable
         if (File.Exists(NotePath) && !File.Exists(Path.Combine(Root, LogFile)))
         {
             throw new MalformedInputException(
-                Path.Combine(Root, LogFile), "the database's log is missing although the last process "
-                    + $"({File.ReadAllText(NotePath).Trim()}) did not close the store: committed rounds may be lost. Restore "
-                    + $"the file or the whole directory from a backup. To continue without those rounds, delete {NotePath}.");
+                Path.Combine(Root, LogFile), "the SQLite write-ahead log is missing, so committed rounds may be lost: the last "
+                    + $"process to use the store ({File.ReadAllText(NotePath).Trim()}) did not close it cleanly. Restore the "
+                    + $"file or the whole directory from a backup. To continue without those rounds, delete {NotePath}.");
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed record NetworkSource(Func<TrainerMessage.Start, Network> Create)
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             throw new ArgumentException(
-                $"{file} cannot be read as a TorchScript file: {FirstLine.Of(error)}. Write it with "
+                $"{file} cannot be read as a TorchScript file: {FirstLine.Of(error)}. Create the file with "
                 + "torch.jit.script(model).save(...)");
         }
     }

@@ -126,7 +126,8 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         NetworkTensors tensors = _tensors!;
         if (model.Length != tensors.Length)
         {
-            throw new ShareableException($"received a model of {model.Length} values, but the network has {tensors.Length}");
+            throw new ShareableException($"received a model with {model.Length} values, but the network expects "
+                + $"{tensors.Length}");
         }
 
         tensors.Load(model);

@@ -23,7 +23,7 @@ public sealed class SiteStudyTests
         Assert.Equal((0, ""), (checkedRun.Code, checkedRun.Errors));
         Assert.All(
             [
-                "rows where age >= 30, if they have a value in each needed column (45 of 50 at present)", "needs age, ill, ward",
+                "rows where age >= 30, excluding rows that lack a value in a needed column (45 of 50 at present)", "needs age, ill, ward",
                 "ill ~ age + ward", "family = binomial", "none are needed", "only sums over 4 or more sites",
                     "wait for manual approval",
             ],

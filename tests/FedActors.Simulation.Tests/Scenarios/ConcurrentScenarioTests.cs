@@ -112,7 +112,7 @@ public sealed class ConcurrentScenarioTests : IDisposable
     [InlineData("concurrent.runs = [{ name = long }]", "another run has that name")]
     [InlineData("concurrent.runs = [{ name = a }, { name = a }]", "another run has that name")]
     [InlineData("concurrent.runs = [{ name = a, settings.run.rouns = 3 }]", "did you mean 'rounds'")]
-    [InlineData("concurrent.runs = [{ name = a, settings.network.loss = 0.1 }]", "all runs share")]
+    [InlineData("concurrent.runs = [{ name = a, settings.network.loss = 0.1 }]", "cannot differ between runs")]
     [InlineData("concurrent.runs = [{ name = a, settings.data.centres = 5 }]", "the same 4 sites")]
     [InlineData("concurrent.runs = [{ name = a }], cluster.regions = 2", "cluster.regions")]
     [InlineData("concurrent.runs = [{ name = a }], membership.on-demand = true", "membership.on-demand")]

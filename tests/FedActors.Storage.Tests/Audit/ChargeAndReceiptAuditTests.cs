@@ -38,7 +38,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     [Theory]
     [InlineData("delete from receipts where round = 2", "damage: run run: round 2: the record references receipts with the root hash ")]
     [InlineData("update receipts set receipts = x'7b7d'", "damage: run run: round 1: ")]
-    [InlineData("update receipts set receipts = cast(replace(cast(receipts as text), '\"examples\":10', '\"examples\":11') as blob) where round = 1", "damage: run run: round 1: the round's receipts were changed: their root is ")]
+    [InlineData("update receipts set receipts = cast(replace(cast(receipts as text), '\"examples\":10', '\"examples\":11') as blob) where round = 1", "damage: run run: round 1: the round's receipts were changed: their root hash is ")]
     [InlineData("update privacy_draws set noise_multiplier = 2 where version = 2", "damage: run run: round 2: the record has noise multiplier 1.1 and sampling rate 0.1; the ledger has 2 and 0.1.")]
     [InlineData("update privacy_draws set noise_multiplier = 0.5 where version = 1", "damage: run run: round 2: the record has epsilon ")]
     [InlineData("update privacy_draws set version = 3 where version = 2", "damage: the privacy ledger of hospitals has entry 3 instead of entry 2: entries are missing.")]
@@ -124,7 +124,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     {
         Commit(Charge(1));
         Assert.Contains("the round's privacy mechanism, population, delta and accountant are (Central, hospitals, 1E-05, Rdp); the run's settings specify (Central, hospitals, 1E-06, Rdp).", Sentence(Privacy with { Delta = 1e-6 }));
-        Assert.EndsWith("; the run's settings allow 0.1.", Sentence(Privacy with { EpsilonMax = 0.1 }));
+        Assert.EndsWith(", but the run's settings allow at most 0.1.", Sentence(Privacy with { EpsilonMax = 0.1 }));
         Assert.Contains("the run's settings require 0 and 0.", Sentence(null));
 
         string Sentence(ClientPrivacy? settings) => CheckAgainst(settings).Findings[0].Sentence;
@@ -145,7 +145,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         var masks = new SecAggOptions { DropoutRate = 0.2, CorruptionRate = 0.1 };
 
         Assert.Equal(
-            "damage: run run: round 1: 2 sites added their shares of the noise; the noise level used for privacy accounting requires 3 or more sites.",
+            "damage: run run: round 1: only 2 sites added their shares of the noise, but the recorded privacy cost assumes noise from 3 or more sites.",
             Assert.Single(CheckAgainst(Privacy with { Mechanism = PrivacyMechanism.Distributed }, masks).Findings).ToString());
     }
 
@@ -186,7 +186,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
 
         AuditReport report = StoreAudit.Check(_ground.Store);
 
-        Assert.Equal("warning: run run: the run's receipts were signed within one process, using temporary keys that no longer exist: the signatures were not checked.", Assert.Single(report.Findings).ToString());
+        Assert.Equal("warning: run run: the signatures on the run's receipts were not checked, because the run took place in a single process and used temporary keys that no longer exist.", Assert.Single(report.Findings).ToString());
         Assert.True(report.IsSound);
     }
 

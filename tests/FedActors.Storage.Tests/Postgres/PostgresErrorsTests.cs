@@ -24,7 +24,7 @@ public sealed class PostgresErrorsTests : IDisposable
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => StoreFactory.Open(Own() with { Password = "s3cret" }));
 
         Assert.StartsWith($"{Own()}: opening the store failed: password authentication failed", error.Message);
-        Assert.EndsWith("Check the user, and the password in PGPASSWORD, PGPASSFILE or the address.", error.Message);
+        Assert.EndsWith("Check the user name and the password, which is read from PGPASSWORD, PGPASSFILE or the store address.", error.Message);
         Assert.DoesNotContain("s3cret", error.ToString());
     }
 
@@ -108,8 +108,8 @@ public sealed class PostgresErrorsTests : IDisposable
         {
             MalformedInputException error = Assert.Throws<MalformedInputException>(() => StoreFactory.Open(Own() with { User = role, Password = "pw" }));
 
-            Assert.Contains($"the user lacks privileges on store, lease, terms, sites, lives, runs, privacy_draws, receipts, certificates, centre_reports, blobs, blob_chunks. Run: grant select, insert, update, delete "
-                + $"on all tables in schema {_ground.Schema.Schema} to this user.", error.Message);
+            Assert.Contains($"the database user lacks privileges on store, lease, terms, sites, lives, runs, privacy_draws, receipts, certificates, centre_reports, blobs, blob_chunks. Grant this user select, insert, update, delete "
+                + $"on all tables in schema {_ground.Schema.Schema}.", error.Message);
         }
         finally
         {
@@ -201,7 +201,7 @@ public sealed class PostgresErrorsTests : IDisposable
         var refused = new NpgsqlException("Exception while performing SSL handshake", new System.Security.Authentication.AuthenticationException("The remote certificate was rejected."));
 
         Assert.Contains(
-            "The database's certificate was rejected (The remote certificate was rejected). Set PGSSLROOTCERT to its root certificate",
+            "The database's certificate was rejected (The remote certificate was rejected). Set PGSSLROOTCERT to the root certificate file",
             PostgresErrors.Of(refused, "postgres://db", "opening the store").Message);
     }
 

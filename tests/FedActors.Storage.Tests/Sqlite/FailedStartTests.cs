@@ -71,7 +71,7 @@ public sealed class FailedStartTests : IDisposable
 
         File.Delete(_ground["federation.db-wal"]);
 
-        Assert.Contains("the database's log is missing", Assert.Throws<MalformedInputException>(() => _ground.Open(Own)).Message);
+        Assert.Contains("the SQLite write-ahead log is missing", Assert.Throws<MalformedInputException>(() => _ground.Open(Own)).Message);
     }
 
     [Fact]

@@ -127,7 +127,7 @@ public sealed class SqliteStoreTests : IDisposable
 
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => StoreFactory.Open(copy));
 
-        Assert.Contains("the database's log is missing although the last process", error.Message);
+        Assert.Contains("the SQLite write-ahead log is missing, so committed rounds may be lost: the last process", error.Message);
         Assert.Contains($"To continue without those rounds, delete {Path.Combine(copy.Directory, "open")}.", error.Message);
     }
 
