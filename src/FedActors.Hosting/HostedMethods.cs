@@ -9,7 +9,7 @@ namespace FedActors.Hosting;
 /// </summary>
 internal static class HostedMethods
 {
-    /// <exception cref="MalformedInputException">Two methods have the same kind.</exception>
+    /// <exception cref="MalformedInputException">Two analysis methods are registered for one analysis.kind.</exception>
     public static FederationOptions AddTo(FederationOptions options, IServiceProvider program)
     {
         IEnumerable<IAnalysisMethod> methods = program.GetServices<IAnalysisMethod>();

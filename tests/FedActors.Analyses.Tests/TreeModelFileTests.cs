@@ -45,7 +45,7 @@ public sealed class TreeModelFileTests
     [InlineData("nodes.value", 1, float.NaN, "non-finite")]
     [InlineData("nodes.feature", 0, 3, "the feature of a node is 3")]
     [InlineData("nodes.feature", 1, 0, "a split without children")]
-    [InlineData("nodes.feature", 0, 0, "the number of levels of a node is 2")]
+    [InlineData("nodes.feature", 0, 0, "the number of categories in a split is 2")]
     [InlineData("nodes.right_level_count", 0, 1, "more values than the splits use")]
     [InlineData("nodes.missing_left", 0, 0.5f, "direction of missing values")]
     [InlineData("nodes.cover", 2, 0, "cover is not positive")]

@@ -56,10 +56,10 @@ public sealed class SiteStudyClusterTests
         }
 
         study.Start(Small, 0, 1, 2);
-        Assert.Contains("reveals the masked contribution of node-3", study.End(), StringComparison.Ordinal);
+        Assert.Contains("reveals the contribution of node-3", study.End(), StringComparison.Ordinal);
         study.Start(Small, 1, 2, 3);
         Assert.Equal(3 * PatientTables.Rows, Analysed(study.Result()));
-        Assert.Contains("masked contribution of node-0; this site allows that", nodes[3].Await("sites-changed").Sentence,
+        Assert.Contains("reveals the contribution of node-0; this site allows that", nodes[3].Await("sites-changed").Sentence,
             StringComparison.Ordinal);
 
         study.Start(Large, 0, 1, 2, 3);

@@ -55,7 +55,7 @@ public sealed class FilesAsPeopleSaveThemTests
             HoconDocument.ParseText("a=1,05=2\nb=[0,5,10]\nc=[\"75\",01,02]").ToCanonicalJson().Length);
 
     [Theory]
-    [InlineData("a = 1\nname =\nmodel.kind = x", "t:2:1: name: found no value after the setting's name; write one")]
+    [InlineData("a = 1\nname =\nmodel.kind = x", "t:2:1: name: found no value after the setting's name; add a value")]
     [InlineData("name = # later\nrun { rounds = 1 }", "t:1:1: name: found no value")]
     [InlineData("name =\ninclude \"x\"", "t:1:1: name: found no value")]
     [InlineData("name =\nsteps += 1", "t:1:1: name: found no value")]

@@ -149,7 +149,7 @@ public sealed class HostileTextTests
     [Theory]
     [InlineData("${x}${x}${x}${x}${x}${x}${x}${x}${x}${x}", "characters")]
     [InlineData("[${x},${x},${x},${x},${x},${x},${x},${x},${x},${x}]", "expands to more than")]
-    [InlineData("{a=${x},b=${x},c=${x},d=${x},e=${x},f=${x},g=${x},h=${x}}", "steps to resolve")]
+    [InlineData("{a=${x},b=${x},c=${x},d=${x},e=${x},f=${x},g=${x},h=${x}}", "steps; use fewer substitutions")]
     [InlineData("${x} ${x} ${x} ${x} ${x} ${x} ${x} ${x} ${x} ${x} ${x} [1]", "more than")]
     public void Text_that_multiplies_itself_is_bounded(string template, string refused)
     {

@@ -94,7 +94,7 @@ internal sealed class TreeTensors
         int feature = Integer(_nodes[0][at], -1, _features.Count - 1, "the feature of a node");
         int known = feature < 0 ? 0 : _features[feature].Levels?.Count ?? 0;
         int listed = Integer(
-            _nodes[3][at], Math.Min(1, known), Math.Min(known, _levels.Length - _nextLevel), "the number of levels of a node");
+            _nodes[3][at], Math.Min(1, known), Math.Min(known, _levels.Length - _nextLevel), "the number of categories in a split");
         return new TreeNode(feature, _nodes[1][at], feature < 0 ? -1 : left)
         {
             MissingGoesLeft = Integer(_nodes[2][at], 0, 1, "the direction of missing values") == 1,

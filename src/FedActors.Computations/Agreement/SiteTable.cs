@@ -14,7 +14,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>The channels, height and width of the site's images; null for a table.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
-    /// <summary>For regression, the magnitude of the label, as in <see cref="SiteColumn.Magnitude"/>.</summary>
+    /// <summary>For regression, the base-2 exponent of the label's scale, as in <see cref="SiteColumn.Magnitude"/>.</summary>
     public int Magnitude { get; init; }
 
     /// <summary>The base-2 logarithm of the number of rows, rounded up.</summary>

@@ -57,8 +57,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     }
 
     /// <summary>
-    /// Called once a new task's model has been stored. That model becomes the result of the region's open round, unless the
-    /// parent run has continued without this region.
+    /// Called after the global model of the parent run's new task has been stored. The region's open round ends with that
+    /// model, unless the parent run has continued without this region.
     /// </summary>
     private void OnModelStored(Instant now, RoundInput.ModelTaken taken)
     {

@@ -9,7 +9,8 @@ namespace FedActors.Data.Partitions;
 /// standardised key and e is standard normal. Flower uses r z + (1 - r) e, whose correlation with z is not r.
 /// </remarks>
 /// <param name="correlation">
-/// The correlation r, in [0, 1], between the key and the site order. 0 is IID; 1 gives non-overlapping ranges.
+/// The correlation r, in [0, 1], between the key column and the score by which examples are sorted into sites. 0 gives IID
+/// sites; 1 gives each site its own range of key values.
 /// </param>
 internal sealed class ContinuousPartitioner(double correlation) : IPartitioner
 {

@@ -260,7 +260,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         {
             throw new HoconException(
                 at, KeyPath.Show(_finishing),
-                $"found a configuration that takes more than {StepsMax} steps to resolve; use fewer substitutions.");
+                $"resolving the configuration takes more than {StepsMax} steps; use fewer substitutions.");
         }
     }
 

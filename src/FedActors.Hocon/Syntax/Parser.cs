@@ -175,14 +175,14 @@ internal sealed class Parser
             || value is ConcatenationNode { Pieces: var pieces } && pieces.Any(piece => piece.Node is ObjectNode));
         return value is not null && !isSetting ? value : throw new HoconException(
             keyOrigin, Place().ToString(), "found no value after the setting's name; "
-            + "write one, such as 10, \"text\", [1, 2] or { name = value }, or remove the setting.");
+            + "add a value, such as 10, \"text\", [1, 2] or { name = value }, or remove the setting.");
     }
 
     private Node ParseValue()
     {
         if (!_token.StartsValue)
         {
-            var fix = _token.Kind == TokenKind.Separator ? "remove the extra '=' or ':'" : "write one, such as 10, \"text\", [1, 2] or { name = value }";
+            var fix = _token.Kind == TokenKind.Separator ? "remove the extra '=' or ':'" : "add a value, such as 10, \"text\", [1, 2] or { name = value }";
             throw Error($"found {_token.Shown} where a value is expected; {fix}.");
         }
 

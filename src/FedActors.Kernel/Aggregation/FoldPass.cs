@@ -11,8 +11,8 @@ internal sealed unsafe class FoldPass
     // is added.
     private const int ChunkLength = 2048;
 
-    // Several partitions per thread keep one delayed thread from stalling the others. Measured on two threads, 16 partitions
-    // per thread reach 95% of the throughput of a plain copy-and-add loop, and 4 partitions reach 86% to 96%.
+    // Several partitions per thread keep one delayed thread from stalling the others. With only 4, the throughput varies by
+    // about a tenth from run to run.
     private const int PartsPerThread = 16;
 
     private readonly Memory<long> _ring;

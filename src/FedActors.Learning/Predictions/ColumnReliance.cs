@@ -20,8 +20,8 @@ internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)>
     private const int RowsMax = 512, RowsMin = 32;
 
     /// <summary>
-    /// Measures the dependence on each column. Returns null if the model has no columns, is too large, has diverged, or makes
-    /// the same prediction for all rows.
+    /// Measures each column's feature importance. Returns null if the model has no columns, is too large, has diverged, or
+    /// makes the same prediction for all rows.
     /// </summary>
     public static ColumnReliance? Of(TrainedModel model)
     {

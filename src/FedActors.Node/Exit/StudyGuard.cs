@@ -66,7 +66,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
             return;
         }
 
-        string danger = $"comparing this run with run {earlier.Run} reveals the masked contribution of "
+        string danger = $"despite secure aggregation, comparing this run with run {earlier.Run} reveals the contribution of "
             + string.Join(" and ", entry.ExposedBeside(earlier));
         if (!MayChangeSites)
         {

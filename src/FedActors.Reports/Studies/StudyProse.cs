@@ -61,7 +61,8 @@ internal static class StudyProse
         {
             yield return ("Histograms", (study.IsMasked ? "The seed node saw the histograms summed over all sites"
                 : "The sites permitted histograms without secure aggregation, so the seed node saw each site's histograms")
-                + ". A bin can hold a single row. The sites received only splits and leaf values.");
+                + ". A bin may contain only one row, and then reveals that row's contribution. The sites received only splits and "
+                + "leaf values.");
         }
 
         if (facts.Receipts is > 0 and { } receipts)

@@ -229,7 +229,10 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     public bool IsEnough(Instant now, Func<int, bool> canHide) =>
         Done >= versions.BufferSize || (Done >= options.UploadsMin && (AreAllDone || now >= _until) && canHide(Done));
 
-    /// <summary>Returns the slots for the first sites that finished, each with the update that it must submit.</summary>
+    /// <summary>
+    /// Returns a slot for each site that fits in the buffer, in the order in which they finished training. A slot identifies the
+    /// update that its site must submit.
+    /// </summary>
     public PlannedSlot[] Cohort(Roster roster) =>
         [.. _trainees.Values.Where(trainee => trainee.Place is not null).OrderBy(trainee => trainee.Place).Take(versions.BufferSize).Select(trainee => RoundPlanner.SlotOf(roster, trainee.Client) with
         {

@@ -182,7 +182,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {
-                // The run is unknown to the parent, so this federation was not yet a region when it led the run.
+                // The parent does not know this run, so this federation ran it on its own, before becoming a region.
                 return false;
             }
             catch (Exception error) when (error is ProblemException or NoSeedException or OperationCanceledException && !cancellation.IsCancellationRequested)

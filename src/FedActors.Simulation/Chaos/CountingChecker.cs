@@ -82,7 +82,7 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
         bool isPlain = IsOwn(record, update) && update.HandedIn is null;
         Require(
             "in-its-own-round", isPlain || (most > 0 && staleness >= 0 && staleness <= most),
-            $"round {record.Round} counts an update that {update.Client} trained for round {update.TrainedFor}; an update may "
-            + $"be at most {most} rounds late");
+            $"round {record.Round} aggregates an update that {update.Client} trained for round {update.TrainedFor}; the "
+            + $"maximum staleness is {most} rounds");
     }
 }

@@ -92,7 +92,7 @@ public sealed class PolicyClientTests : IDisposable
         Assert.Empty(Tell(Commit(1, "one", "start")).OfType<ClientEffect.Report>());
         Assert.Empty(Tell(Commit(1, "one", "start")).OfType<ClientEffect.Report>());
         Sent<AggregatorMessage.TaskAccepted>(Ask(2));
-        Assert.Contains("but the record of round 1 was", Assert.Single(Tell(Commit(2, "two", "other")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
+        Assert.Contains("but the record of round 1 has the hash", Assert.Single(Tell(Commit(2, "two", "other")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
 
         // After a restart, the client also refuses a later round that builds on the same chain.
         _machine = Machine(null);
