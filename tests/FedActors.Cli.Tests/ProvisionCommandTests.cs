@@ -57,7 +57,7 @@ public sealed class ProvisionCommandTests : IDisposable
         _directory.Configuration(2);
         File.WriteAllText(_directory["more.conf"], "include \"try.conf\"\nrun.rounds = 7");
         Done("issue --ca ca --role seed --name seed-1 --host localhost --host ::1 --store postgres://fed@db/fed --listen [::1]:7444 --advertise https://[::1]:7444 --run try.conf --to kits/seed-1");
-        Assert.Contains("Move it and those files together with the kit", CliProcess.Run(_directory.Path, ["provision", .. "issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --run more.conf --to kits/hospital-a".Split(' ')]).Errors, StringComparison.Ordinal);
+        Assert.Contains("When you move the kit, also move the run file", CliProcess.Run(_directory.Path, ["provision", .. "issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --run more.conf --to kits/hospital-a".Split(' ')]).Errors, StringComparison.Ordinal);
         Assert.DoesNotContain(_directory.Path, File.ReadAllText(_directory["kits/seed-1/seed.conf"]) + File.ReadAllText(_directory["kits/hospital-a/node.conf"]), StringComparison.Ordinal);
         Directory.Move(_directory["kits/seed-1"], _directory["carried"]);
         File.Delete(_directory["try.conf"]);

@@ -15,7 +15,7 @@ internal static class KitCommands
 
     public static Command BuildIssue()
     {
-        Option<string> role = Options.Required("--role", "ROLE", "The member's role: node, seed or operator.");
+        Option<string> role = Options.Required("--role", "ROLE", "The member's role (node, seed or operator).");
         role.CompletionSources.Add("node", "seed", "operator");
         Option<string> name = Options.Required("--name", "NAME", "The member's name: a-z, 0-9 and hyphen, at most 63 characters.");
         Option<string> to = Options.Required("--to", "DIR", "The kit directory: either a new directory, or the one in which "

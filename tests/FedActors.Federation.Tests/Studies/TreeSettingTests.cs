@@ -43,7 +43,7 @@ public sealed class TreeSettingTests
     [InlineData("run.best-by = loss, data.test-share = 0", "run.best-by", "no test rows")]
     [InlineData("run.rounds = 0", "run.rounds", "fedactors predict")]
     [InlineData("data.source = blobs, data.label = null", "data.source", "trees need a table")]
-    [InlineData("analysis.kind = describe", "analysis", "either")]
+    [InlineData("analysis.kind = describe", "analysis", "cannot both")]
     [InlineData("model.kind = softmax, analysis.kind = trees", "analysis.kind", "model.kind = trees")]
     public void A_setting_that_trees_cannot_honour_is_refused_with_the_reason(string setting, string path, string reason)
     {

@@ -136,7 +136,8 @@ public sealed class ManagedTrainerTests
         ExampleSet examples = ExampleSet.Classification([1, 2, 3, float.NaN, 5, 6], 3, [0, 1], 2);
         var local = new LocalTraining { GradientOnly = gradientOnly };
         TrainingFixtures.Train(spec, examples, local, spec.Initialise(1).Values, out TrainingOutcome outcome);
-        Assert.Contains("the loss is NaN", Assert.IsType<TrainingOutcome.Failed>(outcome).Reason);
+        string expected = gradientOnly ? "the loss of the received model is NaN" : "the loss is NaN";
+        Assert.Contains(expected, Assert.IsType<TrainingOutcome.Failed>(outcome).Reason);
     }
 
     [Fact]

@@ -94,7 +94,7 @@ public sealed class SimulatedClusterTests
         RunEvent.SlotEnded refused = Assert.Single(Ended(events, SlotOutcome.Refused));
         Assert.Equal(2, refused.Client.Value);
         Assert.Contains("102000", refused.Detail);
-        Assert.Contains("announced 102", refused.Detail);
+        Assert.Contains("1 to 102, the number that the site announced", refused.Detail);
         Assert.All(TestWorld.Committed(events).SelectMany(record => record.Accepted), update => Assert.True(update.Examples < 103));
     }
 
