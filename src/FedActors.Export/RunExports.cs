@@ -179,8 +179,8 @@ internal sealed class RunExports : IDisposable
             Judge(trees.Training.Kept, metrics);
         }
 
-        RunOutcome outcome = end.Reason == RunEndReason.Failed ? RunOutcome.Failed
-            : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done;
+        ExportOutcome outcome = end.Reason == RunEndReason.Failed ? ExportOutcome.Failed
+            : end.Reason == RunEndReason.Stopped ? ExportOutcome.Stopped : ExportOutcome.Done;
         End(outcome, $"{trees?.Model ?? end.Model}");
     }
 
@@ -191,7 +191,7 @@ internal sealed class RunExports : IDisposable
     /// <param name="model">
     /// The digest of the last model. If the run tracks its best model, receivers get the best model's digest instead.
     /// </param>
-    public void End(RunOutcome outcome, string model)
+    public void End(ExportOutcome outcome, string model)
     {
         lock (_gate)
         {

@@ -24,7 +24,7 @@ public sealed class ReceiverQueueTests
             run.Tell(exports, Rounds - 1);
             exports.Judge(Rounds, new ModelMetrics { Examples = 10, Auc = 0.75 });
             exports.Hear("trial", new ClientId(4), new CentreReport(Rounds, 0.5, 1, null, null));
-            exports.End(RunOutcome.Done, "model");
+            exports.End(ExportOutcome.Done, "model");
             receiver.GoOn.Set();
             Assert.True(receiver.Ended.Wait(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken));
         }
@@ -46,7 +46,7 @@ public sealed class ReceiverQueueTests
         {
             exports.Begin(run.Exported(hasJournal: false));
             run.Tell(exports, 3_000);
-            exports.End(RunOutcome.Done, "model");
+            exports.End(ExportOutcome.Done, "model");
         }
 
         Assert.True(receiver.Ended.IsSet);

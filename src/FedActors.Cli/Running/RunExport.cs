@@ -25,7 +25,7 @@ internal sealed class RunExport(ExportOptions options, Action<string> say) : IDi
         }
         finally
         {
-            _exports.End(summary?.EndReason switch { null or "failed" or "stepped-down" => RunOutcome.Failed, "stopped" => RunOutcome.Stopped, _ => RunOutcome.Done }, summary?.ModelDigest ?? "");
+            _exports.End(summary?.EndReason switch { null or "failed" or "stepped-down" => ExportOutcome.Failed, "stopped" => ExportOutcome.Stopped, _ => ExportOutcome.Done }, summary?.ModelDigest ?? "");
         }
     }
 

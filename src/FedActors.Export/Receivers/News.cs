@@ -16,5 +16,5 @@ internal abstract record News(ExportedRun Run)
 
     /// <summary>The run has ended.</summary>
     /// <param name="Model">The digest of the final model.</param>
-    public sealed record Ended(ExportedRun Run, RunOutcome Outcome, string Model, DateTimeOffset At) : News(Run);
+    public sealed record Ended(ExportedRun Run, ExportOutcome Outcome, string Model, DateTimeOffset At) : News(Run);
 }

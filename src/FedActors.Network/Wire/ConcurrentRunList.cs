@@ -2,4 +2,12 @@ namespace FedActors.Network.Wire;
 
 /// <summary>The concurrent runs that sites can take part in, oldest first.</summary>
 /// <param name="Version">Changes whenever the list changes, so that a node can wait for the next version.</param>
-internal sealed record ConcurrentRunList(int Version, IReadOnlyList<string> Runs);
+internal sealed record ConcurrentRunList(int Version, IReadOnlyList<string> Runs)
+{
+    /// <summary>
+    /// The runs that are offered but do not compute, and so do not count towards <c>node.runs-max</c>. An empty name stands for
+    /// the run at the default address. Null from seed nodes of earlier releases.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Waiting { get; init; }
+}

@@ -83,7 +83,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         catch (RunAbandonedException)
         {
             run.CloseSessions(Lane.NotYet($"this region is skipping run {run.Name}", retryMilliseconds: 500));
-            lane.Progress.Exports.End(RunOutcome.Stopped, model: "");
+            lane.Progress.Exports.End(ExportOutcome.Stopped, model: "");
             throw;
         }
     }

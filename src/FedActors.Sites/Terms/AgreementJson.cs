@@ -5,7 +5,7 @@ namespace FedActors.Sites.Terms;
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>),
         typeof(Kebab<ReceiptDemand>), typeof(Kebab<PrivacyUnit>), typeof(Kebab<PrivacyMechanism>), typeof(Kebab<ExampleMechanism>), typeof(Kebab<SiteMetrics>),
-        typeof(Kebab<Acceptance>)])]
+        typeof(Kebab<Acceptance>), typeof(Kebab<DeclineCause>), typeof(Kebab<RunOutcome>)])]
 [JsonSerializable(typeof(SiteTable))]
 [JsonSerializable(typeof(SiteDecision))]
 [JsonSerializable(typeof(JudgedModel))]

@@ -58,6 +58,13 @@ internal sealed record RunBrief(string Run, RunStage Stage)
 
     /// <summary>Whether <see cref="Detail"/> describes an error that must be fixed before training can start.</summary>
     public bool IsRefused { get; init; }
+
+    /// <summary>For <see cref="RunStage.Ended"/>: how the run ended; null from seed nodes of earlier releases.</summary>
+    public RunOutcome? Outcome { get; init; }
+
+    /// <summary>For <see cref="RunStage.Ended"/>: whether no run has ended, because the federation has had none yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsIdle { get; init; }
 }
 
 /// <summary>A region's identity within the parent run's study. The region's sites answer under the region's name.</summary>

@@ -14,6 +14,9 @@ internal sealed record SiteDecision
     /// </summary>
     public string? Flaw { get; init; }
 
+    /// <summary>Why the site declines; null in other messages, and from nodes of earlier releases.</summary>
+    public DeclineCause? Cause { get; init; }
+
     /// <summary>
     /// Whether the site's script loads its own data. Such a site sends only this field instead of a table description.
     /// </summary>
@@ -24,16 +27,4 @@ internal sealed record SiteDecision
     /// sends only this field.
     /// </summary>
     public int? Threshold { get; init; }
-}
-
-/// <summary>The state of a site's decision on a run.</summary>
-internal enum Acceptance
-{
-    /// <summary>The site is reading the run's description or its own data.</summary>
-    Considering,
-
-    /// <summary>The run is awaiting manual approval at the site.</summary>
-    Waiting,
-    Accepted,
-    Declined,
 }

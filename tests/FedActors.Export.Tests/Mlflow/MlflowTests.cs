@@ -35,7 +35,7 @@ public sealed class MlflowTests
         {
             exports.Begin(run.Exported());
             run.Tell(exports, 2);
-            exports.End(RunOutcome.Done, "digest");
+            exports.End(ExportOutcome.Done, "digest");
         }
 
         Assert.Equal("FINISHED", server.Runs.Single().Status);
@@ -52,7 +52,7 @@ public sealed class MlflowTests
             exports.Begin(run.Exported());
             run.Tell(exports, 3);
             exports.Judge(2, new ModelMetrics { Examples = 40, Accuracy = 0.5 });
-            exports.End(RunOutcome.Done, "digest");
+            exports.End(ExportOutcome.Done, "digest");
             exports.Judge(2, new ModelMetrics { Examples = 90, Accuracy = 0.75 });
         }
 
@@ -86,7 +86,7 @@ public sealed class MlflowTests
     {
         using var server = new MlflowMock();
         var run = new ToldRun();
-        Export(server, run, 3, Of(server), RunOutcome.Stopped);
+        Export(server, run, 3, Of(server), ExportOutcome.Stopped);
         Assert.Equal("KILLED", server.Runs.Single().Status);
         run.Commit();
         Export(server, run, 2, Of(server, ("MLFLOW_TRACKING_TOKEN", "token")));
@@ -115,7 +115,7 @@ public sealed class MlflowTests
         Assert.True(SpinWait.SpinUntil(() => exports.Alarms.Any(), TimeSpan.FromSeconds(20)));
         using var server = new MlflowMock(port);
         run.Tell(exports, 1);
-        exports.End(RunOutcome.Done, "digest");
+        exports.End(ExportOutcome.Done, "digest");
         Assert.True(SpinWait.SpinUntil(() => server.Ends > 0, TimeSpan.FromSeconds(60)));
         Assert.Equal([1, 2, 3, 4, 5, 6], server.Runs.Single().StepsOf("accuracy"));
         Assert.Contains($"http://127.0.0.1:{port}", Assert.Single(said), StringComparison.Ordinal);
@@ -152,7 +152,7 @@ public sealed class MlflowTests
         Func<string, string?> others = Of(server, ("MLFLOW_EXPERIMENT_ID", id), ("MLFLOW_EXPERIMENT_NAME", name));
         using RunExports exports = RunExports.Of(new ExportOptions(), variable => variable == "MLFLOW_TRACKING_URI" ? server.Address + path : others(variable), _ => { });
         exports.Begin(new ToldRun().Exported());
-        exports.End(RunOutcome.Done, "digest");
+        exports.End(ExportOutcome.Done, "digest");
         Assert.True(SpinWait.SpinUntil(() => exports.Alarms.Any(), TimeSpan.FromSeconds(60)));
         Assert.Contains(words, exports.Alarms.Single(), StringComparison.Ordinal);
         Assert.Empty(server.Runs);
@@ -173,10 +173,10 @@ public sealed class MlflowTests
         }
 
         first.Tell(exports, 1);
-        exports.End(RunOutcome.Done, "digest");
+        exports.End(ExportOutcome.Done, "digest");
         exports.Begin(second.Exported());
         second.Tell(exports, 2);
-        exports.End(RunOutcome.Done, "digest");
+        exports.End(ExportOutcome.Done, "digest");
         Assert.True(SpinWait.SpinUntil(() => server.Ends > 0, TimeSpan.FromSeconds(60)));
         Assert.Equal([1, 2], server.Runs[1].StepsOf("loss"));
     }
@@ -184,7 +184,7 @@ public sealed class MlflowTests
     private static Func<string, string?> Of(MlflowMock server, params (string Name, string Value)[] more) =>
         name => name == "MLFLOW_TRACKING_URI" ? server.Address : more.FirstOrDefault(variable => variable.Name == name).Value;
 
-    private static void Export(MlflowMock server, ToldRun run, int rounds, Func<string, string?> environment, RunOutcome outcome = RunOutcome.Done)
+    private static void Export(MlflowMock server, ToldRun run, int rounds, Func<string, string?> environment, ExportOutcome outcome = ExportOutcome.Done)
     {
         using RunExports exports = RunExports.Of(new ExportOptions(), environment, trouble => Assert.Fail(trouble));
         exports.Begin(run.Exported());

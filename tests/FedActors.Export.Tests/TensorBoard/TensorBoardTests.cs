@@ -80,7 +80,7 @@ public sealed class TensorBoardTests
         using RunExports exports = RunExports.Of(new ExportOptions { TensorBoard = directory }, _ => null, trouble => Assert.Fail(trouble));
         exports.Begin(run.Exported());
         run.Tell(exports, rounds);
-        exports.End(RunOutcome.Done, "model");
+        exports.End(ExportOutcome.Done, "model");
     }
 
     private static IEnumerable<int> RoundsOf(string folder, string name) =>

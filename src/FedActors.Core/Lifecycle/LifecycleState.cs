@@ -1,0 +1,98 @@
+namespace FedActors.Core.Lifecycle;
+
+/// <summary>The state of a run. The names of the types and their members are part of the stored format.</summary>
+[JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]
+[JsonDerivedType(typeof(Queued), "queued")]
+[JsonDerivedType(typeof(Waiting), "waiting")]
+[JsonDerivedType(typeof(Running), "running")]
+[JsonDerivedType(typeof(Paused), "paused")]
+[JsonDerivedType(typeof(Ended), "ended")]
+internal abstract record LifecycleState
+{
+    private LifecycleState()
+    {
+    }
+
+    /// <summary>The run needs only a place, which other runs are using to compute.</summary>
+    public sealed record Queued : LifecycleState;
+
+    /// <summary>The run cannot proceed until somebody acts. It holds no place.</summary>
+    /// <param name="Parties">The sites, or for <see cref="WaitReason.PrivacyBudget"/> the run, that it waits for.</param>
+    public sealed record Waiting(WaitReason For, IReadOnlyList<string> Parties) : LifecycleState
+    {
+        public bool Equals(Waiting? other) => For == other?.For && Parties.SequenceEqual(other.Parties);
+
+        public override int GetHashCode() => HashCode.Combine(For, Parties.Count);
+    }
+
+    public sealed record Running(RunStep Step) : LifecycleState;
+
+    public sealed record Paused : LifecycleState;
+
+    /// <param name="Reason">The reason as the rounds report it. Declined and expired runs count as failed there.</param>
+    public sealed record Ended(RunOutcome Outcome, RunEndReason Reason) : LifecycleState
+    {
+        /// <summary>The step's own description of the end, if a step ended the run.</summary>
+        public string? Detail { get; init; }
+
+        /// <summary>The sites whose loss ended the run.</summary>
+        public IReadOnlyList<SiteVerdict>? Lost { get; init; }
+
+        /// <summary>The number of sites that could still take part when the run lost its sites or expired.</summary>
+        public int? SitesLeft { get; init; }
+
+        /// <summary>The wait that lasted longer than <c>run.wait-max</c>.</summary>
+        public Waiting? Wait { get; init; }
+
+        /// <summary>Whether the run was stopped because another run took its place in the seed node's settings.</summary>
+        public bool IsReplaced { get; init; }
+
+        [JsonIgnore]
+        public bool IsResumable => Outcome is RunOutcome.Declined or RunOutcome.Failed or RunOutcome.Expired;
+
+        public static Ended Of(RunEndReason reason, string? detail = null) => new(
+            reason switch
+            {
+                RunEndReason.Failed => RunOutcome.Failed,
+                RunEndReason.Stopped => RunOutcome.Stopped,
+                _ => RunOutcome.Finished,
+            },
+            reason)
+        { Detail = detail };
+    }
+}
+
+internal enum RunOutcome
+{
+    /// <summary>The run completed its rounds, reached its target or used up its budget.</summary>
+    Finished,
+    Stopped,
+
+    /// <summary>Sites that the run needs have refused it.</summary>
+    Declined,
+    Failed,
+
+    /// <summary>The run waited for longer than <c>run.wait-max</c>.</summary>
+    Expired,
+}
+
+internal enum WaitReason
+{
+    /// <summary>Sites that are disconnected, busy or not ready.</summary>
+    Sites,
+
+    /// <summary>The people who approve runs at these sites.</summary>
+    Approval,
+
+    /// <summary>Further sites: the run needs more than the federation has.</summary>
+    Newcomers,
+
+    /// <summary>Sites whose tables contradict each other.</summary>
+    Tables,
+
+    /// <summary>An operator, who must state how many sites take part.</summary>
+    Operator,
+
+    /// <summary>Another run that spends the same privacy budget.</summary>
+    PrivacyBudget,
+}

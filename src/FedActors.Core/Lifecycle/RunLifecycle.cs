@@ -1,0 +1,273 @@
+namespace FedActors.Core.Lifecycle;
+
+/// <summary>
+/// The pure state machine for the life of one run: it sequences the steps, notices whom the run waits for, and decides its
+/// outcome. After every input, the <see cref="RunScheduler"/> calls <see cref="Review"/> and then <see cref="Proceed"/>.
+/// </summary>
+internal sealed class RunLifecycle
+{
+    /// <summary>How long a run keeps its place for disconnected sites. Nodes reconnect within this time after a failover.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long a run keeps its place for sites that are connected but not ready.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long the first round waits for sites that have accepted the run but are not needed for its quorum.</summary>
+    public static readonly TimeSpan PreparationMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>How often a crashed aggregator is restarted without committing a round, before the run fails.</summary>
+    public const int RestartsMax = 5;
+
+    // A run that has lost its sites waits this long for the other answers, so that its outcome names every refusal.
+    private static readonly TimeSpan AnswersMax = TimeSpan.FromSeconds(1);
+
+    private readonly RunSites _sites;
+    private RunRecord _stored;
+    private RunWish _wish;
+    private int _step;
+    private bool _isInterrupted, _isAnnounced, _isClosing, _isStepUnderWay;
+    private Instant _stepBegan;
+    private Instant? _stalledAt, _enoughAt, _lostAt;
+    private (int Count, int Committed, Instant At) _crashes;
+    private LifecycleState.Ended? _end;
+    private LifecycleEffect.Steer? _steered;
+
+    public RunLifecycle(SubmittedRun run, Instant now)
+    {
+        (Order, Record, Plan, _wish) = run;
+        (_stored, _sites, _end, HasRounds) = (Record, new RunSites(Plan), Record.End, Plan.HasRounds);
+        _stalledAt = Record.State is LifecycleState.Waiting ? Record.Since : now;
+    }
+
+    public long Order { get; }
+
+    public RunRecord Record { get; private set; }
+
+    public RunPlan Plan { get; }
+
+    public string Name => Record.Name;
+
+    /// <summary>Whether this leader has offered the run to the sites.</summary>
+    public bool IsOpen { get; private set; }
+
+    public bool IsInStep { get; private set; }
+
+    /// <summary>Whether the run's own rounds have begun, so that it may have spent privacy budget.</summary>
+    public bool HasRounds { get; private set; }
+
+    /// <summary>Whom the run waits for; null if it can proceed.</summary>
+    public LifecycleState.Waiting? Wait { get; private set; }
+
+    public bool IsEnding => _end is not null;
+
+    public bool IsPaused => _wish == RunWish.Pause;
+
+    /// <summary>Whether the run would compute if it had a place. An ending run keeps its place until it is closed.</summary>
+    public bool WantsPlace => IsEnding ? _steered is { HoldsPlace: true } : Wait is null && !IsPaused;
+
+    private RunStep Step => Plan.Steps[_step];
+
+    public void Take(Instant now, LifecycleInput.OfRun input)
+    {
+        switch (input)
+        {
+            case LifecycleInput.CommandGiven command:
+                (_wish, _sites.Quorum) = (_wish == RunWish.Stop ? _wish : command.Wish, command.SitesMin);
+                break;
+            case LifecycleInput.SiteDecided { Verdict: var verdict } when !_isClosing:
+                _sites.Hear(verdict);
+                NoteExclusion(verdict);
+                break;
+            case LifecycleInput.Redescribed:
+                _sites.ForgetVerdicts();
+                break;
+            case LifecycleInput.Stalled stalled when IsInStep:
+                (_sites.Need, _stalledAt) = (stalled.Need, _stalledAt ?? now);
+                break;
+            case LifecycleInput.Progressed when IsInStep:
+                (_sites.Need, _stalledAt, _enoughAt, _isStepUnderWay) = (null, null, null, true);
+                HasRounds |= Step is RunStep.Train or RunStep.Compute;
+                break;
+            case LifecycleInput.StepEnded ended when IsInStep:
+                OnStepEnded(now, ended.End);
+                break;
+            case LifecycleInput.StepCrashed crashed when IsInStep:
+                _crashes = (crashed.Committed == _crashes.Committed ? _crashes.Count + 1 : 1, crashed.Committed, now);
+                _isInterrupted = true;
+                OnStepEnded(now, _crashes.Count > RestartsMax ? LifecycleState.Ended.Of(RunEndReason.Failed, crashed.Detail) : null);
+                break;
+        }
+    }
+
+    /// <summary>Determines whether the run must end or wait, whatever the other runs do.</summary>
+    public void Review(LifecycleClock clock, SiteRoster roster)
+    {
+        (_sites.Roster, Wait) = (roster, null);
+        _end ??= _wish == RunWish.Stop ? LifecycleState.Ended.Of(RunEndReason.Stopped) : null;
+        if (IsEnding || IsPaused || _stalledAt is not { } stalledAt)
+        {
+            return;
+        }
+
+        _enoughAt = _sites.AreEnough ? _enoughAt ?? clock.Now : null;
+        Wait = WaitOf(clock, stalledAt);
+
+        // A step that has not stalled may need no site, because its work is already stored.
+        LifecycleState.Ended? loss = Plan.FollowsParent || (HasRounds && _sites.Need is null) ? null
+            : _sites.Loss(expectsNewcomers: !HasRounds && Record.SitesAtSubmission < _sites.Min);
+        _lostAt = loss is null ? null : _lostAt ?? clock.Now;
+        if (_lostAt is { } lostAt)
+        {
+            _end = !IsOpen || _sites.HaveAnswered || clock.HasPassed(lostAt, AnswersMax) ? loss : null;
+        }
+        else if (Record.State is LifecycleState.Waiting wait && (Wait is not null || wait.For == WaitReason.PrivacyBudget)
+            && Plan.WaitMax is { } limit && clock.HasPassed(stalledAt, limit))
+        {
+            _end = new(RunOutcome.Expired, RunEndReason.Failed) { Wait = wait, SitesLeft = _sites.Available };
+        }
+    }
+
+    /// <summary>Moves the run on as far as the scheduler allows.</summary>
+    public void Proceed(LifecycleClock clock, Grant grant, List<LifecycleEffect> effects)
+    {
+        // Time spent behind other runs or paused is not time spent waiting for sites.
+        if (Record.State is LifecycleState.Queued or LifecycleState.Paused && _stalledAt is not null)
+        {
+            (_stalledAt, _enoughAt) = (clock.Now, _enoughAt is null ? null : clock.Now);
+        }
+
+        bool opens = !IsOpen && !_isClosing && grant.Address != RunAddress.None;
+        Record = opens ? Record with { Address = grant.Address } : Record;
+        IsOpen |= opens;
+        Enter(clock.Now, StateUnder(grant), effects);
+        if (opens)
+        {
+            effects.Add(new LifecycleEffect.Open(Record));
+        }
+
+        if (Record.End is { } end)
+        {
+            Finish(clock.Now, end, effects);
+        }
+        else if (IsOpen)
+        {
+            Drive(clock, grant, effects);
+        }
+    }
+
+    private void OnStepEnded(Instant now, LifecycleState.Ended? end)
+    {
+        // A run that has completed its work is finished, even if it was about to be ended for another reason.
+        _end = Record.End ?? (end?.Outcome == RunOutcome.Finished ? end : _end ?? end);
+        _step += Step == RunStep.Score || !(_isInterrupted || IsEnding) ? 1 : 0;
+        Invariant.Require(IsEnding || _step < Plan.Steps.Count, "A run's last step must determine its outcome.");
+        (_sites.Need, _enoughAt) = _isInterrupted ? (_sites.Need, _enoughAt) : (null, null);
+        (IsInStep, _isInterrupted, _stalledAt) = (false, false, _stalledAt ?? now);
+    }
+
+    private void NoteExclusion(SiteVerdict verdict)
+    {
+        bool was = Record.Excluded.Contains(verdict.Site);
+        if (was ? verdict.Decision == Acceptance.Accepted && !IsEnding : verdict.Objects && verdict.Cause != DeclineCause.Busy)
+        {
+            Record = Record with { Excluded = [.. was ? Record.Excluded.Except([verdict.Site]) : Record.Excluded.Append(verdict.Site)] };
+        }
+    }
+
+    private LifecycleState.Waiting? WaitOf(LifecycleClock clock, Instant stalledAt)
+    {
+        var earlier = Record.State as LifecycleState.Waiting;
+        bool isRunning = Record.State is LifecycleState.Running;
+        if (_enoughAt is not { } enoughAt)
+        {
+            LifecycleState.Waiting wait = _sites.Wait();
+            bool mayReconnect = wait.For is WaitReason.Sites or WaitReason.Newcomers;
+            return isRunning && mayReconnect && !clock.HasPassed(stalledAt, Grace) ? null : wait;
+        }
+
+        // Sites return one by one after an outage, and a run should not begin with the first of them.
+        return !IsOpen ? (earlier is { For: not WaitReason.PrivacyBudget } && !clock.HasPassed(enoughAt, Grace) ? earlier : null)
+            : _sites.Need is not null && (isRunning || earlier is not null) && clock.HasPassed(enoughAt, Patience) ? _sites.Wait()
+            : null;
+    }
+
+    private LifecycleState StateUnder(Grant grant) =>
+        _end is { } end ? (IsInStep ? Record.State : end)
+        : IsPaused ? new LifecycleState.Paused()
+        : grant.HasPlace ? new LifecycleState.Running(Step)
+        : grant.IsBehind && !IsOpen && Record.State is LifecycleState.Queued ? Record.State
+        : Wait ?? (grant.BudgetHolder is { } holder ? new LifecycleState.Waiting(WaitReason.PrivacyBudget, [holder])
+            : (LifecycleState)new LifecycleState.Queued());
+
+    private void Enter(Instant now, LifecycleState state, List<LifecycleEffect> effects)
+    {
+        if (state != Record.State)
+        {
+            Record = Record with { State = state, Since = state is LifecycleState.Waiting ? _stalledAt ?? now : now };
+        }
+
+        if (Record != _stored)
+        {
+            effects.Add(new LifecycleEffect.Store(_stored = Record));
+        }
+    }
+
+    private void Drive(LifecycleClock clock, Grant grant, List<LifecycleEffect> effects)
+    {
+        bool mayWork = !IsEnding && grant.BudgetHolder is null;
+        bool begins = mayWork && !IsInStep
+            && (_crashes.Count == 0 || clock.HasPassed(_crashes.At, TimeSpan.FromSeconds(1 << (_crashes.Count - 1))));
+        (_stepBegan, _isStepUnderWay) = begins ? (clock.Now, false) : (_stepBegan, _isStepUnderWay);
+
+        // A waiting run's aggregator is not paused, because only the aggregator can tell when the wait is over.
+        RunWish wish = _wish == RunWish.Run && Record.State is LifecycleState.Queued ? RunWish.Pause : _wish;
+        if (new LifecycleEffect.Steer(Name, wish, grant.HasPlace, Expected(clock)) is var steer && steer != _steered)
+        {
+            effects.Add(_steered = steer);
+        }
+
+        if (begins)
+        {
+            IsInStep = true;
+            effects.Add(new LifecycleEffect.BeginStep(Name, Step));
+        }
+        else if (IsInStep && !mayWork && !_isInterrupted && _wish != RunWish.Stop)
+        {
+            _isInterrupted = true;
+            effects.Add(new LifecycleEffect.Interrupt(Name));
+        }
+    }
+
+    /// <summary>Training begins with the connected sites, so that the model does not depend on which site is fastest.</summary>
+    private int Expected(LifecycleClock clock) =>
+        HasRounds || _isStepUnderWay || Plan.FollowsParent || Step is not (RunStep.Describe or RunStep.Validate or RunStep.Train)
+        || clock.HasPassed(_stepBegan, PreparationMax)
+            ? 0
+            : _sites.Expected(countsSilent: _sites.Min == 1 && !clock.HasPassed(_stepBegan, Patience));
+
+    private void Finish(Instant now, LifecycleState.Ended end, List<LifecycleEffect> effects)
+    {
+        if (!_isAnnounced)
+        {
+            _isAnnounced = true;
+            effects.Add(new LifecycleEffect.Announce(Record));
+            if (IsOpen && !end.IsResumable && Plan.Steps[^1] == RunStep.Score)
+            {
+                (_step, IsInStep, _stepBegan) = (Plan.Steps.Count - 1, true, now);
+                effects.Add(new LifecycleEffect.BeginStep(Name, RunStep.Score));
+            }
+        }
+
+        if (!IsInStep && !_isClosing)
+        {
+            _isClosing = true;
+            effects.Add(new LifecycleEffect.Close(Record));
+        }
+    }
+}
+
+/// <summary>What the scheduler allows a run to do.</summary>
+/// <param name="IsBehind">Whether other runs use the place that this run would need.</param>
+/// <param name="Address">The address at which the run may be offered to sites, if it may.</param>
+/// <param name="BudgetHolder">The other run whose turn it is to spend this run's privacy budget, or null.</param>
+internal readonly record struct Grant(bool HasPlace, bool IsBehind, RunAddress Address, string? BudgetHolder);

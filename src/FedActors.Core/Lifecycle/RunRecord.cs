@@ -1,0 +1,96 @@
+namespace FedActors.Core.Lifecycle;
+
+/// <summary>The stored life of a run. Commands, the dashboard and exit codes are all derived from this record.</summary>
+internal sealed record RunRecord(string Name, RunKind Kind)
+{
+    /// <summary>The operator who started the run; null if it comes from a seed node's settings or a parent federation.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>The run for which this sub-run sums columns or scores, or trains a fold; null for a main run.</summary>
+    public string? Parent { get; init; }
+
+    /// <summary>Whether the run may compute beside the queued runs instead of after them.</summary>
+    public bool IsConcurrent { get; init; }
+
+    public LifecycleState State { get; init; } = new LifecycleState.Queued();
+
+    /// <summary>When the run entered its state. For a waiting run, when it last made progress.</summary>
+    public Instant Since { get; init; }
+
+    public RunAddress Address { get; init; }
+
+    /// <summary>The number of sites that the federation had at submission. A run that needs more counts on newcomers.</summary>
+    public int SitesAtSubmission { get; init; }
+
+    /// <summary>The sites that have declined the run or not approved it yet. They get neither its model nor its schema.</summary>
+    public IReadOnlyList<string> Excluded { get; init; } = [];
+
+    /// <summary>Every occasion on which the run continued after it had ended.</summary>
+    public IReadOnlyList<Reopening> Reopenings { get; init; } = [];
+
+    /// <summary>Whether the run's models and results have been deleted.</summary>
+    public bool IsDeleted { get; init; }
+
+    [JsonIgnore]
+    public LifecycleState.Ended? End => State as LifecycleState.Ended;
+
+    /// <summary>The only transition out of an ended state. Returns null if the cause does not apply to the outcome.</summary>
+    public RunRecord? Reopen(ReopenCause cause, string? by, Instant now) => End is { } end && !IsDeleted && cause switch
+    {
+        ReopenCause.Resumed => end.IsResumable,
+        ReopenCause.LimitRaised => end.Outcome == RunOutcome.Finished,
+        ReopenCause.Resubmitted => end.IsResumable || end.IsReplaced,
+        _ => true,
+    }
+        ? this with
+        {
+            State = new LifecycleState.Queued(),
+            Since = now,
+            Reopenings = [.. Reopenings.TakeLast(99), new Reopening(cause, end.Outcome, by, now)],
+        }
+        : null;
+}
+
+internal enum RunKind
+{
+    Training,
+    Analysis,
+    Trees,
+
+    // The kinds of sub-runs.
+    ColumnSums,
+    Scores,
+    Fold,
+    FoldScores,
+}
+
+/// <summary>
+/// How nodes address a run. Nodes keep a run's working files by address, so the address must survive a failover.
+/// </summary>
+internal enum RunAddress
+{
+    /// <summary>The run has not been offered to sites yet.</summary>
+    None,
+
+    /// <summary>Requests that name no run. One run has this address at a time.</summary>
+    Default,
+
+    /// <summary>Requests that name the run.</summary>
+    Named,
+}
+
+/// <param name="From">The outcome that the run had.</param>
+/// <param name="By">The operator; null if a seed node's settings or the parent federation reopened the run.</param>
+internal sealed record Reopening(ReopenCause Cause, RunOutcome From, string? By, Instant At);
+
+internal enum ReopenCause
+{
+    Resumed,
+    LimitRaised,
+
+    /// <summary>The run file in a seed node's settings was corrected before the first round, or was put back.</summary>
+    Resubmitted,
+
+    /// <summary>A region joins its parent's run again.</summary>
+    ParentContinues,
+}

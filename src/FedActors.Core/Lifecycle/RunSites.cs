@@ -1,0 +1,91 @@
+namespace FedActors.Core.Lifecycle;
+
+/// <summary>Works out from the roster and the sites' decisions whether a run has, may get, or has lost its sites.</summary>
+internal sealed class RunSites(RunPlan plan)
+{
+    private const int NamedMax = 20;
+
+    private readonly SortedDictionary<string, SiteVerdict> _verdicts = new(StringComparer.Ordinal);
+
+    public SiteRoster Roster { get; set; } = SiteRoster.Empty;
+
+    /// <summary>The plan's minimum, as changed by operators.</summary>
+    public int Quorum { get; set; } = plan.SitesMin;
+
+    /// <summary>What the current step has reported; null if it has not stalled.</summary>
+    public SiteNeed? Need { get; set; }
+
+    public int Min => Math.Max(Quorum, Need?.SitesMin ?? 0);
+
+    /// <summary>Whether the sites that are connected and do not object are enough for the run to proceed.</summary>
+    public bool AreEnough => Need?.Obstacle is null && Required.Concat(Awaited).All(IsAvailable) && Available >= Min;
+
+    public int Available => Eligible.Count(IsAvailable);
+
+    /// <summary>Whether every connected site has decided.</summary>
+    public bool HaveAnswered => Eligible.Where(Roster.Connected.Contains)
+        .All(site => VerdictOf(site) is { Decision: not Acceptance.Considering } || Ready.Contains(site));
+
+    private IReadOnlyList<string> Ready => Need?.Ready ?? [];
+
+    private IReadOnlyList<string> Required => Need is { Required: [_, ..] cohort } ? cohort : plan.Sites;
+
+    private IEnumerable<string> Awaited => (Need?.Awaited ?? []).Where(site => !IsLost(site));
+
+    private IEnumerable<string> Eligible => Required.Count > 0 ? Required : Roster.Known;
+
+    public void Hear(SiteVerdict verdict) => _verdicts[verdict.Site] = verdict;
+
+    public void ForgetVerdicts() => _verdicts.Clear();
+
+    /// <summary>Returns the number of connected sites that are about to join.</summary>
+    /// <param name="countsSilent">Whether to include sites that have not responded to the run.</param>
+    public int Expected(bool countsSilent) => Eligible.Count(site => IsAvailable(site) && (countsSilent || _verdicts.ContainsKey(site)));
+
+    /// <summary>Returns whom a stalled run waits for.</summary>
+    public LifecycleState.Waiting Wait()
+    {
+        string[] left = [.. Eligible.Where(site => !IsLost(site)).Order(StringComparer.Ordinal)];
+        string[] approving = [.. left.Where(site => VerdictOf(site)?.Decision == Acceptance.Waiting && Roster.Connected.Contains(site))];
+        string[] missing = [.. AreEnough ? left.Except(Ready) : left.Where(site => !IsAvailable(site))];
+        (WaitReason reason, IEnumerable<string> parties) = Need?.Obstacle switch
+        {
+            WaitReason.Operator => (WaitReason.Operator, []),
+            { } obstacle => (obstacle, Ready.Order(StringComparer.Ordinal)),
+            _ when approving.Length > 0 => (WaitReason.Approval, approving),
+            _ => (missing.Length > 0 ? WaitReason.Sites : WaitReason.Newcomers, missing.AsEnumerable()),
+        };
+        return new LifecycleState.Waiting(reason, [.. parties.Take(NamedMax)]);
+    }
+
+    /// <summary>Returns the end of a run that can no longer get its sites, or null if it still can.</summary>
+    /// <param name="expectsNewcomers">Whether the run was submitted for sites that the seed node does not know yet.</param>
+    public LifecycleState.Ended? Loss(bool expectsNewcomers)
+    {
+        SiteVerdict[] lost = [.. Eligible.Where(IsLost).Order(StringComparer.Ordinal).Select(site => VerdictOf(site)!)];
+        int left = Eligible.Count() - lost.Length;
+
+        // A column that all answering sites lack is a mistake in the run file, which absent sites would not fix.
+        bool isMistyped = lost.Count(site => site.Cause == DeclineCause.NoColumn) >= Math.Max(2, Min)
+            && Eligible.Where(Roster.Connected.Contains).All(IsLost);
+        if (lost.Length == 0 || !(Required.Count > 0 || isMistyped || (left < Min && !expectsNewcomers)))
+        {
+            return null;
+        }
+
+        bool isDeclined = lost.Any(site => site.Cause is DeclineCause.Policy or DeclineCause.Rejected);
+        return new LifecycleState.Ended(isDeclined ? RunOutcome.Declined : RunOutcome.Failed, RunEndReason.Failed)
+        {
+            Lost = [.. lost.Take(NamedMax)],
+            SitesLeft = isMistyped ? 0 : left,
+        };
+    }
+
+    private SiteVerdict? VerdictOf(string site) => Roster.Revoked.Contains(site)
+        ? new SiteVerdict(site, Acceptance.Declined, DeclineCause.Revoked)
+        : _verdicts.GetValueOrDefault(site);
+
+    private bool IsLost(string site) => VerdictOf(site) is { IsFinal: true };
+
+    private bool IsAvailable(string site) => Roster.Connected.Contains(site) && VerdictOf(site) is not { Objects: true };
+}
