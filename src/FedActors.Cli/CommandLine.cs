@@ -66,7 +66,7 @@ internal static class CommandLine
         new("Control a cluster's runs",
             StartCommand.Build(), RunControlCommands.BuildPause(), RunControlCommands.BuildResume(), RunControlCommands.BuildStop()),
         new("Watch a cluster",
-            PageCommand.Build(), StatusCommand.Build(), ClusterTables.BuildRuns(), ClusterTables.BuildRounds(),
+            PageCommand.Build(), StatusCommand.Build(), RunsCommand.Build(), ClusterTables.BuildRounds(),
             ClusterTables.BuildMembers(), CentresCommand.Build()),
         new("Use results", ResultsCommand.Build(), ModelCommand.Build(), PredictCommand.Build()),
         new("Approve and audit", SiteCommand.Build(), ReceiptCommand.Build(), VerifyCommand.Build()),
@@ -95,7 +95,7 @@ internal static class CommandLine
             return $"unknown {kind} '{unknown}'.{nearest} {help}";
         }
 
-        if (at.Command.Subcommands.Count > 0)
+        if (at.Command is { Subcommands.Count: > 0, Action: null })
         {
             return $"{CommandPath(at)} needs one of: "
                 + $"{string.Join(", ", at.Command.Subcommands.Select(command => command.Name))}. {help}";

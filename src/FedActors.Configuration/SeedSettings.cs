@@ -8,6 +8,13 @@ internal sealed record SeedOptions
     /// <summary>The run. All seed nodes of a federation must configure it identically.</summary>
     public required FederationOptions Federation { get; init; }
 
+    /// <summary>Whether the file describes a run. If not, <see cref="Federation"/> has only the settings of the process.</summary>
+    public bool HasRun { get; init; } = true;
+
+    public IReadOnlyList<string> Sites { get; init; } = [];
+
+    public TimeSpan? Retention { get; init; }
+
     /// <summary>
     /// Whether this instance exists only to rehearse a failover inside another seed node's process. Such an instance joins no
     /// cluster and exports nothing. This is not a setting.
@@ -82,9 +89,14 @@ internal static class SeedReader
         options = options with { WithEarlierDefaults = TableTraining.WasOtherForSeed(root) ? FederationReader.ReadAsEarlierSeed(root) : null };
         ConfigSection run = root.Section("run");
         options = options with { SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min") };
+        options = options with { HasRun = DescribesRun(root) };
         HostSettings.RejectUnknown(root);
         return options with { Ineffective = IneffectiveSettings.InSeed(root, options) };
     }
+
+    public static bool DescribesRun(ConfigSection root) =>
+        ((string[])["name", "data", "model", "run", "training", "strategy", "aggregation", "privacy", "validation", "analysis", "analyses"])
+            .Any(root.HasValue) || root.Section("seed-node").Strings("upstream").Count > 0;
 }
 
 internal static class SeedSettings
@@ -177,8 +189,15 @@ internal static class SeedSettings
             + "with an explanation, or disconnected.")
         .Set("models-kept", Whole(2, 1_000_000), o => o.ModelsKept,
             "The number of committed models to keep in the store, at least 2. Round records are always kept.")
+        .Set("retention", Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(36500)).OrNull(default), o => o.Retention,
+            "How long after a run has ended its models and results are deleted, as by \"fedactors runs delete\", for example 365 "
+            + "days. null keeps them.")
+        .Set("sites", Texts, o => o.Sites,
+            "Sites that belong to the federation even before their nodes first connect, so that a run can name the sites that it "
+            + "waits for. Other sites may join too. \"fedactors init\" writes this list.")
         .Set("exit-when-run-ends", Flag, o => o.ExitWhenRunEnds,
-            "Whether the process exits when the run has ended. If false, it keeps serving the run's status and results.")
+            "Whether the process exits when all runs have ended. If the run in this file has failed, was declined or has expired, "
+            + "starting such a process resumes it.")
         .Section("log", HostSettings.Log, o => o.Log);
 
     private static string ReadStore(ConfigSection section, string name, string usual)

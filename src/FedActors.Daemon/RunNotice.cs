@@ -14,7 +14,7 @@ internal abstract record RunNotice
 
     /// <summary>The advice for sites that have not accepted the run.</summary>
     public const string AskTheSites = "contact these sites: they can see the request with `fedactors site pending`, and the "
-        + "reason for declining it with `fedactors site log`. `fedactors stop` ends the run";
+        + "reason for declining it with `fedactors site log`. `fedactors stop --yes` ends the run";
 
     private RunNotice()
     {
@@ -36,7 +36,6 @@ internal abstract record RunNotice
             or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "waiting until enough sites can take part",
         TablesDiffer or ColumnsNotAdded => "the sites could not establish a common set of columns; the operators can see the "
             + "reason",
-        WaitsForTurn => "waiting for another run that spends the same privacy budget",
         Validating => "cross-validating the model before training",
         AggregatorRestarts => "the run's aggregator is restarting",
         NothingAbove => "waiting for the parent run",
@@ -58,6 +57,16 @@ internal abstract record RunNotice
         TablesMissing missing => missing.Here,
         _ => null,
     };
+
+    /// <summary>Returns the advice to repeat an analysis without some of its sites, or null if too few would be left.</summary>
+    /// <param name="hasAnswers">Whether sites may already have answered queries.</param>
+    public static string? Without(IReadOnlyList<string> sites, int all, FederationOptions? run, bool hasAnswers)
+    {
+        bool losesMasks = all - sites.Count < SecAggSetting.CohortMin && run?.ForStudyOf(all).Run.Encryption is not null;
+        return sites.Count == all || (losesMasks && !run!.MasksByDefault) ? null
+            : $"`fedactors resume {string.Join(' ', sites.Select(site => $"--without {site}"))}` restarts the run with the remaining sites"
+                + (losesMasks ? ", which are too few for secure aggregation" : "") + (hasAnswers ? $"; {DifferencingRule}" : "");
+    }
 
     private static string Ready(IReadOnlyList<string> sites) =>
         sites.Count == 0 ? "none is ready" : $"{string.Join(", ", sites)} {(sites.Count == 1 ? "is" : "are")} ready";
@@ -85,16 +94,6 @@ internal abstract record RunNotice
         public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    /// <param name="Holder">The name of the run that is currently using the privacy budget.</param>
-    public sealed record WaitsForTurn(string Holder, string Population) : RunNotice
-    {
-        public override string Cause => $"waiting for run {Holder}, which spends the same privacy budget (population "
-            + $"\"{Population}\")";
-
-        public override string Next => $"no action is needed: this run begins when {Holder} has ended. `fedactors stop --run "
-            + $"{Holder}` ends that run now";
-    }
-
     /// <summary>Too few nodes can take part, and some connected nodes are configured for a different model.</summary>
     /// <param name="Missing">The clause that states how many nodes are missing.</param>
     /// <param name="Site">
@@ -105,7 +104,7 @@ internal abstract record RunNotice
         public override string Cause => $"{Missing}. {(Count == 1 ? "1 node refuses" : $"{Count} nodes refuse")} the run's "
             + $"model; {Site} reports: {Reason}";
 
-        public override string Next => "stop this run (`fedactors stop`) and start one whose `model` and `data` settings match "
+        public override string Next => "stop this run (`fedactors stop --yes`) and start one whose `model` and `data` settings match "
             + "those of the nodes, or give the nodes this run's settings and restart them. The nodes try to join again every "
             + "30 seconds";
     }
@@ -148,7 +147,7 @@ internal abstract record RunNotice
     /// <param name="IsFixed">
     /// Whether the run's set of sites is already fixed, in which case the sites that are present may have answered queries.
     /// </param>
-    public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed) : RunNotice
+    public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed, FederationOptions? Run = null) : RunNotice
     {
         public override string Cause => $"waiting for {string.Join(", ", Sites)}, because each of the run's sites must answer "
             + "every query";
@@ -157,17 +156,17 @@ internal abstract record RunNotice
             (IsFixed ? "start the missing nodes; the run then resumes"
                 : "ask each of these sites to accept the run, or to start its node if the node is down; `fedactors stop --yes` "
                     + "ends the run")
-            + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` "
-                + $"restarts the run with the remaining sites{(IsFixed ? $"; {DifferencingRule}" : "")}");
+            + (Without(Sites, All, Run, IsFixed) is { } without ? $". {without}" : "");
     }
 
     /// <summary>A run of analyses has fewer sites than it requires.</summary>
-    public sealed record TooFewSites(IReadOnlyList<string> Here, int Needed) : RunNotice
+    /// <param name="Least">The number of sites to which an operator may lower the minimum.</param>
+    public sealed record TooFewSites(IReadOnlyList<string> Here, int Needed, int Least = 1) : RunNotice
     {
         public override string Cause => $"waiting for {Needed} sites; {Ready(Here)}";
 
         public override string Next => "start more nodes with `fedactors node --kit DIR`, or ask their sites to accept the run"
-            + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` starts the run with fewer sites" : "");
+            + (Here.Count >= Least ? $". `fedactors resume --members-min {Here.Count}` starts the run with fewer sites" : "");
     }
 
     /// <summary>A run of analyses specifies neither which sites it needs nor how many.</summary>
@@ -225,7 +224,7 @@ internal abstract record RunNotice
         public override string Cause => $"the run's aggregator has crashed: {Reason.TrimEnd('.')}";
 
         public override string Next => "the aggregator restarts within 30 s and resumes after the last committed round; "
-            + "`fedactors stop --run NAME` ends the run";
+            + "`fedactors stop --yes` ends the run";
     }
 
     /// <summary>This federation is a region, and its parent run has no leader or is unreachable.</summary>
@@ -270,43 +269,14 @@ internal abstract record RunNotice
         public override string Next => "`fedactors resume` continues the run";
     }
 
-    /// <param name="IsStarted">
-    /// Whether the run was submitted by an operator instead of defined in a seed node's configuration.
-    /// </param>
-    /// <param name="IsStudy">Whether the run computes analyses.</param>
-    public sealed record Ended(RunEnd End, bool IsStarted = false, bool IsStudy = false) : RunNotice
+    /// <summary>The run has ended. Its record supplies the outcome and further advice.</summary>
+    public sealed record Ended(RunEnd End) : RunNotice
     {
-        /// <summary>The advice for a run of analyses that has failed.</summary>
-        public const string StudyAgain = "Correct the cause and start the run under a new name.";
-
         /// <summary>The failure message sent to sites. It omits the reason, which may quote another site's message.</summary>
         public const string FailureForSites = "it has failed; the operators can see the reason";
 
         public override string Cause => $"it has {(IsFailure ? "failed" : "ended")}: {End.Detail.TrimEnd('.')}";
 
-        public override string Next => IsStudy && IsFailure
-            ? $"c{StudyAgain[1..^1]}" + (End.Detail.Contains("refused the query", StringComparison.Ordinal)
-                ? ". If the site keeps refusing, `fedactors resume --without SITE` starts the run again without that site" : "")
-            : IsStudy ? (End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows the results, " : "")
-                + "`fedactors start FILE.conf` begins the next run"
-            : $"`fedactors model export` fetches the run's model; `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
-
-        /// <summary>Returns a sentence that explains how to resume an ended run, or null if the run cannot be resumed.</summary>
-        public static string? GoOn(RunEnd end, bool isStarted) => end.Reason switch
-        {
-            RunEndReason.Failed => $"Fix the cause and restart the leader: the run resumes with round {end.CommittedRounds + 1}.",
-            RunEndReason.RoundsDone or RunEndReason.TargetReached or RunEndReason.NoImprovement or RunEndReason.TimeSpent when isStarted =>
-                "To train the model further, export it and start a new run with model.from set to the exported file.",
-            RunEndReason.RoundsDone => Raise("raise run.rounds"),
-            RunEndReason.TargetReached => Raise("change run.target-accuracy or run.target-loss"),
-            RunEndReason.NoImprovement => Raise("raise run.patience"),
-            RunEndReason.TimeSpent => Raise("raise run.time-budget"),
-            RunEndReason.BudgetSpent => "The privacy budget that these sites have spent cannot be restored. Raising "
-                + "privacy.epsilon weakens the protection of their data and requires a new run.",
-            _ => null,
-        };
-
-        private static string Raise(string how) => $"To continue the run, {how} in every seed node's configuration and restart "
-            + "the leader.";
+        public override string Next => "`fedactors start FILE.conf` begins the next run";
     }
 }

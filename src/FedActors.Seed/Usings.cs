@@ -2,7 +2,7 @@
 global using FedActors.Hocon;
 global using FedActors.Hocon.Values;
 global using FedActors.Seed.Hosting;
-global using FedActors.Seed.Lanes;
+global using FedActors.Seed.Scheduling;
 global using FedActors.Seed.Leadership;
 global using FedActors.Seed.Operations;
 global using FedActors.Seed.Page;

@@ -27,13 +27,18 @@ internal abstract class FederationStore : IDisposable
 
     public SqlRuns Runs => field ??= new SqlRuns(Database);
 
-    public SqlConcurrentRuns ConcurrentRuns => field ??= new SqlConcurrentRuns(Database);
+    public SqlRunRecords Records => field ??= new SqlRunRecords(Database);
+
+    /// <summary>False if the store is from an earlier release and is opened read-only, so that it lacks the records' tables.</summary>
+    public bool HasRecords { get; private protected set; }
+
+    public SqlEarlierRuns EarlierRuns => field ??= new SqlEarlierRuns(Database);
 
     internal SqlQuorums Quorums => field ??= new SqlQuorums(Database);
 
     public SqlCohorts Cohorts => field ??= new SqlCohorts(Database);
 
-    public SqlFailures Failures => field ??= new SqlFailures(Database);
+    public SqlSiteFacts SiteFacts => field ??= new SqlSiteFacts(Database);
 
     public abstract IBlobStore Blobs { get; }
 
@@ -70,10 +75,9 @@ internal abstract class FederationStore : IDisposable
     {
         Sites.All();
         Runs.Find(runId);
-        ConcurrentRuns.Active();
+        Records.Active();
         _retention.Survey(new BlobOwners(), keptMax: 2);
-        ListBlobs();
-    });
+        });
 
     /// <summary>
     /// Opens the server-side state of a run's strategy for the leader of an epoch. Call it after opening the models.
@@ -87,6 +91,22 @@ internal abstract class FederationStore : IDisposable
         _retention.Pin(digest);
         Blobs.Put(digest, write);
     }
+
+    /// <summary>Archives ended runs. The blobs of deleted runs are removed unless another run needs them.</summary>
+    /// <returns>False if the epoch is over, in which case nothing is changed.</returns>
+    public bool Archive(IReadOnlyList<RunRecord> runs, SeedIncarnation holder, Epoch epoch, int keptMax) =>
+        _retention.Archive(runs, FenceBlobs(holder, epoch), holder, epoch, keptMax);
+
+    /// <summary>Deletes the blobs that no run needs, such as those of an attempt during which a leader crashed.</summary>
+    public void Sweep(SeedIncarnation holder, Epoch epoch, int keptMax) => _retention.Sweep(FenceBlobs(holder, epoch), epoch, keptMax);
+
+    /// <summary>Returns the runs whose blobs are known only from their journals.</summary>
+    public IEnumerable<string> UnarchivedRuns() => Records.ActiveNames().Concat(EarlierRuns.All().Select(run => run.RunId));
+
+    /// <summary>Returns the blobs that the store keeps for a run that is not deleted.</summary>
+    public Sha256Digest[] BlobsOf(string runId, int keptMax) => _retention.BlobsOf(runId, keptMax);
+
+    public abstract bool HasBlob(Sha256Digest blob);
 
     /// <summary>
     /// Stores the complete initial model of a run that trains only part of the model. It is kept as long as the run is

@@ -19,7 +19,7 @@ internal sealed class ModelRetention(FederationStore store)
         RegisteredRun? known = store.Runs.Find(runId);
         RoundRecord[] last = LastRecords(runId, keptMax);
         Sha256Digest[] own = [.. known is null ? (Sha256Digest[])[] : [known.InitialModel], .. ModelsOf(runId, last)];
-        owners.Claim(BlobOwners.Registry, known is null ? [] : NamedBy(known));
+        owners.Claim(BlobOwners.StartOf(runId), known is null ? [] : NamedBy(known));
         var kept = new RecentModels(keptMax, own.Length == 0 ? null : own[0]);
         Array.ForEach(own, digest => kept.Commit(digest));
         if (last is [.., { Best: { } best }])
@@ -27,7 +27,7 @@ internal sealed class ModelRetention(FederationStore store)
             kept.Prefer(best.Model);
         }
 
-        return new BlobModels(owners.For(BlobOwners.ModelsOf(runId), blobs), shape, kept);
+        return new BlobModels(owners.For(BlobOwners.ModelsOf(runId), Sparing(blobs)), shape, kept);
     }
 
     /// <inheritdoc cref="OpenModels"/>
@@ -39,7 +39,7 @@ internal sealed class ModelRetention(FederationStore store)
             kept.Commit(digest);
         }
 
-        return new BlobModels(OwnersIn(epoch).For(BlobOwners.VectorsOf(runId), blobs), shape, kept);
+        return new BlobModels(OwnersIn(epoch).For(BlobOwners.VectorsOf(runId), Sparing(blobs)), shape, kept);
     }
 
     /// <summary>Protects a blob from deletion until the run registry references it.</summary>
@@ -47,22 +47,86 @@ internal sealed class ModelRetention(FederationStore store)
     {
         lock (_gate)
         {
-            _owners?.Claim(BlobOwners.Registry, digest);
+            _owners?.Claim(BlobOwners.Uploads, digest);
             _pinned.Add(digest);
         }
     }
 
-    /// <summary>Claims the blobs that each stored run needs. Does not modify the store.</summary>
+    /// <summary>Claims the blobs that each unarchived run needs. Does not modify the store.</summary>
     public void Survey(BlobOwners owners, int keptMax)
     {
-        owners.Claim(BlobOwners.Registry, store.Runs.All().SelectMany(NamedBy));
-        foreach (string run in store.JournalRuns())
+        ClaimInitialModels(owners);
+        IEnumerable<string> unregistered = store.EarlierRuns.HasMark ? [] : store.JournalRuns().Where(run => store.Records.Find(run) is null);
+        foreach (string run in store.UnarchivedRuns().Union(unregistered))
         {
             RoundRecord[] last = LastRecords(run, keptMax);
             owners.Claim(BlobOwners.ModelsOf(run), ModelsOf(run, last));
             owners.Claim(BlobOwners.VectorsOf(run), ServerVectorsOf(last));
         }
     }
+
+    public Sha256Digest[] BlobsOf(string runId, int keptMax)
+    {
+        RoundRecord[] last = LastRecords(runId, keptMax);
+        IEnumerable<Sha256Digest> named = store.Runs.Find(runId) is { } known ? NamedBy(known) : [];
+        return [.. named.Union(ModelsOf(runId, last)).Union(ServerVectorsOf(last)).Where(digest => digest != default)];
+    }
+
+    /// <inheritdoc cref="FederationStore.Archive"/>
+    public bool Archive(IReadOnlyList<RunRecord> runs, IBlobStore blobs, SeedIncarnation holder, Epoch epoch, int keptMax)
+    {
+        (RunRecord Record, Sha256Digest[] Blobs)[] kept = [.. runs.Select(run => (run, run.IsDeleted ? [] : BlobsOf(run.Name, keptMax)))];
+        Sha256Digest[] dropped = [.. kept.SelectMany(run => store.Records.BlobsOf(run.Record.Name).Except(run.Blobs))];
+        if (!store.Records.Archive(kept, holder, epoch))
+        {
+            return false;
+        }
+
+        Array.ForEach(kept, run => OwnersIn(epoch).Forget(run.Record.Name));
+        if (dropped.Length > 0)
+        {
+            Release(ClaimInitialModels(SurveyedOwnersIn(epoch, blobs, keptMax)), BlobOwners.Uploads, dropped, blobs);
+        }
+
+        return true;
+    }
+
+    public void Sweep(IBlobStore blobs, Epoch epoch, int keptMax)
+    {
+        Sha256Digest[] unarchived = [.. store.ListBlobs().Where(digest => store.Records.Keeping(digest).Count == 0)];
+        Release(ClaimInitialModels(SurveyedOwnersIn(epoch, blobs, keptMax)), null, unarchived, blobs);
+    }
+
+    /// <summary>Also covers the queued runs that other seed nodes have registered since the survey.</summary>
+    private BlobOwners ClaimInitialModels(BlobOwners owners)
+    {
+        foreach (RegisteredRun run in store.UnarchivedRuns().Select(store.Runs.Find).OfType<RegisteredRun>())
+        {
+            owners.Claim(BlobOwners.StartOf(run.RunId), NamedBy(run));
+        }
+
+        return owners;
+    }
+
+    private void Release(BlobOwners owners, string? owner, IEnumerable<Sha256Digest> digests, IBlobStore blobs)
+    {
+        foreach (Sha256Digest digest in digests)
+        {
+            owners.Release(owner, digest, Sparing(blobs));
+        }
+    }
+
+    /// <summary>Returns a view of the blobs that does not delete those of archived runs.</summary>
+    private FencedBlobs Sparing(IBlobStore blobs) => new(blobs, digest =>
+    {
+        bool isFree = store.Records.Keeping(digest).Count == 0;
+        if (isFree)
+        {
+            blobs.Delete(digest);
+        }
+
+        return isFree;
+    });
 
     /// <summary>
     /// Returns the epoch's blob owners. The first call in an epoch scans the store and deletes unreferenced blobs, before any
@@ -76,12 +140,10 @@ internal sealed class ModelRetention(FederationStore store)
             if (owners == _owners && _surveyed != epoch)
             {
                 Survey(owners, keptMax);
-                owners.Claim(BlobOwners.Registry, _pinned);
-                foreach (Sha256Digest digest in store.ListBlobs())
-                {
-                    owners.Release(null, digest, blobs);
-                }
+                owners.Claim(BlobOwners.Uploads, _pinned);
 
+                // In a large store this would delay the failover, so the leader sweeps later.
+                Release(owners, null, store.EarlierRuns.HasMark ? [] : store.ListBlobs(), blobs);
                 _pinned.Clear();
                 _surveyed = epoch;
             }

@@ -67,6 +67,15 @@ internal static class StoreSchema
             initial_model {bytes} not null,
             wish text not null,
             created_at {moment} not null){end};
+        create table if not exists run_records (
+            run_id text primary key, parent text, kind text not null, owner text, state text not null,
+            active integer not null, kept_since {whole}, record text not null){end};
+        create index if not exists run_records_by_parent on run_records (parent) where parent is not null;
+        create index if not exists run_records_active on run_records (run_id) where active = 1;
+        create index if not exists run_records_by_age on run_records (kept_since) where kept_since is not null;
+        create table if not exists run_blobs (digest {bytes} not null, run_id text not null, primary key (digest, run_id)){end};
+        create index if not exists run_blobs_by_run on run_blobs (run_id);
+        create table if not exists site_facts (name text primary key, facts text not null){end};
         create table if not exists privacy_draws (
             population text not null,
             version {whole} not null,

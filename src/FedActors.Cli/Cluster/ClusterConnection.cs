@@ -94,9 +94,9 @@ internal sealed class ClusterConnection : IDisposable
             ErrorLine.Warn([others]);
         }
 
-        return status.Run?.RunId ?? Ask(client => client.RunsAsync()).LastOrDefault(run => !run.IsConcurrent)?.RunId
-            ?? throw new UsageException("the cluster has no run yet. Use `fedactors status` to see what the cluster is waiting "
-                + "for.");
+        return status.Run?.RunId ?? Ask(client => client.RunsAsync(new RunFilter { Limit = 1000 })).LastOrDefault(run => !run.IsConcurrent)?.RunId
+            ?? throw new UsageException("the cluster has no run yet in its queue. Start one with `fedactors start FILE.conf`, or "
+                + "name a concurrent run with --run.");
     }
 
     /// <summary>Submits a run, either to the queue or to start immediately as a concurrent run.</summary>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Cluster;
 
-/// <summary>Fetches the result of an analysis run.</summary>
+/// <summary>Waits for runs and fetches their results.</summary>
 internal static class ClusterResults
 {
     // The longest seed node outage to tolerate. The limit allows enough time for a restart or a failover.
@@ -16,30 +16,56 @@ internal static class ClusterResults
     /// <exception cref="ProblemException">The run has not produced a result.</exception>
     public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits, CancellationToken stop = default)
     {
+        StoredStudy Ask() => connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
+        return waits ? Poll(() => (Ask(), null), stop) : Ask();
+    }
+
+    /// <summary>Waits until a run has ended, and prints whom it waits for.</summary>
+    /// <exception cref="RunEndedException">The run has ended without finishing.</exception>
+    public static RunStatus AwaitEnd(ClusterConnection connection, string run)
+    {
+        RunStatus ended = Poll(() =>
+        {
+            RunStatus status = connection.Ask(client => client.NextStatusAsync(run));
+
+            // A seed node of an earlier release answers at once.
+            Thread.Sleep(status.Lifecycle is null ? OutagePause : TimeSpan.Zero);
+            bool isStalled = status.Detail is not null && (status.Lifecycle != "running" || status.IsFailing);
+            return (status.Phase == "ended" ? status : null, isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
+        }, CancellationToken.None);
+        return ended is { Outcome: "finished" } or { Outcome: null, IsFailing: false, Wish: not "stop" } ? ended : throw new RunEndedException(ended);
+    }
+
+    private static T Poll<T>(Func<(T? Result, string? State)> ask, CancellationToken stop)
+        where T : class
+    {
         long began = Stopwatch.GetTimestamp(), answered = began;
         for (string? shown = null; ;)
         {
             stop.ThrowIfCancellationRequested();
-            string state;
+            string? state;
             try
             {
-                return connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
+                ((T? result, state), answered) = (ask(), Stopwatch.GetTimestamp());
+                if (result is not null)
+                {
+                    return result;
+                }
             }
-            catch (ProblemException error) when (waits && error.Problem.Reason == Reasons.NoResult)
+            catch (ProblemException error) when (error.Problem.Reason == Reasons.NoResult)
             {
                 (state, answered) = (error.Problem.Detail, Stopwatch.GetTimestamp());
             }
-            catch (Exception error) when (waits && error is NoSeedException or ProblemException { Problem.Retryable: true }
+            catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true }
                 && Stopwatch.GetElapsedTime(answered) < OutageMax)
             {
                 state = $"Retrying for up to {OutageMax.TotalSeconds:0} s: {error.Message}";
                 Thread.Sleep(OutagePause);
             }
 
-            if (state != shown && Stopwatch.GetElapsedTime(began) > QuietFor)
+            if (state is not null && state != shown && Stopwatch.GetElapsedTime(began) > QuietFor)
             {
-                shown = state;
-                Console.Error.WriteLine(Screen.Printable(state));
+                Console.Error.WriteLine(Screen.Printable(shown = state));
             }
         }
     }

@@ -3,6 +3,11 @@ namespace FedActors.Cli.Cluster;
 /// <summary>Messages about a cluster's runs, shared by several commands.</summary>
 internal static class RunText
 {
+    /// <summary>Returns why a run is waiting or how it ended, since when, and what to do.</summary>
+    public static string Explain(RunLife run, string detail, string? next) => detail
+        + (run is { Lifecycle: "waiting" or "paused", Since: { } since } ? $" (since {since.ToLocalTime():yyyy-MM-dd HH:mm:ss})" : "")
+        + (next is null ? "" : $". What to do: {next}");
+
     /// <summary>
     /// Returns a warning if a command without <c>--run</c> would apply to a run that has ended while other runs are still
     /// active; otherwise null.

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>The commands that print a cluster's members, runs and rounds as tables.</summary>
+/// <summary>The commands that print a cluster's members and rounds as tables.</summary>
 internal static class ClusterTables
 {
     private const int RoundsDefault = 20;
@@ -42,31 +42,6 @@ internal static class ClusterTables
         }
     });
 
-    public static Command BuildRuns() => new DocumentedCommand("runs", "List the runs in the cluster's "
-        + "store.", "fedactors runs --kit kits/olga").Asks((connection, parsed) =>
-    {
-        IReadOnlyList<RunRow> runs = connection.Ask(client => client.RunsAsync());
-        if (parsed.WantsJson)
-        {
-            Print("runs", runs, AdminJson.Default.IReadOnlyListRunRow);
-            return;
-        }
-
-        var table = new FittedTable(("run", 0), ("rounds", 0), ("desired", 1), ("state", 0), ("concurrent", 1), ("began", 2), ("configuration", 3));
-        foreach (RunRow run in runs)
-        {
-            table.Add(
-                run.RunId, $"{run.Committed}", run.Wish, run.State ?? "-", run.IsConcurrent ? "yes" : "-", Moment(run.CreatedAt),
-                run.Configuration[..Math.Min(12, run.Configuration.Length)]);
-        }
-
-        table.WriteOr("there are no runs yet");
-        foreach (RunRow run in runs.Where(run => run is { Detail: not null, State: not "ended" }))
-        {
-            Console.Out.WriteLine(Screen.Printable($"{run.RunId}: {run.Detail}"));
-        }
-    });
-
     public static Command BuildRounds()
     {
         Option<int?> from = Options.Count("--from", $"The first round to show. Default: show the last {RoundsDefault} "
@@ -99,10 +74,10 @@ internal static class ClusterTables
     }
 
     internal static int Committed(ClusterConnection connection, string run) =>
-        connection.Ask(client => client.RunsAsync()).FirstOrDefault(row => row.RunId == run)?.Committed
+        connection.Ask(client => client.RunsAsync(new RunFilter { Prefix = run, HasSubRuns = true })).FirstOrDefault(row => row.RunId == run)?.Committed
         ?? throw new UsageException($"there is no run '{run}'; use `fedactors runs` to list the runs.");
 
-    private static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
+    internal static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
 
     /// <summary>
     /// Lists a site's concurrent runs, excluding the displayed run. If there are more than two, returns only the number of
@@ -117,5 +92,5 @@ internal static class ClusterTables
 
     private static string Number(long? number) => number is { } known ? $"{known}" : "-";
 
-    private static string Moment(DateTimeOffset? moment) => moment is { } at ? $"{at.ToLocalTime():yyyy-MM-dd HH:mm:ss}" : "-";
+    internal static string Moment(DateTimeOffset? moment) => moment is { } at ? $"{at.ToLocalTime():yyyy-MM-dd HH:mm:ss}" : "-";
 }

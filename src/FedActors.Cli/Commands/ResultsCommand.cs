@@ -46,14 +46,14 @@ internal static class ResultsCommand
     }
 
     /// <param name="written">The files that were written.</param>
-    public static void Print(ParseResult parsed, StoredStudy study, string[] written)
+    public static void Print(ParseResult parsed, StoredStudy study, string[] written, string? outcome = null)
     {
         JsonObject Json()
         {
             JsonObject json = StudyJson.ToObject(study.Result);
             json.Insert(0, "run", study.Facts.Run);
             return json.And("validation", study.Result.IsOfTraining ? json["analysis"]!["validation"]!.DeepClone() : null)
-                .And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
+                .And("outcome", outcome).And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
                 .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
         }
 

@@ -23,7 +23,7 @@ internal static class RunControlCommands
 
     public static Command BuildResume()
     {
-        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run or a failed concurrent run, or let a run "
+        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused, failed, declined or expired run, or let a run "
             + "continue with fewer sites.",
             "is resumed");
         command.Add(MembersMin);

@@ -8,8 +8,8 @@ internal static class StartCommand
         var file = new Argument<string>("FILE.conf") { Description =
             "The run file. Its \"name\" setting must differ from the names of the cluster's other runs." };
         Option<bool> now = Options.Flag("--now", "Start immediately, concurrently with the active runs, instead of queueing.");
-        Option<bool> wait = Options.Flag("--wait", "Wait for an analysis run to finish, and print its result as fedactors "
-            + "results does.");
+        Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and print its outcome or result. Exit codes: "
+            + "0 finished, 3 failed or stopped, 4 declined, 5 expired.");
         return new DocumentedCommand(
             "start",
             "Start another run on a running cluster. It is queued behind earlier runs unless --now is given.",
@@ -20,18 +20,11 @@ internal static class StartCommand
         {
             ConfigSection settings = ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), parsed.Settings);
             FederationOptions run = SettingWarnings.Read(SettingPlace.Start, settings);
-            if (parsed.GetValue(wait) && run.Study is null)
-            {
-                throw new UsageException(
-                    "--wait applies only to an analysis run, but this run trains a model. Remove --wait, and follow the run "
-                    + "with fedactors status.");
-            }
 
             RunRow started = connection.Start(run, parsed.GetValue(now));
             if (parsed.GetValue(wait))
             {
-                Console.Error.WriteLine(Screen.Printable(Sentence(started)));
-                ResultsCommand.Print(parsed, ClusterResults.Fetch(connection, started.RunId, waits: true), written: []);
+                Await(connection, parsed, started, isStudy: run.Study is not null);
             }
             else
             {
@@ -42,6 +35,7 @@ internal static class StartCommand
 
     public static void Print(ParseResult parsed, RunRow started, bool isStudy)
     {
+        ErrorLine.Warn(started.Warnings ?? []);
         if (parsed.WantsJson)
         {
             JsonAnswer.Print(started, AdminJson.Default.RunRow);
@@ -53,7 +47,36 @@ internal static class StartCommand
         Console.Out.WriteLine(Screen.Printable(Sentence(started) + next));
     }
 
+    private static void Await(ClusterConnection connection, ParseResult parsed, RunRow started, bool isStudy)
+    {
+        ErrorLine.Warn(started.Warnings ?? []);
+        Console.Error.WriteLine(Screen.Printable(Sentence(started)));
+        RunStatus ended;
+        try
+        {
+            ended = ClusterResults.AwaitEnd(connection, started.RunId);
+        }
+        catch (RunEndedException error) when (parsed.WantsJson)
+        {
+            JsonAnswer.Print(error.Run, AdminJson.Default.RunStatus);
+            throw;
+        }
+
+        if (isStudy)
+        {
+            ResultsCommand.Print(parsed, ClusterResults.Fetch(connection, started.RunId, waits: true), written: [], ended.Outcome);
+        }
+        else if (parsed.WantsJson)
+        {
+            JsonAnswer.Print(ended, AdminJson.Default.RunStatus);
+        }
+        else
+        {
+            Console.Out.WriteLine(Screen.Printable(string.Join('\n', StatusCommand.RunLines(ended, centres: null, best: null))));
+        }
+    }
+
     private static string Sentence(RunRow started) =>
         $"run {started.RunId} is started{(started.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")}"
-        + (started.IsConcurrent ? " as a concurrent run" : "; it will begin when the earlier runs have ended");
+        + (started.IsConcurrent ? " as a concurrent run" : "; it will begin when the earlier runs have ended or are waiting");
 }

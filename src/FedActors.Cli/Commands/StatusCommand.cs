@@ -60,8 +60,9 @@ internal static class StatusCommand
         try
         {
             return status is not { Run: { } present, Store.IsReachable: true } ? []
-                : [.. connection.Ask(client => client.RunsAsync()).SkipWhile(run => run.RunId != present.RunId).Skip(1)
-                    .Where(run => !run.IsConcurrent && run.Wish != "stop" && run.InitialModel == $"{default(Sha256Digest)}").Select(run => run.RunId)];
+                : [.. connection.Ask(client => client.RunsAsync(new RunFilter { State = "active" }))
+                    .Where(run => run.State == "queued" || (run is { State: null, IsConcurrent: false, Wish: not "stop" }
+                        && run.RunId != present.RunId && run.InitialModel == $"{default(Sha256Digest)}")).Select(run => run.RunId)];
         }
         catch (ProblemException)
         {
@@ -115,7 +116,7 @@ internal static class StatusCommand
         yield return $"run {run.RunId}: {run.Phase}, {done}{(run.IsConcurrent ? "; concurrent" : "")}";
         if (run.Detail is { } detail)
         {
-            yield return run.Next is { } next ? $"{detail}. What to do: {next}" : detail;
+            yield return RunText.Explain(run, detail, run.Next);
         }
 
         foreach (string line in NamedLines(run, centres))
@@ -177,9 +178,14 @@ internal static class StatusCommand
             if (queued is [_, ..])
             {
                 lines.Add($"queued: {string.Join(", ", queued)}"
-                    + (run.Phase == "ended" ? "" : $"; the next run begins when {run.RunId} has ended. To end the current run "
+                    + (run.Phase == "ended" || run.Lifecycle is not (null or "running") ? "" : $"; the next run begins when {run.RunId} has ended. To end the current run "
                         + "now, use `fedactors stop`"));
             }
+        }
+
+        if (status is { IsIdle: true, Run: null } && !status.Concurrent.Any())
+        {
+            lines.Add("no run is active; `fedactors start FILE.conf` starts one");
         }
 
         foreach (RunStatus concurrent in status.Concurrent)

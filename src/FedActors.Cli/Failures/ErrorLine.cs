@@ -29,6 +29,7 @@ internal static class ErrorLine
     private static int CodeOf(Exception cause) => cause switch
     {
         UsageException or HoconException or ArgumentException => ExitCode.Usage,
+        RunEndedException ended => ended.Code,
         MalformedInputException or ProblemException => ExitCode.BadInput,
         OperationCanceledException => ExitCode.Interrupted,
         _ => ExitCode.Failed,
@@ -36,7 +37,7 @@ internal static class ErrorLine
 
     private static string MessageOf(Exception cause) => cause switch
     {
-        UsageException or NoSeedException or DemoFailedException => cause.Message,
+        UsageException or NoSeedException or DemoFailedException or RunEndedException => cause.Message,
         ProblemException problem => $"the seed node refused the request ({problem.Problem.Reason}): {problem.Problem.Detail}",
         OperationCanceledException => "stopped before the command finished.",
         OutOfMemoryException => "not enough memory. Use fewer threads (--threads) or a smaller model.",
@@ -66,7 +67,21 @@ internal static class ExitCode
     /// <summary>Input data are missing, damaged or unusable.</summary>
     public const int BadInput = 3;
 
+    /// <summary>Sites have declined the run that the command waited for.</summary>
+    public const int Declined = 4;
+
+    /// <summary>The run that the command waited for has exceeded <c>run.wait-max</c>.</summary>
+    public const int Expired = 5;
+
     public const int Interrupted = 130;
+}
+
+/// <summary>The run that a command waited for has ended without finishing.</summary>
+internal sealed class RunEndedException(RunStatus run) : Exception($"run {run.RunId}: {run.Detail}. What to do: {run.Next}.")
+{
+    public RunStatus Run => run;
+
+    public int Code => run.Outcome switch { "declined" => ExitCode.Declined, "expired" => ExitCode.Expired, _ => ExitCode.BadInput };
 }
 
 /// <summary>The command line is invalid. The message explains what is allowed.</summary>

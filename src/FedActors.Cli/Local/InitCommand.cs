@@ -16,6 +16,8 @@ internal static class InitCommand
         Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* settings go into every "
             + "site's node.conf, and all others into run.conf. Paths are relative to the file that receives the setting.");
         Option<int?> port = Options.Port("--port", $"The seed node's port on 127.0.0.1. Default: {LocalFederation.DefaultPort}.");
+        Option<bool> noRun = Options.Flag("--no-run", "Let the federation start without a run. The run file is only an example for "
+            + "fedactors start.");
         return new DocumentedCommand(
             "init",
             "Create a federation on this machine: a certificate authority, all kits and a run file.",
@@ -24,15 +26,20 @@ internal static class InitCommand
             "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
             "fedactors init --to trial north south east")
         {
-            sites, to, RunChoice.Chosen, set, port, KitCommands.Days,
+            sites, to, RunChoice.Chosen, noRun, set, port, KitCommands.Days,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
             var federation = new LocalFederation(parsed.GetValue(to)!);
             RequireEmpty(federation.Root);
             IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
+            IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
+            bool needsExample = parsed.GetValue(noRun) && chosen is [] && RunChoice.FileOf(parsed) is null && named.Any(site => site.File is not null);
             var plan = new InitPlan(
-                federation.Name, named, RunChoice.FileOf(parsed), [.. RunChoice.SettingsOf(parsed), .. parsed.GetValue(set)!]);
+                federation.Name, named, RunChoice.FileOf(parsed), [.. needsExample ? ["analysis.kind=describe"] : chosen, .. parsed.GetValue(set)!])
+            {
+                HasRun = !parsed.GetValue(noRun),
+            };
             long?[] rows = [.. named.Select(site => InitTables.Check(plan, site))];
             TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime).Write(stop.Token);
@@ -69,7 +76,8 @@ internal static class InitCommand
             ? $"computes {string.Join(", ", study.Analyses.Select(analysis => analysis.Kind))}"
             : $"trains a model of kind {SettingType.Kebab(plan.Run.Model.Kind)}"
                 + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "");
-        yield return $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}.";
+        yield return plan.HasRun ? $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}."
+            : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
         if (plan.Run.Study is not null && plan.Sites.Count < SecAggSetting.CohortMin)
         {
             yield return $"Secure aggregation is off because it needs at least {SecAggSetting.CohortMin} sites. The seed node "

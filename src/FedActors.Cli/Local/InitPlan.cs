@@ -48,6 +48,9 @@ internal sealed class InitPlan
 
     public FederationOptions Run { get; }
 
+    /// <summary>Whether the seed node starts the run. If not, the run file is only an example.</summary>
+    public bool HasRun { get; init; } = true;
+
     /// <summary>
     /// Whether the nodes need the run file, which is the case if it describes their data or names their training script.
     /// </summary>

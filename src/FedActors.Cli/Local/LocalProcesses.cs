@@ -8,6 +8,8 @@ internal sealed class LocalProcesses(LocalFederation federation, UpProgress prog
 
     private readonly List<ChildProcess> _nodes = [], _seeds = [];
 
+    public bool IsRunFileChanged => progress.IsRunFileChanged;
+
     public void Start()
     {
         _seeds.Add(Start(LocalFederation.SeedName, "FedActors.Seed", "seed-node"));
@@ -20,7 +22,8 @@ internal sealed class LocalProcesses(LocalFederation federation, UpProgress prog
     /// <summary>
     /// Returns a failure message if a process has exited, or if the seed node cannot lead and has no standby; otherwise null.
     /// </summary>
-    public string? FindFailure() => _seeds.Concat(_nodes).FirstOrDefault(process => !process.IsRunning) is { } exited
+    /// <param name="revoked">The sites whose nodes have reason to exit.</param>
+    public string? FindFailure(IReadOnlyList<string> revoked) => _seeds.Concat(_nodes).FirstOrDefault(process => !process.IsRunning && !revoked.Contains(process.Name)) is { } exited
         ? exited.DescribeExit(federation.LogOf(exited.Name))
         : progress.Resignation;
 

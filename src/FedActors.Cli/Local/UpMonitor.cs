@@ -10,16 +10,18 @@ internal sealed class UpMonitor(
 {
     // The key under which waiting for the seed node is tracked. The other keys are run names, which are never empty.
     private const string Seed = "";
+    private const int RecentMax = 50;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     // A wait is reported only after these delays, because shorter waits are normal while the processes start.
-    private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(10), QuietStart = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(7), QuietStart = TimeSpan.FromSeconds(30);
 
     private readonly UpResults _results = new(federation, connection, stop);
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
     private readonly HashSet<string> _seen = [], _finished = [];
-    private bool _hasFailedRun;
+    private IReadOnlyList<string> _revoked = [];
+    private bool _hasFailedRun, _hasPolled;
 
     /// <summary>Polls until a stop is requested, a process fails or, if <paramref name="exits"/>, all runs have ended.</summary>
     /// <param name="onServing">Called when the seed node first answers.</param>
@@ -31,7 +33,8 @@ internal sealed class UpMonitor(
         {
             // Wait briefly before reporting a failure: after Ctrl-C, a child may exit before this process has handled the
             // signal.
-            if (processes.FindFailure() is { } failure && !stop.WaitHandle.WaitOne(Interval))
+            if (processes.FindFailure(_revoked) is not null && !stop.WaitHandle.WaitOne(2 * Interval)
+                && processes.FindFailure(_revoked = Revoked()) is { } failure)
             {
                 ErrorLine.Print($"{failure}\nStopping the federation. Committed rounds are kept; to resume: "
                     + CommandText.Of("up", federation.Root));
@@ -49,7 +52,7 @@ internal sealed class UpMonitor(
 
                 if (Poll(status, exits) && exits)
                 {
-                    return _hasFailedRun ? ExitCode.Failed : ExitCode.Done;
+                    return _hasFailedRun || processes.IsRunFileChanged ? ExitCode.Failed : ExitCode.Done;
                 }
 
                 if (exits && status.Run is { IsDeclined: true } run && _waits.GetValueOrDefault(run.RunId).IsShown)
@@ -72,24 +75,35 @@ internal sealed class UpMonitor(
     /// <returns>Whether all runs have ended.</returns>
     private bool Poll(SeedStatus status, bool exits)
     {
-        if (status.Run is not { } current)
+        if (status is { Run: null, IsIdle: false })
         {
             ShowWait(Seed, string.Join(' ', status.Alarms.DefaultIfEmpty("the seed node has not loaded its run yet")));
             return false;
         }
 
         ShowWait(Seed, null);
-        Dictionary<string, RunStatus> led =
-            (status.Runs ?? [current]).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
+        if (!_hasPolled && Begin(status, exits))
+        {
+            return false;
+        }
 
-        // Skip the internal runs for column sums and cross-validation folds, for which the leader reports no state.
-        RunRow[] stored = [.. connection.Ask(client => client.RunsAsync()).Where(row => row.State is not null)];
+        Dictionary<string, RunStatus> led =
+            (status.Runs ?? []).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
+
+        RunRow[] stored = [.. connection.Ask(client => client.RunsAsync(new RunFilter { State = "active" }))
+            .UnionBy(connection.Ask(client => client.RunsAsync(new RunFilter { Limit = RecentMax })), row => row.RunId)];
+        foreach (string gone in _seen.Except(_finished).Except(stored.Select(row => row.RunId)).ToArray())
+        {
+            Observe(connection.Ask(client => client.StatusOfAsync(gone)), exits);
+        }
+
         foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
         {
             // A short queued run can start and end between two polls, so also check runs that no poll has seen. Skip runs that
             // an earlier invocation of this command has already handled.
             bool isOld =
-                !_seen.Contains(row.RunId) && (row.State == "failed" || Directory.Exists(federation.ResultsOf(row.RunId)));
+                !_seen.Contains(row.RunId) && (row is { Outcome: not "finished" } or { IsDeleted: true }
+                ? row.Since < status.StartedAt : Directory.Exists(federation.ResultsOf(row.RunId)));
             if (!isOld && !_finished.Contains(row.RunId))
             {
                 Observe(connection.Ask(client => client.StatusOfAsync(row.RunId)), exits);
@@ -98,21 +112,61 @@ internal sealed class UpMonitor(
 
         _seen.UnionWith(stored.Where(row => row.State is not ("ended" or "failed")).Select(row => row.RunId));
         led.Values.ToList().ForEach(run => Observe(run, exits));
-        return led.Values.All(run => run.Phase == "ended") && stored.All(row => row.State is "ended" or "failed");
+        return stored.Length > 0 && led.Values.All(run => run.Phase == "ended") && stored.All(row => row.State is "ended" or "failed");
+    }
+
+    /// <summary>With <c>--exit-when-run-ends</c>, resumes the federation's own run if an earlier invocation could not finish it.</summary>
+    /// <returns>Whether the run was resumed.</returns>
+    private bool Begin(SeedStatus status, bool exits)
+    {
+        bool resumes = exits && status.Run is { Owner: null, Phase: "ended", IsFailing: true, IsDeleted: false, Wish: not "stop" } run
+            && run.Since < status.StartedAt && !processes.IsRunFileChanged;
+        if (resumes)
+        {
+            connection.Ask(client => client.WishAsync(status.Run!.RunId, RunWish.Run));
+        }
+        else if (status.Runs is [])
+        {
+            string start = CommandText.Of("start", federation.RunFile, "--kit", federation.OperatorKit);
+            Console.Out.WriteLine(Screen.Printable($"No run is active. To start one: {start}"));
+        }
+
+        _hasPolled = true;
+        return resumes;
+    }
+
+    private IReadOnlyList<string> Revoked()
+    {
+        try
+        {
+            return connection.Status().Revoked ?? [];
+        }
+        catch (NoSeedException)
+        {
+            return _revoked;
+        }
     }
 
     private void Observe(RunStatus run, bool exits)
     {
-        bool isStalled = run is { Phase: "waiting" or "paused", Detail: not null };
-        ShowWait(run.RunId, isStalled
-            ? $"run {run.RunId}: {run.Detail}{(run.Next is { } next ? $". What to do: {next}" : "")}" : null);
+        // This command has started every node, so the seed node's advice to start them does not apply.
+        string? next = run.WaitsFor is { Reason: "sites" or "newcomers" } wait && wait.Parties.All(federation.Sites.Contains)
+            ? $"the nodes are already started; if the wait lasts, read their logs in {federation.Logs}, and see "
+                + CommandText.Of("status", "--run", run.RunId, "--kit", federation.OperatorKit)
+            : run.Next;
+        bool isStalled = run is { Lifecycle: "waiting" or "paused", Detail: not null };
+        ShowWait(run.RunId, isStalled ? $"run {run.RunId}: {RunText.Explain(run, run.Detail!, next)}" : null);
         if (run.Phase != "ended")
         {
             _finished.Remove(run.RunId);
         }
         else if (!_finished.Contains(run.RunId))
         {
-            _results.Show(run, isStaying: !exits);
+            if (run.Owner is not null || !processes.IsRunFileChanged)
+            {
+                _results.Show(run, isStaying: !exits);
+            }
+
             _finished.Add(run.RunId);
             _hasFailedRun |= run.IsFailing;
         }

@@ -15,9 +15,18 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         CentresSummary? scores = run is { IsStudy: false, Committed: > 0 } ? AwaitScores(run) : null;
         RunStatus shown = run.IsFailing ? run : run with { Next = null };
         Print(["", .. StatusCommand.RunLines(shown, scores, StatusCommand.BestOf(connection, run, scores))]);
-        if (!run.IsFailing)
+        try
         {
-            Save(run);
+            if (run is { IsFailing: false, IsDeleted: false, Committed: > 0 })
+            {
+                Save(run);
+            }
+        }
+        catch (Exception error) when ((isStaying || run.Outcome != "finished")
+            && error is not (NoSeedException or ProblemException { Problem.Retryable: true }))
+        {
+            // The result of one run must not end the federation.
+            ErrorLine.Warn([$"nothing was saved for run {run.RunId}: {error.Message}"]);
         }
 
         string start = CommandText.Of("start", "NEXT.conf", "--kit", federation.OperatorKit);

@@ -72,14 +72,15 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
             try
             {
                 SeedStatus status = connection.Ask(client => client.StatusAsync());
-                if (status.Run is { Phase: "ended" } present && present.RunId == run)
+                RunStatus? own = status.Runs is null ? status.Run : connection.Ask(client => client.StatusOfAsync(run));
+                if (own is { Phase: "ended" } present && present.RunId == run)
                 {
                     return present;
                 }
 
                 seen = Environment.TickCount64;
                 WarnOfChance(status, options);
-                string? what = WaitOf(status.Run, run);
+                string? what = WaitOf(own is { Lifecycle: not (null or "queued") } ? own : status.Run, run);
                 wait = what == wait.What ? wait : (what, seen, false);
                 if (what is not null && !wait.IsSaid && seen - wait.Since >= QuietMax.TotalMilliseconds)
                 {
@@ -87,7 +88,8 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
                     say(what);
                 }
             }
-            catch (NoSeedException) when (Environment.TickCount64 - seen < AwayMax.TotalMilliseconds)
+            catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true }
+                && Environment.TickCount64 - seen < AwayMax.TotalMilliseconds)
             {
                 // A failover is in progress. The run continues with the new leader.
             }
@@ -107,7 +109,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
     private void WarnOfChance(SeedStatus status, RunOptions options)
     {
         int least = Math.Max(options.MembersMin, options.UploadsMin);
-        if (!_hasWarned && status.Members > least)
+        if (!_hasWarned && (least > 1 || status.Run?.Lifecycle is null) && status.Members > least)
         {
             _hasWarned = true;
             say($"each trial begins with the first {least} of {status.Members} sites to connect, so trials may use different "

@@ -42,7 +42,7 @@ internal static class ModelFit
             : null;
         if (flaw is not null)
         {
-            throw new AgreementException(flaw);
+            throw new AgreementException(flaw) { Setting = schema is null ? null : "model.kind" };
         }
     }
 }

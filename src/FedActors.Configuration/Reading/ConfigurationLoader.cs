@@ -7,9 +7,12 @@ internal static class ConfigurationLoader
     /// default synthetic data and appear healthy.
     /// </summary>
     /// <exception cref="HoconException">The file does not specify any data, or cannot be read.</exception>
-    public static ConfigSection LoadWithData(string path, IReadOnlyList<string> settings, string example, bool isForNode = false)
+    public static ConfigSection LoadWithData(string path, IReadOnlyList<string> settings, string example, bool isForNode = false) =>
+        RequireData(Load(path, settings), example, isForNode);
+
+    /// <inheritdoc cref="LoadWithData"/>
+    public static ConfigSection RequireData(ConfigSection root, string example, bool isForNode = false)
     {
-        ConfigSection root = Load(path, settings);
         bool isImplied = isForNode ? root.HasValue("node.data-sets") : root.HasValue("analysis") || root.HasValue("analyses");
         return root.HasValue("data") || isImplied ? root : throw root.Error("data",
             $"found nothing; expected the run's data, for example data {{ {example} }}. Alternatively, issue the kit with --run "

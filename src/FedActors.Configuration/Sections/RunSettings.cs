@@ -5,6 +5,8 @@ namespace FedActors.Configuration.Sections;
 
 internal static class RunSettings
 {
+    private static readonly SettingType<TimeSpan?> WaitLimit = Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(3650)).OrNull(default);
+
     private static readonly SettingType<string?> BestByName = TextOrNull.Unless(name => name is null || NamedMetric.IsName(name) ? null
         : $"a metric name must be 1 to {NamedMetric.NameBytesMax} bytes long and contain no control characters, for example "
             + "best-by = dice.") with
@@ -151,6 +153,14 @@ internal static class RunSettings
             .CountsAlways().In(RunOrRegion)
         // The following settings are written only if they are set, so that earlier releases can still read the settings of
         // training runs.
+        .Several(
+            (section, o) => o with { WaitMax = WaitLimit.Read(section, "wait-max", null) },
+            (o, _) => o.WaitMax is null ? [] : new() { ["wait-max"] = WaitLimit.Json(o.WaitMax) },
+            () => [new("wait-max",
+                "How long a run on a cluster may wait for sites, approvals or a privacy budget without progress. It then ends as "
+                + "expired, and can be resumed. Time spent queued or paused does not count. null sets no limit.",
+                "duration of 1 s or more, or null", "null", [])])
+            .CountsNever().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start))
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),

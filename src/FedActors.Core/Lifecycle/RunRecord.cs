@@ -9,6 +9,9 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     /// <summary>The run for which this sub-run sums columns or scores, or trains a fold; null for a main run.</summary>
     public string? Parent { get; init; }
 
+    /// <summary>For a sub-run that sums scores: the parent's last round at that time.</summary>
+    public int? ParentRound { get; init; }
+
     /// <summary>Whether the run may compute beside the queued runs instead of after them.</summary>
     public bool IsConcurrent { get; init; }
 

@@ -6,6 +6,9 @@ namespace FedActors.Core.Rounds;
 /// </summary>
 public sealed record RunOptions : RoundOptions, IScheduleFactory
 {
+    /// <summary>How long the run may wait for sites or people without progress; null for no limit.</summary>
+    internal TimeSpan? WaitMax { get; init; }
+
     /// <summary>The options for giving slow sites less work.</summary>
     public TaskSizingOptions TaskSizing { get; init; } = new();
 

@@ -56,4 +56,13 @@ internal static class AdminPaths
     public static string Restart(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/restart";
 
     public static string Wish(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/wish";
+
+    public static string Delete(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/delete";
+
+    public static string RunsOf(RunFilter filter)
+    {
+        static string Part(string name, object? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString($"{value}")}";
+        return $"{Runs}?sub-runs={(filter.HasSubRuns ? "true" : "false")}{Part("state", filter.State)}{Part("kind", filter.Kind)}"
+            + $"{Part("owner", filter.Owner)}{Part("prefix", filter.Prefix)}{Part("before", filter.Before)}{Part("limit", filter.Limit)}";
+    }
 }

@@ -6,6 +6,7 @@ namespace FedActors.Network.Admin;
 /// <param name="Configuration">The digest of the run's initial configuration.</param>
 /// <param name="InitialModel">The digest of the run's initial model.</param>
 internal sealed record RunRow(string RunId, string Wish, int Committed, DateTimeOffset CreatedAt, string Configuration, string InitialModel)
+    : RunLife
 {
     /// <summary>Whether the run executes concurrently with other runs instead of waiting in the run queue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -22,6 +23,14 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
     /// <summary>The sites of an analysis run, if they are known by name. Set only in the response to a start request.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Sites { get; init; }
+
+    /// <inheritdoc cref="RunStatus.Next"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Next { get; init; }
+
+    /// <summary>Doubts about the run's settings. Set only in the response to a start request.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
 }
 
 /// <summary>A request to restart an analysis run without the given sites.</summary>
@@ -67,14 +76,12 @@ internal sealed record RoundRow(
     public string? Problem { get; init; }
 
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
-        record.Round.Value, record.Attempt, record.Epoch.Value, Moment(record.StartedAt), Moment(record.ClosedAt), record.Cohort.Count, record.Accepted.Count,
+        record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt), record.Cohort.Count, record.Accepted.Count,
         record.Stragglers.Count, record.Dropouts.Count, record.Refused.Count, record.Metrics.TrainLoss, record.Metrics.EvaluatedLoss,
         record.Metrics.EvaluatedAccuracy, record.Metrics.UpdateNorm, record.NextModel.ToString(), record.Hash.ToString(), record.Privacy?.Epsilon, record.CentresBehind)
     {
         Problem = record.Metrics.Problem,
     };
-
-    private static DateTimeOffset Moment(Core.Rounds.Instant instant) => DateTimeOffset.UnixEpoch.AddTicks(instant.Microseconds * TimeSpan.TicksPerMicrosecond);
 }
 
 /// <summary>The location of a committed model.</summary>

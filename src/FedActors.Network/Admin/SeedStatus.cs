@@ -23,9 +23,17 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunStatus>? Runs { get; init; }
 
-    /// <summary>The concurrent runs.</summary>
+    /// <summary>The known sites whose certificates are revoked; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Revoked { get; init; }
+
+    /// <summary>Whether the leader has loaded the stored runs and has none to show.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsIdle { get; init; }
+
+    /// <summary>The runs other than the current one.</summary>
     [JsonIgnore]
-    public IEnumerable<RunStatus> Concurrent => Runs?.Where(run => run.IsConcurrent) ?? [];
+    public IEnumerable<RunStatus> Concurrent => Runs?.Where(run => run.IsConcurrent || run.RunId != Run?.RunId) ?? [];
 }
 
 /// <summary>The status of a seed node's store.</summary>
@@ -55,7 +63,7 @@ internal sealed record StoreStatus(string Kind, bool IsReachable, string? Troubl
 /// if neither.
 /// </param>
 internal sealed record RunStatus(string RunId, string Wish, string Phase, int Committed, int RoundsMax, OpenRound? Round, double? Loss, double? Accuracy, double? Epsilon = null,
-    double? EpsilonMax = null, double? Delta = null, string? Detail = null, string? MeasuredOn = null)
+    double? EpsilonMax = null, double? Delta = null, string? Detail = null, string? MeasuredOn = null) : RunLife
 {
     /// <summary>Whether the run executes concurrently with other runs instead of waiting in the run queue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -98,7 +106,7 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsFailing { get; init; }
 
-    /// <summary>Whether the run is waiting, a site has declined it, and no other site is still deciding.</summary>
+    /// <summary>Whether the run has ended as declined, or is waiting after a site declined and all others have decided.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDeclined { get; init; }
 

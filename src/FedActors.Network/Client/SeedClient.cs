@@ -58,6 +58,17 @@ internal sealed class SeedClient
     public Task<IReadOnlyList<RunRow>> RunsAsync(CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Runs, AdminJson.Default.IReadOnlyListRunRow, cancellation);
 
+    /// <summary>Returns a page of runs. A seed node of an earlier release ignores the filter.</summary>
+    public Task<IReadOnlyList<RunRow>> RunsAsync(RunFilter filter, CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.RunsOf(filter), AdminJson.Default.IReadOnlyListRunRow, cancellation);
+
+    /// <summary>Returns a run's status. If the run has not ended, the seed node first waits briefly for a change.</summary>
+    public Task<RunStatus> NextStatusAsync(string run, CancellationToken cancellation = default) =>
+        AskAsync($"{AdminPaths.StatusOf(run)}?wait=true", AdminJson.Default.RunStatus, cancellation);
+
+    public Task<RunRow> DeleteAsync(string run, CancellationToken cancellation = default) =>
+        AskAsync(Seeds, HttpMethod.Post, AdminPaths.Delete(run), "{}"u8.ToArray(), AdminJson.Default.RunRow, cancellation);
+
     public Task<IReadOnlyList<RoundRow>> RoundsAsync(string run, int from = 1, int count = 100, CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Rounds(run, from, count), AdminJson.Default.IReadOnlyListRoundRow, cancellation);
 

@@ -16,7 +16,7 @@ internal static class KitTexts
         return kit.Entry.Role switch
         {
             PeerRole.Seed => $$"""
-                {{head}}# Every setting: hocon/seed.conf. {{(include.Length > 0 ? "The run is described by:" : "Describe the run here, or include the run's file: include \"run.conf\"")}}
+                {{head}}# Every setting: hocon/seed.conf. {{(include.Length > 0 ? "The run is described by:" : "Operators start runs with `fedactors start`.")}}
                 {{include}}seed-node {
                   kit = "."
                   listen = {{Quoted(settings.Listen ?? "0.0.0.0:7443")}}

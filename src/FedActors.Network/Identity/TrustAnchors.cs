@@ -63,6 +63,8 @@ internal sealed class TrustAnchors
     public string? ChainFault(X509Certificate2? certificate, bool forServer) =>
         certificate is null ? "the peer presented no certificate" : _files.Current.Examine(certificate).HandshakeFault(forServer);
 
+    public bool IsRevoked(string serial) => _files.Current.Bundle.Lists.Values.Any(list => list.Revoked.ContainsKey(serial));
+
     /// <summary>Checks for changed files immediately.</summary>
     public void LookNow() => _files.LookNow();
 

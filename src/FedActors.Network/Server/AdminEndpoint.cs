@@ -27,10 +27,19 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     internal Task<Problem?> Status(HttpContext context) => Tell(context, view.Status(), AdminJson.Default.SeedStatus);
 
-    internal Task<Problem?> RunStatus(HttpContext context) => Ask(
-        context,
-        () => view.Status(RunOf(context), out Problem? problem) is { } status ? (status, null) : (null, problem ?? NoSuchRun(RunOf(context))),
-        AdminJson.Default.RunStatus);
+    internal async Task<Problem?> RunStatus(HttpContext context)
+    {
+        (RunStatus?, Problem?) Read() =>
+            view.Status(RunOf(context), out Problem? problem) is { } status ? (status, null) : (null, problem ?? NoSuchRun(RunOf(context)));
+
+        Task changed = view.RunsChanged;
+        if (context.Request.Query["wait"] == "true" && await _store.Ask(Read, context.RequestAborted) is ({ Outcome: null }, _))
+        {
+            await changed.WaitAsync(ResultWaitMax, context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return await Ask(context, Read, AdminJson.Default.RunStatus);
+    }
 
     internal Task<Problem?> Figures(HttpContext context, NetworkMetrics metrics) =>
         TellBytes(context, Encoding.UTF8.GetBytes(MetricsPage.Of(view.Status(), metrics)), MetricsPage.ContentType);
@@ -41,7 +50,45 @@ internal sealed class AdminEndpoint(ISeedView view)
         return Ask(context, () => view.Members(run) is { } rows ? (rows, null) : (null, NoSuchRun(run)), AdminJson.Default.IReadOnlyListMemberRow);
     }
 
-    internal Task<Problem?> Runs(HttpContext context) => Ask(context, view.Runs, AdminJson.Default.IReadOnlyListRunRow);
+    internal Task<Problem?> Runs(HttpContext context)
+    {
+        IQueryCollection query = context.Request.Query;
+        var filter = new RunFilter
+        {
+            State = query["state"],
+            Kind = query["kind"],
+            Owner = query["owner"],
+            Prefix = query["prefix"],
+            Before = query["before"],
+            Limit = Number(query["limit"], int.MaxValue, 1, int.MaxValue),
+            HasSubRuns = query["sub-runs"] != "false",
+        };
+        string? error = filter.Limit is null ? "\"limit\" must be 1 or more"
+            : filter.State is { } state && !RunFilter.States.Contains(state) ? $"\"state\" must be one of {string.Join(", ", RunFilter.States)}"
+            : filter.Kind is { } kind && !RunFilter.Kinds.Contains(kind) ? $"\"kind\" must be one of {string.Join(", ", RunFilter.Kinds)}"
+            : null;
+        return error is not null ? Task.FromResult<Problem?>(Malformed($"The parameter {error}."))
+            : Ask(context, () => view.Runs(filter) is { } rows ? (rows, null) : (null, NoSuchRun(filter.Before)), AdminJson.Default.IReadOnlyListRunRow);
+    }
+
+    internal Task<Problem?> Delete(HttpContext context) => Ask(
+        context,
+        () => view.Delete(RunOf(context), NameOf(context), out Problem? problem) is { } row ? (row, null) : (null, problem ?? NoSuchRun(RunOf(context))),
+        AdminJson.Default.RunRow);
+
+    /// <summary>Refuses a site that does not take part in the run, and passes other requests on.</summary>
+    internal async Task<Problem?> UnlessExcluded(HttpContext context, Func<HttpContext, Task<Problem?>> answer)
+    {
+        if (Peer.Of(context).Identity is not { Role: PeerRole.Node, Name: var site })
+        {
+            return await answer(context);
+        }
+
+        var refusal = new Problem(403, Reasons.NotInCohort, $"{site} has declined this run or has not approved it, so it may not "
+            + "fetch the run's model or schema.", Retryable: false);
+        (_, Problem? problem) = await _store.Ask<string>(() => (site, view.Excludes(RunOf(context), site) ? refusal : null), context.RequestAborted);
+        return problem ?? await answer(context);
+    }
 
     internal Task<Problem?> Schema(HttpContext context) => Ask(context, () => view.Schema(RunOf(context)), AdminJson.Default.JsonDocument);
 

@@ -24,8 +24,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     /// <summary>Returns whether operators are denied access to a blob.</summary>
     public Func<Sha256Digest, bool>? IsWithheld { get; init; }
 
-    /// <summary>Returns whether nodes are denied access to a blob in the store.</summary>
-    public Func<Sha256Digest, bool>? IsWithheldFromNodes { get; init; }
+    /// <summary>Returns whether a site is denied access to a blob in the store.</summary>
+    public Func<Sha256Digest, string, bool>? IsWithheldFromNodes { get; init; }
 
     /// <summary>
     /// The router for the run queue and concurrent runs; set by the server. The runs' attachments and model deltas are served
@@ -53,18 +53,21 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             {
                 return await Send(context, digest, attachment);
             }
+        }
 
+        if (Peer.Of(context).Identity is { Role: PeerRole.Node } node && IsWithheldFromNodes?.Invoke(digest, node.Name) == true)
+        {
+            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is derived from the data of other sites, and "
+                + "this site may not download it.", Retryable: false);
+        }
+
+        foreach (SessionHub lane in Lanes.Hubs)
+        {
             if (lane.Step is { } step && step.IsAskedFor(context.Request, digest))
             {
                 await step.Send(context, metrics);
                 return null;
             }
-        }
-
-        if (Peer.Of(context).Identity.Role == PeerRole.Node && IsWithheldFromNodes?.Invoke(digest) == true)
-        {
-            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is derived from the data of all sites, so "
-                + "only operators may download it.", Retryable: false);
         }
 
         if (_small.TryGetValue(digest, out byte[]? bytes))

@@ -12,7 +12,8 @@ namespace FedActors.Network.Server;
 /// handler is not used: it supports neither the kit's revocation lists nor our refusal reasons, and it allocates several
 /// kilobytes per request.
 /// </summary>
-internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limits, TimeProvider time) : IAuthorizationMiddlewareResultHandler
+internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limits, TimeProvider time, Func<int>? offered = null)
+    : IAuthorizationMiddlewareResultHandler
 {
     // Only holders of a trusted certificate are added, which bounds the size of this dictionary.
     private readonly ConcurrentDictionary<(PeerRole Role, string Name), (ClaimsPrincipal User, IdentityQuota Quota)> _known = new();
@@ -87,7 +88,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
 
     private (ClaimsPrincipal User, IdentityQuota Quota) Introduce((PeerRole Role, string Name) who) => (
         new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, who.Name), new Claim(ClaimTypes.Role, $"{who.Role}")], "certificate")),
-        new IdentityQuota(limits, time));
+        new IdentityQuota(limits, time, offered));
 }
 
 /// <summary>The authorisation policies, which are based on the role in the certificate. Every route has a policy.</summary>

@@ -21,7 +21,14 @@ internal interface ISeedView
     /// </summary>
     IReadOnlyList<MemberRow>? Members(string? run = null);
 
-    IReadOnlyList<RunRow> Runs();
+    /// <summary>Returns the matching runs, or null if <see cref="RunFilter.Before"/> names no run.</summary>
+    IReadOnlyList<RunRow>? Runs(RunFilter filter);
+
+    /// <summary>Deletes an ended run's models and results. Returns null if the run does not exist.</summary>
+    RunRow? Delete(string run, string by, out Problem? problem);
+
+    /// <summary>Whether the site has declined the run or has not approved it.</summary>
+    bool Excludes(string run, string site);
 
     /// <summary>Returns the committed rounds starting at the given round, or null if there is no such run.</summary>
     IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax);
@@ -91,9 +98,6 @@ internal interface ITableRegistry
     /// The version of the last run description that the node received. The call waits briefly for a newer version.
     /// </param>
     Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation);
-
-    /// <summary>The sites that have requested the run's description within the last few seconds.</summary>
-    IReadOnlyList<string> Asking { get; }
 
     /// <summary>
     /// Returns the refusal for a node whose release is too old to answer queries, or null if the run has no queries.

@@ -9,9 +9,9 @@ namespace FedActors.Network.Server;
 /// ten times a second, so a small burst size lowers the effective rate. It cannot charge for a body that has already been
 /// received. It also polls every open session. Thread-safe.
 /// </summary>
-internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
+internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time, Func<int>? offered = null)
 {
-    private readonly Places _ofQueue = new(limits, runs: 1), _ofConcurrentRuns = new(limits, limits.RunsMax);
+    private readonly Places _ofQueue = new(limits, runs: 1), _ofConcurrentRuns = new(limits, limits.RunsMax, offered);
 
     public TokenBucket Requests { get; } =
         new(limits.RequestsPerSecond, limits.RequestsBurst ?? (2 * limits.RequestsPerSecond), time);
@@ -30,24 +30,25 @@ internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
 }
 
 /// <summary>One identity's concurrency limits.</summary>
-internal sealed class Places(ServerLimits limits, int runs)
+/// <param name="offered">Returns the number of runs that are offered to nodes. Waiting runs can exceed the limit on runs.</param>
+internal sealed class Places(ServerLimits limits, int runs, Func<int>? offered = null)
 {
     /// <summary>Requests in progress, excluding long-lived sessions.</summary>
-    public Pool Requests { get; } = new(limits.RequestsPerIdentityMax, runs);
+    public Pool Requests { get; } = new(limits.RequestsPerIdentityMax, runs, offered);
 
     /// <summary>
     /// Open sessions, counted from the WebSocket upgrade. This includes sessions that have not completed the handshake, and
     /// standbys' monitoring connections.
     /// </summary>
-    public Pool Sessions { get; } = new(limits.SessionsPerIdentityMax, runs);
+    public Pool Sessions { get; } = new(limits.SessionsPerIdentityMax, runs, offered);
 
     public Pool Uploads { get; } = new(limits.UploadsPerIdentityMax, runs);
 
-    internal sealed class Pool(int perRun, int runs)
+    internal sealed class Pool(int perRun, int runs, Func<int>? offered = null)
     {
         private int _taken;
 
-        public long Size { get; } = (long)perRun * runs;
+        public long Size => (long)perRun * Math.Max(runs, offered?.Invoke() ?? 0);
 
         public bool TryTake()
         {

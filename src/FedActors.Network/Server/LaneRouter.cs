@@ -13,13 +13,18 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     private static readonly TimeSpan ListWaitMax = TimeSpan.FromSeconds(8);
 
     private readonly Lock _gate = new();
-    private readonly ConcurrentDictionary<string, bool> _ended = new(StringComparer.Ordinal);
 
     // List versions start at a random value, so that a node does not mistake another seed node's run list for the list that it
     // already has.
     private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], QueueSince: 0, SessionHub.JustStarted);
 
     public SessionHub Queue => queue;
+
+    /// <summary>The number of runs that are offered under their names.</summary>
+    public int Offered => _now.Lanes.Count(lane => lane.NeedsSites);
+
+    /// <summary>Returns whether a run that has no session hub is known to have ended.</summary>
+    public Func<string, bool> HasEnded { get; set; } = _ => false;
 
     /// <summary>The run queue's session hub, followed by the hubs of all concurrent runs.</summary>
     public IEnumerable<SessionHub> Hubs => _now.Lanes.Select(lane => lane.Hub).Prepend(queue);
@@ -46,11 +51,14 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
             : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { Since = Since(lane.Since) } : lane)] };
     });
 
-    /// <summary>
-    /// Marks a run as ended, so that once its session hub is removed, requests for the run are refused with the reason "run
-    /// ended".
-    /// </summary>
-    public void MarkEnded(string run) => _ended[run] = true;
+    /// <summary>Sets the runs that are offered to nodes but hold no place; see <see cref="ConcurrentRunList.Waiting"/>.</summary>
+    public void SetWaiting(string[] runs)
+    {
+        if (!runs.SequenceEqual(_now.Waiting))
+        {
+            Change(now => now with { Waiting = runs });
+        }
+    }
 
     public void Remove(SessionHub hub) => Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Hub != hub)] });
 
@@ -94,7 +102,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         }
 
         string shown = ShownText.OneLine(run, 200, '?');
-        return (null, now.NotLeading ?? (_ended.ContainsKey(run)
+        return (null, now.NotLeading ?? (HasEnded(run)
             ? new Refusal(Reasons.RunEnded, $"run {shown} has ended and accepts no more updates.", Retryable: false)
             : new Refusal(Reasons.UnknownRun, $"no concurrent run is named {shown}; {WirePaths.ConcurrentRuns} lists the "
                 + "concurrent runs.",
@@ -116,8 +124,10 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         await WaitForLeaderAsync(queue.UndecidedMax, cancellation);
         Snapshot found = await WaitAsync(now => now.NotLeading is null && now.Version == after, ListWaitMax, cancellation);
         return found.NotLeading is { } refusal ? (null, refusal)
-            : (new ConcurrentRunList(found.Version, [.. found.Lanes.Where(lane => lane.NeedsSites).Select(lane => lane.Run)]),
-                null);
+            : (new ConcurrentRunList(found.Version, [.. found.Lanes.Where(lane => lane.NeedsSites).Select(lane => lane.Run)])
+            {
+                Waiting = found.Waiting is [] ? null : found.Waiting,
+            }, null);
     }
 
     /// <summary>
@@ -164,6 +174,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 
     private sealed record Snapshot(int Version, Lane[] Lanes, int? QueueSince, Refusal? NotLeading)
     {
+        public string[] Waiting { get; init; } = [];
+
         public TaskCompletionSource Replaced { get; init; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -109,13 +109,14 @@ internal sealed class SeedServer : IAsyncDisposable
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>();
         builder.Services.AddSingleton(_options.Log);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = _options.Limits.StopTimeout);
-        var access = new CertificateAccess(_options.Kit.Anchors, _options.Limits, _options.Time);
+        var access = new CertificateAccess(_options.Kit.Anchors, _options.Limits, _options.Time, () => _options.Lanes.Offered);
         builder.Services.AddSingleton(_refusals).AddSingleton<IAuthorizationMiddlewareResultHandler>(access).AddRoutingCore();
         builder.Services.AddAuthorization(policies => policies.FallbackPolicy = Access.Everyone);
         WebApplication app = builder.Build();
         app.Use(Guard);
         app.UseRouting();
         app.Use(access.Identify);
+        app.Use(_options.Presence.Observe);
         app.UseAuthorization();
         app.Use(RefuseUnknown);
         app.Use(BatchedUpgrade.Offer);

@@ -15,6 +15,8 @@ internal sealed record SeedServerOptions
 
     public required LaneRouter Lanes { get; init; }
 
+    public SitePresence Presence { get; init; } = new(TimeProvider.System);
+
     public required ISiteRegistry Sites { get; init; }
 
     public ClusterEndpoint Cluster { get; init; } = new();

@@ -109,9 +109,6 @@ internal sealed class SessionHub : IClientLinks
         .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres) { HeardAt = session.HeardAt })
         .OrderBy(row => row.Client)];
 
-    /// <summary>The sites that have a session in this hub or are polling for the run's description.</summary>
-    public IEnumerable<string> ConnectedSites => _sessions.Values.Select(session => session.Identity.Name).Union(Tables?.Asking ?? []);
-
     /// <summary>
     /// Returns the name of a node that this hub has admitted, even after its session has ended; otherwise null.
     /// </summary>

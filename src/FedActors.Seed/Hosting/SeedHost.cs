@@ -24,6 +24,7 @@ internal sealed class SeedHost : ILeadershipHost
     private readonly StopRequest _stop;
     private readonly SeedNetwork _network;
     private readonly SeedState _state;
+    private readonly SeedView _view;
     private readonly string _name;
     private readonly SeedServices _services;
     private readonly SeedTask? _task;
@@ -46,13 +47,13 @@ internal sealed class SeedHost : ILeadershipHost
         SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
     {
         (_network, _state, _log, _stop, _task, _above) = (network, state, log, stop, task, above);
-        _name = kit.Identity.Name;
+        (_name, _view) = (kit.Identity.Name, view);
         var self = new SeedIncarnation(kit.Identity.Name, Guid.NewGuid());
         _transport = new PeerTransport(new SiteCredentials(kit));
         var history = new RunHistory(view.Catalog, state, () => _term?.Epoch.Value);
         var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null, History = history };
         _cluster = options.IsRehearsal ? null
-            : new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member, () => state.Queue.RunState(kit.Identity.Name));
+            : new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member, () => state.Current.RunState(kit.Identity.Name));
         ActorTree tree = _cluster?.Tree ?? new ActorTree();
         above?.Tree = tree;
         _services = new SeedServices
@@ -63,6 +64,8 @@ internal sealed class SeedHost : ILeadershipHost
             Self = self,
             Address = network.Address,
             Router = network.Router,
+            State = state,
+            Sites = view.Sites,
             Clock = clock.Now,
             OpenBook = () => new CertificateBook(kit.Anchors, TimeProvider.System),
             Identity = CertificateTrust.Of(kit, TimeProvider.System, out _),
@@ -85,15 +88,15 @@ internal sealed class SeedHost : ILeadershipHost
         // Open the store before listening or writing: if another process or federation owns it, this process must exit.
         bool isOpen = store.TryOpen();
         var clock = new WallClock(TimeProvider.System);
-        using var state = new SeedState(clock.Now, options.Federation.Run, () => options.IsRehearsal ? RunExports.Muted() : RunExports.Of(
+        using var state = new SeedState(clock.Now, options.Federation, () => options.IsRehearsal ? RunExports.Muted() : RunExports.Of(
             options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble))));
         var news = new RecentNews(TimeProvider.System);
         log.Copy += news.Hear;
-        var view = new SeedView(state, store, kit, log, TimeProvider.System) { Above = above, News = news, RunsMax = options.Limits.RunsMax };
+        var view = new SeedView(options, state, store, kit, log, TimeProvider.System) { Above = above, News = news };
         using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, state, log);
         log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves "
             + $"{network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
-            ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", options.Federation.Name), ("process", Environment.ProcessId));
+            ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", view.OwnRun?.Name), ("process", Environment.ProcessId));
         if (!isOpen)
         {
             state.SetStoreTrouble(store.Away);
@@ -107,11 +110,10 @@ internal sealed class SeedHost : ILeadershipHost
             state.SetStoreTrouble(null);
         }
 
-        options = BegunRun.Resume(options, store.Store, log);
-        view.OwnRun = options.Federation;
-        state.Queue.Begin(options.Federation.Run);
+        options = options.HasRun ? BegunRun.Resume(options, store.Store, log) : options;
+        view.OwnRun = options.HasRun ? options.Federation : null;
         var host = new SeedHost(options, task, store.Store, network, state, view, clock, kit, log, stop, actors, above);
-        (view.WishMade, view.Cluster) = (host.LookForWishes, () => host._cluster?.Members());
+        view.Cluster = () => host._cluster?.Members();
         view.TermChanged = () => host._term?.Changed;
         host._leadership.Start();
         Task warmUp = options.IsRehearsal ? Task.CompletedTask
@@ -130,18 +132,18 @@ internal sealed class SeedHost : ILeadershipHost
         _cluster?.Lead();
         _state.Lead(_name, _network.Address, epoch);
         _network.Router.StepDown(Lane.NotYet("the seed node is looking up the active runs"));
-        _network.Lanes.Queue.ExpectRun();
+        _network.Lanes.Default.ExpectRun();
         LeaderTerm term = _term = new LeaderTerm(_services, epoch);
-        RegionLane? region = _above is null ? null : new RegionLane(term, _network.Lanes.Queue, _above, _stop);
-        var lanes = new LaneSupervisor(term, _network.Lanes, new RunPlanner(_services, _task), region, _stop);
-        _ending = Task.WhenAll(_ending, Task.Run(lanes.RunAsync));
+        var runs = new LifecycleHost(term, _network.Lanes, _task, _stop);
+        Task region = _above is null ? Task.CompletedTask : Task.Run(new RegionLane(term, runs, _network.Lanes.Default, _above, _stop).RunAsync);
+        (_view.Leader, _ending) = (runs, Task.WhenAll(_ending, runs.RunAsync(), region));
     }
 
     public void StepDown(Epoch epoch, string reason)
     {
         _term?.End(reason);
-        _term = null;
-        _network.Lanes.Queue.Tables.Tell(null);
+        (_term, _view.Leader) = (null, null);
+        _network.Lanes.Default.Tables.Tell(null);
         _state.NotLead(null, null);
         if (_isStopping)
         {
@@ -185,17 +187,6 @@ internal sealed class SeedHost : ILeadershipHost
 
     private static Refusal NoLeaderYet(string reason) =>
         new(Reasons.NoLeader, $"there is currently no leader: {reason.TrimEnd('.')}.", Retryable: true, RetryAfterMilliseconds: 50);
-
-    /// <summary>Called when an operator has started a run or changed a run's desired state.</summary>
-    private void LookForWishes()
-    {
-        LeaderTerm? term = _term;
-        term?.NotifyChanged();
-        foreach (RunScope run in term?.Runs ?? [])
-        {
-            run.Aggregator.LookForWish();
-        }
-    }
 
     /// <summary>
     /// Shuts down. The lease is released first, so that a standby can lead while this seed node is still closing its

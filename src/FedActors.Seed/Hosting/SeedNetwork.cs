@@ -13,19 +13,20 @@ internal sealed class SeedNetwork : IDisposable
     {
         TimeProvider time = TimeProvider.System;
         _metrics = options.IsRehearsal ? new NetworkMetrics("FedActors.Rehearsal") : new NetworkMetrics();
-        Lanes = new LaneFactory(options, state, _metrics, log);
-        Router = new LaneRouter(Lanes.Queue.Sessions, time);
-        view.OwnRun = options.Federation;
+        Lanes = new LaneFactory(options, _metrics, log);
+        Router = new LaneRouter(Lanes.Default.Sessions, time) { HasEnded = run => view.Catalog.RecordOf(run)?.End is not null };
+        state.Idle.Sessions = Lanes.Default.Sessions;
         _server = new SeedServer(new SeedServerOptions
         {
             Endpoints = [IPEndPoint.Parse(options.Listen)],
             Kit = kit,
             Lanes = Router,
+            Presence = view.Sites.Presence,
             Sites = store,
             Cluster = Cluster,
             Blobs = new BlobEndpoint(store, _metrics)
             {
-                IsWithheld = view.HoldsRawTotals, IsWithheldFromNodes = view.IsWithheldFromSites,
+                IsWithheld = view.Blobs.HoldsRawTotals, IsWithheldFromNodes = view.Blobs.IsWithheldFrom,
             },
             Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
             Routes = new PageEndpoint(new Page.PageSource(view, kit, time)).Map,

@@ -68,8 +68,12 @@ internal static class SeedProgram
         }
     }
 
-    public static SeedOptions Read(string file, IReadOnlyList<string> settings) =>
-        SeedReader.Read(ConfigurationLoader.LoadWithData(file, settings, "source = declared, declared { features = 12, classes = 2 }"));
+    public static SeedOptions Read(string file, IReadOnlyList<string> settings)
+    {
+        ConfigSection root = ConfigurationLoader.Load(file, settings);
+        return SeedReader.Read(SeedReader.DescribesRun(root)
+            ? ConfigurationLoader.RequireData(root, "source = declared, declared { features = 12, classes = 2 }") : root);
+    }
 
     /// <param name="actors">The host program's actors, or null.</param>
     public static HostExit Serve(SeedOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null)
@@ -84,8 +88,8 @@ internal static class SeedProgram
                 + "seed-node.kit to a seed node's kit.");
         }
 
-        SeedTask? task = options.Federation.Study is null ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
-        if (task is null)
+        SeedTask? task = options is { HasRun: true, Federation.Study: null } ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
+        if (options.Federation.Study is not null)
         {
             InstalledMethods.NeedsOf(options.Federation);
             if (options.Federation.Data.IsTable)
@@ -95,7 +99,7 @@ internal static class SeedProgram
                     + "\"spellings\" and \"group\" in each node's configuration file; they have no effect here.");
             }
         }
-        else
+        else if (task is not null)
         {
             ModelSize.Require(options.Federation.Run, task);
         }

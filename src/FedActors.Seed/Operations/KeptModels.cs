@@ -9,17 +9,17 @@ internal static class KeptModels
     private const int RoundsMax = 1000;
 
     public static Problem? Missing(RegisteredRun run, int round, Sha256Digest model, IRoundJournal journal,
-        HashSet<Sha256Digest> blobs)
+        Func<Sha256Digest, bool> isKept)
     {
-        if (blobs.Contains(model))
+        if (isKept(model))
         {
             return null;
         }
 
         int last = journal.Last(run.RunId)?.Round.Value ?? 0;
-        List<int> kept = [.. blobs.Contains(run.InitialModel) ? [0] : (int[])[],
+        List<int> kept = [.. isKept(run.InitialModel) ? [0] : (int[])[],
             .. journal.Read(run.RunId, Math.Max(1, last - RoundsMax + 1), RoundsMax)
-            .Where(record => blobs.Contains(record.NextModel)).Select(record => record.Round.Value)];
+            .Where(record => isKept(record.NextModel)).Select(record => record.Round.Value)];
         string which = kept.Count == 0 ? "the store contains no models from this run"
             : $"the store has the models of rounds {Ranges(kept)}";
         return new Problem(410, Reasons.ModelNotKept,

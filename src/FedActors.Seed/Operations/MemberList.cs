@@ -11,9 +11,10 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
     /// <returns>The sites, or null if the run does not exist.</returns>
     public IReadOnlyList<MemberRow>? Of(string? run, IEnumerable<ClusterRow> cluster)
     {
-        run ??= state.Queue.RunId;
-        Lane[] lanes =
-            [.. state.Runs.Select(led => new Lane(led, (led.Sessions?.Sessions ?? []).ToDictionary(row => row.Client)))];
+        RunProgress current = state.Current;
+        run ??= current.RunId;
+        Lane[] lanes = [.. state.Runs.Where(led => !led.HasEnded || led.RunId == run).Prepend(current).Distinct()
+            .Select(led => new Lane(led, (led.Sessions?.Sessions ?? []).ToDictionary(row => row.Client)))];
         Lane? asked = lanes.FirstOrDefault(lane => lane.Progress.RunId == run);
         if (asked is null && runs.Find(run) is null)
         {
@@ -51,7 +52,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         (long refused, string? reason) = hub?.RefusedOf(client) ?? default;
         MemberRun[] concurrent =
         [
-            .. lanes.Where(lane => lane.Progress.IsConcurrent && lane.Sessions.ContainsKey(client))
+            .. lanes.Where(lane => lane.Progress.Record?.Address == RunAddress.Named && lane.Sessions.ContainsKey(client))
                 .Select(lane => new MemberRun(lane.Progress.RunId, lane.StateOf(client)!)),
         ];
         return new MemberRow(

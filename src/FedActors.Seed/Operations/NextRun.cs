@@ -10,9 +10,9 @@ internal static class NextRun
     /// Returns the current run's settings with an unused run name. Settings that seed nodes generate or read from their
     /// configuration file are omitted.
     /// </summary>
-    public static string Settings(FederationOptions present, IReadOnlySet<string> taken) => ChangedSettings.AsText(present with
+    public static string Settings(FederationOptions present, Func<string, bool> isTaken) => ChangedSettings.AsText(present with
     {
-        Name = NameAfter(present.Name, taken),
+        Name = NameAfter(present.Name, isTaken),
         Run = present.Run with { StartedBy = null },
         Data = present.Data with { AgreedSchema = null },
         Model = present.Model with { Whole = null },
@@ -20,12 +20,12 @@ internal static class NextRun
     });
 
     /// <summary>Returns the next unused name: trial-2 follows trial, and trial-3 follows trial-2.</summary>
-    public static string NameAfter(string name, IReadOnlySet<string> taken)
+    public static string NameAfter(string name, Func<string, bool> isTaken)
     {
         int dash = name.LastIndexOf('-');
         (string stem, int last) = dash > 0 && ushort.TryParse(name.AsSpan(dash + 1), NumberStyles.None,
             CultureInfo.InvariantCulture, out ushort number) ? (name[..dash], number) : (name, 1);
-        return Enumerable.Range(last + 1, taken.Count + 1).Select(next => $"{ShownText.Shorten(stem, StemMax, "")}-{next}")
-            .First(next => !taken.Contains(next));
+        return Enumerable.Range(last + 1, int.MaxValue - last - 1).Select(next => $"{ShownText.Shorten(stem, StemMax, "")}-{next}")
+            .First(next => !isTaken(next));
     }
 }

@@ -3,7 +3,7 @@ namespace FedActors.Seed.Operations;
 /// <summary>Lists the runs in the store, with each run's state as known to this seed node.</summary>
 internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)
 {
-    /// <summary>The run in this seed node's configuration file. It is stored only after the sites have agreed on their columns.</summary>
+    /// <summary>The run in this seed node's configuration file, or null.</summary>
     public FederationOptions? OwnRun { get; set; }
 
     /// <exception cref="IOException">The store has not been reached yet.</exception>
@@ -16,81 +16,46 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
     public RegisteredRun? Find(string run) => Store.Runs.Find(run);
 
-    /// <summary>
-    /// Whether the name identifies an internal sub-run, which sums column statistics or test scores, or trains a validation fold.
-    /// </summary>
-    public static bool IsOfTotals(string run) => SubRuns.IsSubRun(run);
+    public RunRecord? RecordOf(string run) => Store.Records.Find(run) ?? (Find(run) is null ? null : SubRuns.FromName(run));
 
-    /// <summary>Returns how a run ended, or null if it is not known to have ended.</summary>
-    public RunEnd? EndOf(string run) => state.Find(run) is { } led ? led.EndOf(run) : Store.ConcurrentRuns.EndOf(run);
+    /// <summary>Returns the refusal for a request for a deleted run's models or results, or null if the run has them.</summary>
+    public Problem? Deleted(string run) => RecordOf(run) is not { IsDeleted: true } ? null : new Problem(
+        410, Reasons.ModelNotKept, $"The models and results of run {run} were deleted, by `fedactors runs delete` or seed-node.retention.",
+        Retryable: false);
 
-    /// <summary>Returns the queued runs, next one first.</summary>
-    public IReadOnlyList<string> Queued() =>
-        [.. StartedRuns.After(Store, state.Queue.RunId).Where(run => !run.HasBegun).Select(run => run.RunId)];
+    /// <summary>Returns the runs that have not ended, in the order of submission.</summary>
+    public IReadOnlyList<RunRecord> Active() => [.. Store.Records.List(new RunFilter { State = "active" }).Select(entry => entry.Record!)];
 
-    public IReadOnlyList<RunRow> Rows()
+    /// <summary>Returns the runs that have not been offered to sites, next one first.</summary>
+    public IReadOnlyList<string> Queued() => [.. Active().Where(run => run.Address == RunAddress.None).Select(run => run.Name)];
+
+    public IReadOnlyList<RunRow> Rows(RunFilter filter) => [.. Store.Records.List(filter).Select(RowOf)];
+
+    public RunRow RowOf(string run) => RowOf(new RunEntry(Find(run)!, RecordOf(run), Store.LastEntry(run)?.Round.Value ?? 0));
+
+    /// <summary>Returns a run's status from memory or else from the store. Null if there is no such run.</summary>
+    public RunStatus? StatusOf(string run) => state.Find(run)?.Status() ?? Load(run)?.Status();
+
+    /// <summary>Reads a run's progress from the store. Null if there is no such run.</summary>
+    public RunProgress? Load(string run)
     {
-        IRoundJournal journal = Journal();
-        IReadOnlyList<RegisteredRun> all = Store.Runs.All();
-        IReadOnlySet<string> concurrent = Store.ConcurrentRuns.All();
-        IReadOnlyList<string> active = Store.ConcurrentRuns.Active(), queued = Queued();
-        return [.. all.Select(run =>
-        {
-            RunRow row =
-                RowOf(run, journal.Last(run.RunId)?.Round.Value ?? 0) with { IsConcurrent = concurrent.Contains(run.RunId) };
-            if (!state.IsLeading || IsOfTotals(run.RunId))
-            {
-                return row;
-            }
-
-            RunStatus? led = state.Find(run.RunId)?.Status();
-            return led is not null
-                ? row with { State = led is { Phase: "ended", IsFailing: true } ? "failed" : led.Phase, Detail = led.Detail }
-                : queued.Contains(run.RunId) ? row with { State = "queued" }
-                : active.Contains(run.RunId) || run.RunId == state.Queue.RunId ? row with { State = "waiting" }
-                : row with { State = row.IsConcurrent && EndOf(run.RunId)?.Reason == RunEndReason.Failed ? "failed" : "ended" };
-        })];
-    }
-
-    /// <summary>
-    /// Returns a run's status on the leader, from memory if it is active and otherwise from the store. Null if there is no such
-    /// run.
-    /// </summary>
-    public RunStatus? StatusOf(string run)
-    {
-        RunProgress? led = state.Find(run);
-        if (led?.Status() is { } status)
-        {
-            return status;
-        }
-
-        if (OptionsOf(run) is not { Run: var options, Study: var study })
+        if (Find(run) is not { } known)
         {
             return null;
         }
 
-        RoundRecord? last = Journal().Last(run);
-        RunEnd? end = Store.ConcurrentRuns.EndOf(run);
-        bool isActive = Store.ConcurrentRuns.Active().Contains(run);
-        RunNotice? notice = end is null ? null : new RunNotice.Ended(end, IsStarted: true, IsStudy: study is not null);
-        bool isQueued = Queued().Contains(run);
-
-        // Look the run up again, because it may have been dequeued and started since the first lookup.
-        (string phase, string? detail) = isActive || (led ?? state.Find(run)) is not null ? ("waiting", null)
-            : isQueued ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
-            : ("ended", notice?.Cause);
-        return new RunStatus(
-            run, WishOf(Find(run)?.Wish ?? RunWish.Run), phase, last?.Round.Value ?? 0, study is null ? options.RoundsMax : 0, null,
-                last?.Metrics.Loss,
-            last?.Metrics.Accuracy, last?.Privacy?.Epsilon, options.Privacy?.EpsilonMax, options.Privacy?.Delta, detail,
-                last?.Metrics.MeasuredOn)
+        FederationOptions options = (OwnRun?.Name == run ? TableTraining.AsBegun(OwnRun, known) : StoredColumns.OptionsOf(known))
+            ?? StartedRuns.Unreadable(run);
+        var progress = new RunProgress(() => state.Now, options, state.Idle.Exports) { Record = RecordOf(run) };
+        progress.Lead(default);
+        progress.Change(Store.Quorums.Of(run));
+        progress.Resume(default, StoredEnds.LastOf(Store, run), known.Wish);
+        if (progress.Record?.End is { } end)
         {
-            Measured = last?.Metrics,
-            IsStudy = study is not null,
-            Next = notice is null ? null : ConcurrentAdvice.For(run, notice.Next, end),
-            IsFailing = notice is { IsFailure: true },
-            IsConcurrent = isActive || end is not null,
-        };
+            progress.End(StoredEnds.AtLastRound(Store, run, end.Reason, RunAdvice.DetailOf(end)));
+        }
+
+        return progress;
     }
 
     /// <summary>
@@ -98,13 +63,33 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     /// unknown.
     /// </summary>
     /// <param name="run">The run, or null for the queue's current run.</param>
-    public string NextSettings(string? run = null) => OptionsOf(run ?? state.Queue.RunId) is { } options
-        ? NextRun.Settings(options, Store.Runs.All().Select(known => known.RunId).ToHashSet()) : "";
+    public string NextSettings(string? run = null) => OptionsOf(run ?? state.Current.RunId) is { } options
+        ? NextRun.Settings(options, name => Find(name) is not null) : "";
 
-    public static RunRow RowOf(RegisteredRun run, int committed) =>
-        new(run.RunId, WishOf(run.Wish), committed, run.CreatedAt, run.Configuration.ToString(), run.InitialModel.ToString());
+    private RunRow RowOf(RunEntry entry)
+    {
+        RegisteredRun run = entry.Run;
+        var row = new RunRow(run.RunId, RunFilter.WordFor(run.Wish), entry.Committed, run.CreatedAt, $"{run.Configuration}", $"{run.InitialModel}");
+        if (entry.Record is not { } record)
+        {
+            return row;
+        }
 
-    private static string WishOf(RunWish wish) => wish.ToString().ToLowerInvariant();
+        row = RunLife.Add(row, record) with { IsConcurrent = record.IsConcurrent };
+        RunStatus? status = record.State is LifecycleState.Waiting or LifecycleState.Paused ? StatusOf(run.RunId) : state.Find(run.RunId)?.Status();
+        return record.State switch
+        {
+            _ when !state.IsLeading || record.Parent is not null => row,
+            LifecycleState.Ended end => row with { State = end.IsResumable ? "failed" : "ended", Detail = RunAdvice.CauseOf(record) },
+            _ => row with
+            {
+                State = record is { IsConcurrent: false, Address: RunAddress.None } ? "queued"
+                    : status is { Phase: not "ended" } ? status.Phase : "waiting",
+                Detail = status?.Detail,
+                Next = status?.Next,
+            },
+        };
+    }
 
     /// <summary>Returns a run's options, or null if there is no such run.</summary>
     public FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun

@@ -5,9 +5,9 @@ namespace FedActors.Seed.Operations;
 /// which the leader reads them.
 /// </summary>
 /// <param name="parent">The address of the parent federation if this federation is a region; otherwise null.</param>
-/// <param name="changed">Called after each change, so that a leader in this process need not wait for its next poll.</param>
+/// <param name="leader">Null unless this seed node is the leader.</param>
 internal sealed class RunControl(
-    SeedState state, RunCatalog runs, RunStarter starter, string? parent, Action changed, ILogger log)
+    SeedState state, RunCatalog runs, RunStarter starter, SiteDirectory sites, string? parent, IRunKeeper? leader, ILogger log)
 {
     /// <summary>The run registry to which runs' desired states are written. Defaults to the store's registry.</summary>
     public IRunRegistry? Registry { get; init; }
@@ -22,39 +22,35 @@ internal sealed class RunControl(
             return null;
         }
 
-        // Register the run from the seed node's configuration file first, because runs are led in the order in which they were
-        // stored.
-        FindOrRegister(runs.OwnRun?.Name);
         RunRow? started = starter.Start(settings, by, isConcurrent, out problem);
-        if (started is not null)
-        {
-            changed();
-        }
-
+        leader?.PollNow();
         return started;
     }
 
     /// <inheritdoc cref="ISeedView.Restart"/>
     public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem)
     {
-        if ((problem = Problems.NotLeading(state)) is not null || FindOrRegister(run) is not { } known)
+        if ((problem = Problems.NotLeading(state)) is not null || runs.Find(run) is not { } known)
         {
             return null;
         }
 
         try
         {
-            string settings = new StudyStart(state, runs).Without(known, without);
+            string settings = new StudyStart(runs, sites.Roster()).Without(known, without);
 
             // Stop the current run only after the new run is accepted.
-            bool isConcurrent = runs.Store.ConcurrentRuns.All().Contains(run);
-            RunRow? started = Start(settings, by, isConcurrent, out problem);
-            if (started is not null && !(runs.Journal().Last(run) is { } last && QueryBlob.IsResult(last)))
+            RunRecord? record = runs.RecordOf(run);
+            RunRow? started = Start(settings, by, record is { IsConcurrent: true }, out problem);
+            if (started is not null && record?.End is null)
             {
                 SetWish(run, RunWish.Stop, by, out _);
             }
 
-            return started;
+            return started is { Sites.Count: < SecAggSetting.CohortMin and var left }
+                && runs.OptionsOf(run)!.ForStudyOf(left + without.Count).Run.Encryption is not null
+                ? started with { Warnings = ["too few sites are left for secure aggregation (masks), so the seed node sees each site's sums."] }
+                : started;
         }
         catch (MalformedInputException error)
         {
@@ -67,7 +63,7 @@ internal sealed class RunControl(
     public bool Resume(string run, QuorumChange change, string by, out Problem? problem)
     {
         problem = null;
-        if (FindOrRegister(run) is not { } known)
+        if (runs.Find(run) is not { } known)
         {
             return false;
         }
@@ -76,7 +72,7 @@ internal sealed class RunControl(
         string? error = parent is not null && change.UploadsMin is not null
             ? "A region's quorum cannot change during a run, because the quorum limits what the parent run can learn about "
                 + "individual sites."
-            : options.Study is not null ? new StudyStart(state, runs).QuorumRefusal(known, options, change)
+            : options.Study is not null ? new StudyStart(runs, sites.Roster()).QuorumRefusal(known, options, change)
             : FewerSites.Refusal(options.Run, runs.Store.Quorums.Of(run), change);
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
@@ -95,7 +91,7 @@ internal sealed class RunControl(
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
     {
         problem = null;
-        if (FindOrRegister(run) is not { } known)
+        if (runs.Find(run) is not { } known)
         {
             return false;
         }
@@ -120,60 +116,58 @@ internal sealed class RunControl(
         // change.
         (Registry ?? runs.Store.Runs).SetWish(run, wish);
         known = runs.Find(run)!;
-        problem = Refusal(known, wish) ?? (Restarts(known, wish) ? starter.Restart(run) : null);
+        problem = Refusal(known, wish) ?? (wish == RunWish.Run && runs.RecordOf(run)?.End is not null
+            ? AtLeader(run, keeper => keeper.Resume(run, by)) : null);
         if (problem is null)
         {
             log.Event(
                 LogLevel.Information, "wish", $"{by} asked run {run} to {wish.ToString().ToLowerInvariant()}",
                 ("run", run), ("wish", wish.ToString()), ("by", by));
-            changed();
+            leader?.PollNow();
         }
 
         return true;
     }
 
-    /// <summary>
-    /// Whether the request restarts a failed concurrent run. Only concurrent runs are restarted this way: a failed queued run
-    /// resumes when the leader is restarted, but restarting the leader would disturb other runs.
-    /// </summary>
-    private bool Restarts(RegisteredRun run, RunWish wish) =>
-        wish == RunWish.Run && run.Wish != RunWish.Stop
-            && runs.Store.ConcurrentRuns.EndOf(run.RunId)?.Reason == RunEndReason.Failed;
+    /// <inheritdoc cref="ISeedView.Delete"/>
+    public RunRow? Delete(string run, string by, out Problem? problem)
+    {
+        RunRecord? record = runs.Find(run) is null ? null : runs.RecordOf(run);
+        problem = record switch
+        {
+            null => Problems.NotLeading(state),
+            { Parent: { } main } => Problems.BadSettings($"{run} is a step of run {main}; delete that run."),
+            { End: null } => Problems.BadSettings($"Run {run} has not ended. {RunAdvice.For(run, "`fedactors stop --yes` ends it.")}"),
+            _ => AtLeader(run, keeper => keeper.Delete(run, by)),
+        };
+        return record is null || problem is not null ? null : runs.RowOf(run);
+    }
 
-    /// <summary>
-    /// Returns an error with advice if the run cannot be moved to the desired state; otherwise null. Stopping an ended run is
-    /// not an error.
-    /// </summary>
+    private Problem? AtLeader(string run, Func<IRunKeeper, bool> change) => Problems.NotLeading(state) ?? (leader is not null && change(leader)
+        ? null : new Problem(409, Reasons.NoResult, $"Run {run} is still releasing its sites; try again.", Retryable: true));
+
+    /// <summary>Returns an error with advice if the run cannot take the desired state. Stopping an ended run is no error.</summary>
     private Problem? Refusal(RegisteredRun run, RunWish wish)
     {
-        RunEnd? end = runs.EndOf(run.RunId);
-        if (wish == RunWish.Stop || (run.Wish != RunWish.Stop && end is null) || Restarts(run, wish))
+        RunRecord? record = runs.RecordOf(run.RunId);
+        if (record is { Parent: { } main })
+        {
+            return Problems.BadSettings($"{run.RunId} is a step of run {main}; name that run instead.");
+        }
+
+        bool isStopped = run.Wish == RunWish.Stop;
+        bool isResumable = !isStopped && parent is null && record is { End.IsResumable: true, IsDeleted: false };
+        if (wish == RunWish.Stop || (!isStopped && record?.End is null) || (wish == RunWish.Run && isResumable))
         {
             return null;
         }
 
-        bool isOfQueue = run.RunId == state.Queue.RunId, hasFailed = end?.Reason == RunEndReason.Failed;
-        string? advice = run.Wish == RunWish.Stop ? null
-            : hasFailed && !isOfQueue ? $"To continue, {ConcurrentAdvice.For(run.RunId, "", end)}."
-            : runs.OptionsOf(run.RunId)?.Study is not null ? hasFailed ? RunNotice.Ended.StudyAgain : null
-            : RunNotice.Ended.GoOn(end!, StartedRuns.IsStarted(run));
-        string how = advice is null && (end is null || (run.Wish == RunWish.Stop && end.Reason != RunEndReason.Stopped))
-            ? "it was stopped by an operator" : end!.Detail.TrimEnd('.');
-        string refusal = advice is null
-            ? $"Run {run.RunId} is over: {how}. It cannot be resumed; to start another run, change the name in the run file."
-            : $"Run {run.RunId} {(hasFailed ? "has failed" : "is over")}: {how}. {advice}";
-        string others = isOfQueue && runs.Store.ConcurrentRuns.Active() is [_, ..] active
-            ? $" Active runs: {string.Join(", ", active)}; select one with --run." : "";
-        return new Problem(409, Reasons.RunEnded, refusal + others, Retryable: false);
+        string how = isStopped && record?.End?.Outcome != RunOutcome.Stopped ? "it was stopped by an operator" : RunAdvice.DetailOf(record!.End!);
+        string advice = isResumable ? RunAdvice.For(run.RunId, "`fedactors resume` continues it")
+            : (isStopped ? null : RunAdvice.Further(record!)) ?? "It cannot be resumed; to start another run, change the name in the run file";
+        string others = string.Join(", ", runs.Active().Select(other => other.Name).Except([run.RunId]).Take(20)) is { Length: > 0 } active
+            ? $" Active runs: {active}; select one with --run." : "";
+        return new Problem(
+            409, Reasons.RunEnded, $"Run {run.RunId} {(isResumable ? "has failed" : "is over")}: {how.TrimEnd('.')}. {advice}.{others}", Retryable: false);
     }
-
-    /// <summary>
-    /// Finds a run, registering it if necessary. The run in this seed node's configuration file is not stored while it is waiting for
-    /// sites.
-    /// </summary>
-    private RegisteredRun? FindOrRegister(string? run) => run is null ? null : runs.Find(run)
-        ?? (parent is null && runs.OwnRun is { } own && own.Name == run
-            ? runs.Store.Runs.Open(
-                new RegisteredRun(run, own.Configuration, EffectiveConfiguration.Json(own), default, RunWish.Run, default))
-            : null);
 }

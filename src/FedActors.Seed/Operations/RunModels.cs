@@ -9,23 +9,14 @@ internal sealed class RunModels(RunCatalog runs)
         : site is not { } client ? place
         : place with { LastCounted = ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value };
 
-    /// <summary>Whether a blob holds column or score totals to which the disclosure threshold has not been applied.</summary>
-    public bool HoldsRawTotals(Sha256Digest blob)
-    {
-        IRoundJournal journal = runs.Journal();
-        return runs.Store.Runs.All().Where(run => RunCatalog.IsOfTotals(run.RunId) && ValidationRuns.Of(run.RunId) is null)
-            .Any(run => journal.Read(run.RunId, 1, ColumnLayout.Rounds).Any(record => record.NextModel == blob));
-    }
-
     private ModelPlace? ModelOf(string run, int? round, out Problem? problem)
     {
-        problem = null;
-        if (runs.Find(run) is not { } known)
+        if ((problem = runs.Deleted(run)) is not null || runs.Find(run) is not { } known)
         {
             return null;
         }
 
-        if (RunCatalog.IsOfTotals(run) && ValidationRuns.Of(run)?.Fold is null)
+        if (runs.RecordOf(run) is { Parent: not null, Kind: not RunKind.Fold })
         {
             problem = new Problem(
                 409, Reasons.BadSettings,
@@ -50,7 +41,7 @@ internal sealed class RunModels(RunCatalog runs)
         {
             bool isPooled = best.Metric is not null || journal.Read(run, best.Round.Value + 1, 1) is [var next]
                 && next.Metrics.Named.ValueOf(best.Goal.Name) == best.Value;
-            problem = KeptModels.Missing(known, best.Round.Value, best.Model, journal, [.. runs.Store.ListBlobs()]);
+            problem = KeptModels.Missing(known, best.Round.Value, best.Model, journal, runs.Store.HasBlob);
             return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.Goal.Name,
                 best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null && !isPooled)
             {
@@ -74,7 +65,7 @@ internal sealed class RunModels(RunCatalog runs)
 
         Sha256Digest digest = record?.NextModel ?? known.InitialModel;
         int number = record?.Round.Value ?? 0;
-        problem = KeptModels.Missing(known, number, digest, journal, [.. runs.Store.ListBlobs()]);
+        problem = KeptModels.Missing(known, number, digest, journal, runs.Store.HasBlob);
         return new ModelPlace(run, number, digest.ToString(), $"{WirePaths.Blobs}{digest}")
         {
             Whole = known.WholeModel?.ToString(),

@@ -48,7 +48,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             ? found : null;
         PooledMetrics?[] ofExported =
         [
-            StoredScores.NamedOf(last, runs.Store.Runs.All(), runs.Store), PooledMetrics.Of(exported, reports),
+            StoredScores.NamedOf(last, runs.Store), PooledMetrics.Of(exported, reports),
                 PooledMetrics.Of(exported + 1, next?.Metrics),
         ];
         return ofExported.OfType<PooledMetrics>().MaxBy(each => each.Sites) ?? PooledMetrics.Of(last.Round.Value, last.Metrics);
@@ -73,7 +73,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             RoundRecord? last = runs.Journal().Last(run);
             int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
             PublishedScores? summed = said.Values.Any(report => report.Scores is not null) ? null
-                : StoredScores.Of(run, last?.Round.Value ?? 0, runs.Store.Runs.All(), runs.Store, classes);
+                : StoredScores.Of(run, last?.Round.Value ?? 0, runs.Store, classes);
             ReportedScores? pooled = summed is null ? ReportedScores.Together(said, exported, classes) : null;
             HashSet<int> covered = [.. pooled?.Sites.Select(site => site.Value) ?? []];
             CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test")
@@ -101,14 +101,13 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         runs.Find(run) is { } known && StoredColumns.SchemaOf(known) is { Model: not null } found
         ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.RunColumns) : null;
 
-    public JsonDocument? Statistics(string run) => StoredColumns.StatisticsOf(run, runs.Store.Runs.All(), runs.Store) is { } found
+    public JsonDocument? Statistics(string run) => StoredColumns.StatisticsOf(run, runs.Store) is { } found
         ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.FederationStatistics) : null;
 
     /// <inheritdoc cref="ISeedView.Report"/>
     public bool Report(string run, ClientId client, CentreReport report, out Problem? problem)
     {
-        problem = null;
-        if (runs.Find(run) is null)
+        if ((problem = runs.Deleted(run)) is not null || runs.Find(run) is null)
         {
             return false;
         }
@@ -131,7 +130,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return true;
         }
 
-        bool hasEnded = led.EndOf(run) is not null;
+        bool hasEnded = led.HasEnded;
         led.Sites.Hear(run, client, report);
         led.Exports.Hear(run, client, report, isOfExported: hasEnded && report.Round == (last?.Best?.Round.Value ?? committed));
         if (hasEnded)

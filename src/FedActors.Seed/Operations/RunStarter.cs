@@ -1,23 +1,27 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>Registers the queued and concurrent runs that operators start, within the limit on active runs.</summary>
-/// <param name="runsMax">
-/// The maximum number of active runs. Each concurrent run counts as one, and so does the queue's current run.
-/// </param>
-internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, ILogger log)
+/// <param name="runsMax">The number of runs that may compute at once.</param>
+internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory sites, MethodCatalogue methods, int runsMax, ILogger log)
 {
-    // Serialises all run starts. Queued and concurrent runs compete for the last free slot, but the store serialises only the
-    // starts of concurrent runs.
+    // Serialises the starts that compete for the last place.
     private readonly Lock _gate = new();
 
     /// <summary>Registers a run, or returns null if it is rejected.</summary>
     /// <param name="isConcurrent">True to start the run immediately, alongside other runs; false to queue it.</param>
     public RunRow? Start(string settings, string by, bool isConcurrent, out Problem? problem)
     {
-        RegisteredRun run;
+        if (!state.IsLoaded)
+        {
+            sites.Load(runs.Store);
+        }
+
+        FederationOptions run;
+        SiteRoster roster = sites.Roster();
         try
         {
-            run = StartedRuns.Check(runs.Store.Blobs, settings, by, log, new StudyStart(state, runs).Complete);
+            run = StartedRuns.Check(
+                runs.Store.Blobs, settings, by, log, study => new StudyStart(runs, roster).Complete(study with { Methods = methods }));
         }
         catch (MalformedInputException error)
         {
@@ -27,7 +31,12 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
 
         lock (_gate)
         {
-            problem = isConcurrent ? StartBeside(run) : Enqueue(run);
+            // The run in the seed node's settings comes first, even if no leader has submitted it yet.
+            _ = runs.OwnRun is { } own && runs.Find(own.Name) is null && TryAdd(own, roster, isConcurrent: false);
+
+            // Only the leader starts a concurrent run, because a leader of an earlier release would queue it.
+            problem = (isConcurrent ? Problems.NotLeading(state) ?? TooMany(run.Name) : null) ?? (TryAdd(run, roster, isConcurrent)
+                ? null : Problems.BadSettings($"a run named {run.Name} already exists; give this one another name."));
         }
 
         if (problem is not null)
@@ -37,23 +46,14 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
 
         string when = isConcurrent
             ? "it is now running concurrently with the other runs"
-            : "it will begin when the runs ahead of it have ended";
-        log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.RunId}; {when}", ("run", run.RunId),
+            : "it will begin when the runs ahead of it have ended or are waiting";
+        log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.Name}; {when}", ("run", run.Name),
             ("by", by));
-        return RunCatalog.RowOf(runs.Find(run.RunId)!, committed: 0) with
+        return runs.RowOf(run.Name) with
         {
-            IsConcurrent = isConcurrent, Sites = StoredColumns.OptionsOf(run)?.Run.Sites is [_, ..] sites ? sites : null,
+            Sites = run.Run.Sites is [] ? null : run.Run.Sites,
+            Warnings = StartWarnings.Of(run, sites).ToArray() is [_, ..] warnings ? warnings : null,
         };
-    }
-
-    /// <summary>Restarts a failed concurrent run.</summary>
-    /// <returns>The reason for rejection, or null on success.</returns>
-    public Problem? Restart(string run)
-    {
-        lock (_gate)
-        {
-            return Problems.NotLeading(state) ?? ProblemOf(runs.Store.ConcurrentRuns.Restart(run, ConcurrentMax()), run);
-        }
     }
 
     /// <summary>Stores the initial weights for a run.</summary>
@@ -72,39 +72,19 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         }
     }
 
-    // Starts a concurrent run. Only the leader may do so: no other seed node knows whether the queue is busy, and a leader of
-    // an earlier release would queue the run.
-    private Problem? StartBeside(RegisteredRun run) =>
-        Problems.NotLeading(state) ?? ProblemOf(runs.Store.ConcurrentRuns.Start(run, ConcurrentMax()), run.RunId);
+    private bool TryAdd(FederationOptions run, SiteRoster roster, bool isConcurrent) =>
+        runs.Store.Records.TryAdd(StartedRuns.Registration(run), StartedRuns.RecordOf(run, roster, state.Now) with { IsConcurrent = isConcurrent });
 
-    // Queues a run. If the queue is idle, the run begins immediately, so it also needs a free slot.
-    private Problem? Enqueue(RegisteredRun run) => ProblemOf(
-        runs.Store.ConcurrentRuns.Active().Count >= runsMax && !IsQueueBusy() ? StartOutcome.TooMany
-        : runs.Store.Runs.TryAdd(run) ? StartOutcome.Started
-        : StartOutcome.NameTaken,
-        run.RunId);
-
-    private int ConcurrentMax() => IsQueueBusy() ? runsMax - 1 : runsMax;
-
-    private bool IsQueueBusy() => !state.Queue.HasEnded || runs.Queued().Count > 0;
-
-    private Problem? ProblemOf(StartOutcome outcome, string run) => outcome switch
+    /// <summary>Refuses a run that cannot begin now. Waiting and paused runs hold no place, and the queued runs share one.</summary>
+    private Problem? TooMany(string run)
     {
-        StartOutcome.NameTaken =>
-            Problems.BadSettings($"a run named {run} already exists; give this one another name."),
-        StartOutcome.TooMany => TooMany(run),
-        _ => null,
-    };
-
-    private Problem TooMany(string run)
-    {
-        bool isQueueBusy = IsQueueBusy();
-        string[] underWay = [.. isQueueBusy ? [state.Queue.RunId] : (string[])[], .. runs.Store.ConcurrentRuns.Active()];
-        return new Problem(
+        string[] placed = [.. runs.Active().Where(other => other.State is LifecycleState.Running or LifecycleState.Queued)
+            .DistinctBy(other => other.IsConcurrent ? other.Name : null).Select(other => other.Name)];
+        return placed.Length < runsMax ? null : new Problem(
             409, Reasons.TooManyRuns,
             $"Run {run} was not started: the limit of {runsMax} active runs (seed-node.limits.runs-max) has been reached "
-            + $"({string.Join(", ", underWay)}). Wait until one has ended, stop one with `fedactors stop --run NAME`, "
-            + $"{(isQueueBusy ? "queue this one by leaving out --now, " : "")}or raise the limit on every seed node.",
+            + $"({string.Join(", ", placed)}). Wait until one has ended, stop one with `fedactors stop --run NAME --yes`, queue this "
+            + "one by leaving out --now, or raise the limit on every seed node.",
             Retryable: false);
     }
 }

@@ -12,18 +12,22 @@ internal sealed class SeedView : ISeedView, IRunResults
     private readonly DateTimeOffset _startedAt;
     private readonly MemberList _members;
     private readonly RunModels _models;
-    private readonly Lazy<RunStarter> _starter;
+    private readonly RunStarter _starter;
 
-    public SeedView(SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time)
+    public SeedView(SeedOptions options, SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time)
     {
         (State, _store, _kit, _log, _time, _startedAt) = (state, store, kit, log, time, time.GetUtcNow());
         Catalog = new RunCatalog(state, store, kit.Identity.Name);
         var participation = new ParticipationBooks(state, Catalog);
         Results = new RunResults(state, Catalog, participation, log);
-        Studies = new StudyResults(state, Catalog, kit.Identity.Federation);
+        Studies = new StudyResults(Catalog, kit.Identity.Federation);
         _members = new MemberList(state, Catalog, participation);
         _models = new RunModels(Catalog);
-        _starter = new Lazy<RunStarter>(() => new RunStarter(state, Catalog, RunsMax, log));
+        Blobs = new BlobAccess(state, Catalog, options.ModelsKept);
+        Sites = new SiteDirectory(new SitePresence(time), kit.Anchors.IsRevoked, options.Sites);
+        _starter = new RunStarter(state, Catalog, Sites, options.Federation.Methods, options.Limits.RunsMax, log);
+        OwnRun = options.HasRun ? options.Federation : null;
+        Sites.Presence.Connected = () => Leader?.PollNow();
     }
 
     public SeedState State { get; }
@@ -34,13 +38,14 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public StudyResults Studies { get; }
 
+    public BlobAccess Blobs { get; }
+
+    public SiteDirectory Sites { get; }
+
     /// <summary>Supplies the value of <see cref="RunsChanged"/> while this seed node is the leader.</summary>
     public Func<Task?>? TermChanged { get; set; }
 
     public Task RunsChanged => TermChanged?.Invoke() ?? new TaskCompletionSource().Task;
-
-    /// <summary>The maximum number of active runs.</summary>
-    public int RunsMax { get; init; } = new ServerLimits().RunsMax;
 
     /// <summary>Returns the names of the standby seed nodes.</summary>
     public Func<IReadOnlyList<string>>? Watchers { get; set; }
@@ -60,11 +65,11 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <inheritdoc cref="RunCatalog.OwnRun"/>
     public FederationOptions? OwnRun { get => Catalog.OwnRun; set => Catalog.OwnRun = value; }
 
-    /// <summary>Called when an operator has started a run or changed a run's desired state.</summary>
-    public Action? WishMade { get; set; }
+    /// <summary>Null unless this seed node is the leader.</summary>
+    public IRunKeeper? Leader { get; set; }
 
     private RunControl Control =>
-        new(State, Catalog, _starter.Value, Above?.Address, () => WishMade?.Invoke(), _log) { Registry = Registry };
+        new(State, Catalog, _starter, Sites, Above?.Address, Leader, _log) { Registry = Registry };
 
     public SeedStatus Status()
     {
@@ -74,8 +79,13 @@ internal sealed class SeedView : ISeedView, IRunResults
         int connected = cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0;
         SeedStatus status =
             State.Status(_kit.Identity.Name, HostSoftware.Name, _startedAt, connected, _store.Kind, OtherAlarms());
-        return status with { Cluster = cluster, RegionOf = Above?.Address, StandingBy = status.Standing == "leading"
-            ? Watchers?.Invoke() : null };
+        return status with
+        {
+            Cluster = cluster,
+            RegionOf = Above?.Address,
+            StandingBy = status.Standing == "leading" ? Watchers?.Invoke() : null,
+            Revoked = Sites.Revoked is { Count: > 0 } revoked ? [.. revoked.Order(StringComparer.Ordinal)] : null,
+        };
     }
 
     public RunStatus? Status(string run, out Problem? problem) =>
@@ -88,16 +98,15 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public IReadOnlyList<MemberRow>? Members(string? run = null) => _members.Of(run, Cluster?.Invoke() ?? []);
 
-    public IReadOnlyList<RunRow> Runs() => Catalog.Rows();
+    public IReadOnlyList<RunRow>? Runs(RunFilter filter) =>
+        filter.Before is { } before && Catalog.Find(before) is null ? null : Catalog.Rows(filter);
 
     public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) =>
         _models.Model(run, round, site, out problem);
 
-    /// <inheritdoc cref="RunModels.HoldsRawTotals"/>
-    public bool HoldsRawTotals(Sha256Digest blob) => _models.HoldsRawTotals(blob) || Studies.IsIntermediate(blob);
+    public bool Excludes(string run, string site) => Blobs.Excludes(run, site);
 
-    /// <inheritdoc cref="StudyResults.IsWithheldFromSites"/>
-    public bool IsWithheldFromSites(Sha256Digest blob) => Studies.IsWithheldFromSites(blob);
+    public RunRow? Delete(string run, string by, out Problem? problem) => Control.Delete(run, by, out problem);
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
@@ -124,7 +133,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     public RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false) =>
         Control.Start(settings, by, isConcurrent, out problem);
 
-    public Problem? Keep(Sha256Digest digest, Stream file, string by) => _starter.Value.Keep(digest, file, by);
+    public Problem? Keep(Sha256Digest digest, Stream file, string by) => _starter.Keep(digest, file, by);
 
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem) => Control.SetWish(run, wish, by, out problem);
 
@@ -136,6 +145,6 @@ internal sealed class SeedView : ISeedView, IRunResults
         DateTimeOffset now = _time.GetUtcNow();
         IEnumerable<string> findings =
             [.. _kit.Problem is { } problem ? [problem] : Array.Empty<string>(), .. _kit.Warnings(now)];
-        return [.. findings.Select(finding => new Alarm.Kit(finding)), .. Above?.Alarms(now) ?? []];
+        return [.. findings.Select(finding => new Alarm.Kit(finding)), .. Above?.Alarms(now) ?? [], .. Leader?.Alarms ?? []];
     }
 }

@@ -4,14 +4,17 @@ using FedActors.Reports.Results;
 namespace FedActors.Seed.Operations;
 
 /// <summary>Reads the results of analysis runs from the store, so that any seed node can serve them.</summary>
-internal sealed class StudyResults(SeedState state, RunCatalog runs, string federation)
+internal sealed class StudyResults(RunCatalog runs, string federation)
 {
-    private readonly DateTimeOffset _startedAt = TimeProvider.System.GetUtcNow();
-
     /// <summary>Returns a run's result, or null if it has none.</summary>
     public StoredStudy? Find(string run)
     {
-        RegisteredRun? scores = SubRuns.OfHeldOutRows(runs.Store.Runs.All(), run).FirstOrDefault();
+        if (runs.Deleted(run) is not null)
+        {
+            return null;
+        }
+
+        RegisteredRun? scores = SubRuns.Of(runs.Store, run, RunKind.FoldScores).FirstOrDefault();
         if ((scores ?? runs.Find(run)) is not { } known || runs.Journal().Last(known.RunId) is not { } last || !QueryBlob.IsResult(last))
         {
             return null;
@@ -48,58 +51,19 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         }
 
         // Read the status before the result: if the status shows that the run has ended, its result is already in the store.
-        // Only a leader that has opened the run queue knows the status.
-        RunStatus? status = state.Queue.Status() is null ? null : runs.StatusOf(run);
+        RunStatus? status = runs.StatusOf(run);
         if (Find(run) is { } found)
         {
             return JsonSerializer.SerializeToDocument(found, StoredStudyJson.Default.StoredStudy);
         }
 
-        problem = runs.OptionsOf(run) is { } options ? WhyNone(options, status) : null;
+        problem = runs.Deleted(run) ?? (runs.OptionsOf(run) is { } options ? WhyNone(options, status) : null);
         return null;
     }
 
-    /// <summary>
-    /// Whether a blob is a query or an intermediate state of a computation. Such blobs hold totals to which the disclosure
-    /// threshold has not been applied.
-    /// </summary>
-    public bool IsIntermediate(Sha256Digest blob)
-    {
-        IRoundJournal journal = runs.Journal();
-        return runs.Store.JournalRuns().Where(run => journal.Last(run) is { } last && QueryBlob.IsOfComputation(last))
-            .SelectMany(run => journal.Read(run))
-            .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record)));
-    }
-
-    /// <summary>
-    /// Whether a blob must be withheld from sites: a computation's result or checkpoint, or the earlier trees that a
-    /// computation continues from. Such blobs describe other sites' rows, and a site could request the result by the digest in
-    /// the commit message.
-    /// </summary>
-    public bool IsWithheldFromSites(Sha256Digest blob)
-    {
-        if (state.Runs.Any(run => run.Asks(blob)))
-        {
-            return false;
-        }
-
-        IRoundJournal journal = runs.Journal();
-        return runs.Store.JournalRuns().Any(run => journal.Last(run) is { } last && QueryBlob.IsOfComputation(last)
-            && (last.ServerVectors == blob || (QueryBlob.IsResult(last) && last.NextModel == blob)
-                || runs.Find(run)?.StartingWeights == blob));
-    }
-
-    /// <summary>
-    /// Returns the newest run with results. The run in the seed node's configuration file is stored only when it begins; until
-    /// then, it is treated as newer than the runs stored by earlier processes.
-    /// </summary>
-    private string? Newest()
-    {
-        static bool HasResults(FederationOptions? run) => run is { Study: not null } or { Validation: not null };
-        RegisteredRun? stored = runs.Store.Runs.All().LastOrDefault(run => HasResults(StoredColumns.OptionsOf(run)));
-        return runs.OwnRun is { } own && HasResults(own) && runs.Find(own.Name) is null && !(stored?.CreatedAt > _startedAt)
-            ? own.Name : stored?.RunId;
-    }
+    private string? Newest() => runs.Store.Records.Newest(new RunFilter())
+        .FirstOrDefault(entry => StoredColumns.OptionsOf(entry.Run) is { Study: not null } or { Validation: not null })?.Run.RunId
+        ?? (runs.OwnRun is { Study: not null } or { Validation: not null } ? runs.OwnRun.Name : null);
 
     private StudyResult WithWarningsOfTraining(StudyResult result, string run, RegisteredRun scores)
     {
@@ -134,9 +98,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         string? detail = status?.Detail?.TrimEnd('.');
         string? end = run.Study is null && runs.Journal().Last(run.Name) is not null
             ? "its cross-validation folds were not scored; see the event \"validation\" in the leader's log"
-            : runs.Store.Failures.Of(run.Name) is { } failure ? $"it has failed: {failure.TrimEnd('.')}"
-            : status is { Phase: "ended" } ? detail ?? "it ended early; see the leader's log for the reason"
-            : runs.Find(run.Name)?.Wish == RunWish.Stop ? StoredEnds.StoppedDetail : null;
+            : status is { Phase: "ended" } ? detail
+            : null;
         return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
             : new Problem(409, Reasons.NoResult,
                 $"Run {run.Name} has no result yet: {detail ?? "it is still running"}{advice}.", Retryable: false);

@@ -1,20 +1,20 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>Determines the sites of an analysis run when an operator starts or restarts it.</summary>
-internal sealed class StudyStart(SeedState state, RunCatalog runs)
+internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
 {
     /// <summary>
-    /// Adds this seed node's analysis methods to the run. A run that specifies neither its sites nor their number uses all
-    /// known sites.
+    /// Validates a run. If it specifies neither its sites nor their number, it gets all known sites that are not revoked,
+    /// including disconnected ones.
     /// </summary>
     /// <exception cref="MalformedInputException">The run is invalid.</exception>
     public FederationOptions Complete(FederationOptions run)
     {
-        run = run with { Methods = runs.OwnRun?.Methods ?? run.Methods };
         InstalledMethods.NeedsOf(run);
+        RequireUnrevoked(run);
         if (run.Run is { Sites.Count: 0, MembersMin: 1, UploadsMin: 1 })
         {
-            string[] known = KnownSites();
+            string[] known = [.. roster.Valid];
             run = known.Length > 1 ? run with { Run = run.Run with { Sites = known } } : throw new MalformedInputException(
                 "run.sites", "the run does not specify which sites take part, and this seed node knows of "
                     + $"{(known is [var one] ? $"only one site, {one}" : "no sites")}. List the sites, as in run.sites = "
@@ -45,7 +45,7 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
             throw new MalformedInputException($"run {known.RunId}", error);
         }
 
-        string name = NextRun.NameAfter(known.RunId, runs.Store.Runs.All().Select(each => each.RunId).ToHashSet());
+        string name = NextRun.NameAfter(known.RunId, next => runs.Find(next) is not null);
         return EffectiveConfiguration.Json(run with
         {
             Name = name, Export = new ExportOptions(), Run = run.Run with { Sites = left, MembersMin = 1, UploadsMin = 1, StartedBy = null },
@@ -61,16 +61,24 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
             + "Use --members-min."
         : change.MembersMin < run.Run.UploadsMin ? $"The run file requires every sum to cover at least {run.Run.UploadsMin} "
             + "sites (run.uploads-min)."
-        : run.Run.Encryption is not null && change.MembersMin < SecAggSetting.CohortMin
+        : run.ForStudyOf(Math.Max(runs.RecordOf(known.RunId)?.SitesAtSubmission ?? 0, roster.Valid.Count())).Run.Encryption is not null
+            && change.MembersMin < SecAggSetting.CohortMin
             ? $"Secure aggregation (aggregation.encryption) requires {SecAggSetting.CohortMin} or more sites."
         : null;
 
-    /// <summary>
-    /// Returns all sites that are connected or have ever joined, so that temporarily disconnected sites are included.
-    /// </summary>
-    private string[] KnownSites() =>
-    [
-        .. state.Runs.SelectMany(run => run.Sessions?.ConnectedSites ?? []).Union(runs.Store.Sites.All().Select(site => site.Site.Name))
-            .Order(StringComparer.Ordinal),
-    ];
+    private void RequireUnrevoked(FederationOptions run)
+    {
+        if (run.Run.Sites.FirstOrDefault(roster.Revoked.Contains) is { } listed)
+        {
+            throw new MalformedInputException("run.sites", $"the certificate of {listed} is revoked. Remove the site from the list.");
+        }
+
+        if (run is { MasksByDefault: true, Run.Sites: [] } && roster.Known.Count >= SecAggSetting.CohortMin
+            && roster.Valid.Count() < SecAggSetting.CohortMin)
+        {
+            throw new MalformedInputException("aggregation.encryption", $"secure aggregation (masks) needs {SecAggSetting.CohortMin} "
+                + $"sites, but revoking {string.Join(", ", roster.Revoked.Order(StringComparer.Ordinal))} has left {roster.Valid.Count()}. "
+                + "Add a site, or let the seed node see each site's sums with --set aggregation.encryption=none.");
+        }
+    }
 }

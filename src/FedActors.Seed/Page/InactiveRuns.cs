@@ -1,91 +1,45 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>
-/// The queued and finished runs that exist only in the store. Each is loaded into a <see cref="RunProgress"/> without sessions,
-/// so that the dashboard can show it like an active run. Thread-safe.
-/// </summary>
-internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
+/// <summary>The queued and ended runs that exist only in the store, as the dashboard shows them. Thread-safe.</summary>
+internal sealed class InactiveRuns(RunCatalog catalog)
 {
     private const int RunsMax = 50;
 
-    private static readonly RunExports NoExports = RunExports.Muted();
+    // Reading a run's settings is slow, so a run is loaded again only if its record has changed.
+    private readonly ConcurrentDictionary<string, RunProgress> _loaded = new(StringComparer.Ordinal);
 
-    private readonly WallClock _clock = new(time);
-    private volatile Snapshot _last = Snapshot.Empty;
+    public RunProgress? Find(string run) => _loaded.GetValueOrDefault(run);
 
-    public RunProgress? Find(string run) => _last.Runs.FirstOrDefault(each => each.RunId == run);
-
-    /// <summary>
-    /// Returns the inactive runs. They are reloaded from the store only after a run has been queued, has begun or has ended.
-    /// </summary>
-    public Snapshot Refresh(SeedStatus status, IReadOnlyList<string> queued)
+    public Snapshot Refresh(SeedStatus status)
     {
-        if (status.Runs is not [_, ..] active)
+        SqlRunRecords records = catalog.Store.Records;
+        RunEntry[] entries = status.Standing != "leading" ? [] : [.. records.List(new RunFilter { State = "active" }).Take(RunsMax)
+            .UnionBy(records.List(new RunFilter { Limit = RunsMax }), entry => entry.Run.RunId)];
+        string[] active = [.. (status.Runs ?? []).Select(run => run.RunId)];
+        RunProgress[] runs = [.. entries.ExceptBy(active, entry => entry.Run.RunId).Select(Load)];
+        foreach (string gone in _loaded.Keys.Except(runs.Select(run => run.RunId)))
         {
-            return _last = Snapshot.Empty;
+            _loaded.TryRemove(gone, out _);
         }
 
-        // The cache key also changes when a run commits its first round, because some runs are stored only when they begin.
-        string key = string.Join('\n', [
-            $"{status.Epoch}", .. active.Select(run => $"{run.RunId} {run.Phase == "ended"} {run.Committed > 0}"), .. queued]);
-        return _last is var last && last.Key == key ? last : _last = Read(key, active, queued);
+        int omitted = entries.Length < RunsMax ? 0 : Math.Max(0, records.Count() - runs.Length - active.Length);
+        return new Snapshot(runs, omitted, entries.ToDictionary(entry => entry.Run.RunId, entry => entry.Run.CreatedAt));
     }
 
-    private Snapshot Read(string key, IReadOnlyList<RunStatus> active, IReadOnlyList<string> queued)
-    {
-        RegisteredRun[] all = [.. catalog.Store.Runs.All().Where(run => !RunCatalog.IsOfTotals(run.RunId))];
-        IReadOnlyList<string> starting = catalog.Store.ConcurrentRuns.Active();
-        ILookup<bool, RegisteredRun> byWaiting = all.ExceptBy(active.Select(run => run.RunId), run => run.RunId)
-            .ToLookup(run => queued.Contains(run.RunId) || starting.Contains(run.RunId));
-        RunProgress[] runs =
-        [
-            .. byWaiting[true].Select(run => Load(run, isWaiting: true))
-                .Concat(byWaiting[false].Reverse().Select(run => Load(run, isWaiting: false))).OfType<RunProgress>().Take(RunsMax),
-        ];
-        return new Snapshot(
-            key, runs, byWaiting.Sum(group => group.Count()) - runs.Length, all.ToDictionary(run => run.RunId, run => run.CreatedAt));
-    }
-
-    /// <returns>The run's progress, or null if this release cannot read the run's settings.</returns>
-    private RunProgress? Load(RegisteredRun known, bool isWaiting)
-    {
-        if (StoredColumns.OptionsOf(known) is not { } options)
-        {
-            return null;
-        }
-
-        var run = new RunProgress(_clock.Now, options.Run, NoExports);
-        run.Begin(options.Run, isStudy: options.Study is not null);
-        run.Lead(default);
-        run.Resume(default, catalog.Journal().Last(known.RunId), known.Wish);
-        if (!isWaiting)
-        {
-            // Fall back to "stopped": the store does not record that a queued training run failed, or that the run in a seed
-            // node's configuration file was replaced.
-            run.End(catalog.Store.ConcurrentRuns.EndOf(known.RunId)
-                ?? StoredEnds.Of(catalog.Store, known, options.Run, _clock.Now())
-                ?? StoredEnds.AtLastRound(catalog.Store, known.RunId, RunEndReason.Stopped, "it did not complete its rounds"));
-        }
-
-        return run;
-    }
-
-    /// <summary>
-    /// Returns the status of an inactive run. Advice is omitted, because the suggested commands would act on the current run.
-    /// </summary>
     public static RunStatus StatusOf(RunProgress run) =>
-        run.Status()! with { Phase = run.HasEnded ? "ended" : "queued", Next = null };
+        run.Record?.State is LifecycleState.Queued ? run.Status()! with { Phase = "queued", Next = null } : run.Status()!;
 
-    /// <param name="Key">Changes whenever the set of inactive runs may have changed.</param>
-    /// <param name="Runs">The queued runs in order, then the finished runs, newest first.</param>
+    private RunProgress Load(RunEntry entry) => Find(entry.Run.RunId) is { Record: { } known } run && entry.Record is { } now
+        && (known.Since, known.IsDeleted) == (now.Since, now.IsDeleted) && (now.End is not null || known.State == now.State)
+            ? run : _loaded[entry.Run.RunId] = catalog.Load(entry.Run.RunId)!;
+
     /// <param name="Omitted">The number of inactive runs that are not in <paramref name="Runs"/>.</param>
-    /// <param name="CreatedAt">The time at which each run was stored, including the active ones.</param>
-    public sealed record Snapshot(
-        string Key, IReadOnlyList<RunProgress> Runs, int Omitted, IReadOnlyDictionary<string, DateTimeOffset> CreatedAt)
+    /// <param name="CreatedAt">The time at which each listed run was stored.</param>
+    public sealed record Snapshot(IReadOnlyList<RunProgress> Runs, int Omitted, IReadOnlyDictionary<string, DateTimeOffset> CreatedAt)
     {
-        public static Snapshot Empty { get; } = new("", [], 0, new Dictionary<string, DateTimeOffset>());
+        public static Snapshot Empty { get; } = new([], 0, new Dictionary<string, DateTimeOffset>());
 
-        /// <summary>Returns the list of runs for an operator: active runs first, then queued runs, then finished runs.</summary>
+        /// <summary>Returns the list of runs for an operator: active runs first, then queued runs, then ended runs.</summary>
         public IReadOnlyList<PageRun> ListWith(IReadOnlyList<PageRun> active) =>
         [
             .. active.UnionBy(Runs.Select(run => PageRun.Of(StatusOf(run))), run => run.RunId)

@@ -11,6 +11,9 @@ internal sealed record PageRun(
     /// <summary>The time at which the run was stored. Sent to operators only.</summary>
     public DateTimeOffset? CreatedAt { get; init; }
 
+    /// <inheritdoc cref="RunLife.Outcome"/>
+    public string? Outcome { get; init; }
+
     public static PageRun Of(RunStatus run) =>
-        new(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, run.IsFailing, run.IsConcurrent);
+        new(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, run.IsFailing, run.IsConcurrent) { Outcome = run.Outcome };
 }

@@ -7,7 +7,7 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
 {
     private readonly PageFile _file = PageFile.Load();
     private readonly PageBeat _beat = new();
-    private readonly InactiveRuns _inactive = new(view.Catalog, time);
+    private readonly InactiveRuns _inactive = new(view.Catalog);
     private readonly ConditionalWeakTable<RunProgress, RunPage> _pages = [];
 
     public ReadOnlyMemory<byte> Html => _file.Html;
@@ -30,8 +30,8 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
     /// </summary>
     private async Task<RunPage> PageOfAsync(string? name, bool isOperator, CancellationToken cancellation)
     {
-        RunPage queue = PageOf(view.State.Queue, isInactive: false);
-        if (name is not null && view.State.Find(name) is { } active)
+        RunPage queue = PageOf(view.State.Current, isInactive: false);
+        if (name is not null && view.State.Find(name) is { } active && (active.IsConcurrent || !active.HasEnded))
         {
             return PageOf(active, isInactive: false);
         }

@@ -77,7 +77,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
     /// <summary>Returns the seed node's status, with the displayed run instead of the queue's current run.</summary>
     private SeedStatus Status() => IsInactive ? view.Status() with { Run = InactiveRuns.StatusOf(shown) }
-        : shown.IsConcurrent ? view.Status() with { Run = shown.Status() } : view.Status();
+        : view.Status() with { Run = shown.Status() };
 
     private Look LookNow()
     {
@@ -103,7 +103,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             IReadOnlyList<string> queued = status.Run is null ? [] : view.Catalog.Queued();
             return _last = new Look(status, members, ResultOf(status))
             {
-                Heard = _sites.Heard, Queued = queued, Inactive = inactive.Refresh(status, queued),
+                Heard = _sites.Heard, Queued = queued, Inactive = inactive.Refresh(status),
             };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
@@ -280,8 +280,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         }
     }
 
-    private static PageRun[] ActiveRuns(Look look) =>
-        [.. (look.Status.Runs ?? []).Select(run => PageRun.Of(run) with { IsCurrent = !run.IsConcurrent })];
+    private PageRun[] ActiveRuns(Look look) =>
+        [.. (look.Status.Runs ?? []).Select(run => PageRun.Of(run) with { IsCurrent = run.RunId == view.State.Current.RunId })];
 
     private PageSite SiteOf(Look look, MemberRow member, string? measure, (int Round, long Heard) after)
     {

@@ -20,7 +20,7 @@ internal static class BegunRun
         {
             options = WithSplit(options, store);
             FederationOptions own = options.Federation;
-            if (options.Upstream.Count > 0 || store.Runs.All().FirstOrDefault(run => run.RunId == own.Name) is not { } known
+            if (options.Upstream.Count > 0 || store.Runs.Find(own.Name) is not { } known
                 || known.Configuration == own.Configuration || store.LastEntry(own.Name) is null)
             {
                 return options;
@@ -71,7 +71,7 @@ internal static class BegunRun
     private static SeedOptions WithSplit(SeedOptions options, FederationStore store)
     {
         string name = options.Federation.Name;
-        if (store.Runs.All().FirstOrDefault(run => run.RunId == name) is not { } known || store.LastEntry(name) is null)
+        if (store.Runs.Find(name) is not { } known || store.LastEntry(name) is null)
         {
             return options;
         }

@@ -3,10 +3,10 @@ namespace FedActors.Seed.Registration;
 /// <summary>Runs that operators have started by command. They are kept in the store, so that any leader can find them.</summary>
 internal static class StartedRuns
 {
-    /// <summary>Validates the settings of a run that an operator starts, and returns the run to be stored.</summary>
+    /// <summary>Validates the settings of a run that an operator starts, and returns its completed options.</summary>
     /// <exception cref="MalformedInputException">The settings are invalid.</exception>
     /// <param name="completeStudy">Validates and completes a run of analyses.</param>
-    public static RegisteredRun Check(
+    public static FederationOptions Check(
         IBlobStore blobs, string settings, string by, ILogger? log = null, Func<FederationOptions, FederationOptions>? completeStudy = null)
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
@@ -23,7 +23,7 @@ internal static class StartedRuns
                 + "have. Set data.source = declared, so that each node reads its own data."
             : options.Strategy.Assembly is not null
             ? "strategy.assembly refers to executable code, which seed nodes load only for the run in their own configuration."
-            : SubRuns.IsSubRun(options.Name)
+            : SubRuns.FromName(options.Name) is not null
             ? $"the name {options.Name} has a form that is reserved for the internal runs that compute column sums or scores; "
                 + "give this run another name."
             : null;
@@ -44,22 +44,27 @@ internal static class StartedRuns
             options = completeStudy?.Invoke(options) ?? options;
         }
 
-        return new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default);
+        return options;
     }
 
-    /// <summary>Returns the queued runs after the given one, in order, except those that were stopped.</summary>
-    public static IEnumerable<RegisteredRun> After(FederationStore store, string after) => Behind(store, after).Where(run => run.Wish != RunWish.Stop);
+    public static RegisteredRun Registration(FederationOptions run) =>
+        new(run.Name, run.Configuration, EffectiveConfiguration.Json(run), default, RunWish.Run, default);
+
+    public static RunRecord RecordOf(FederationOptions run, SiteRoster roster, Instant now) =>
+        new(run.Name, KindOf(run)) { Owner = run.Run.StartedBy, Since = now, SitesAtSubmission = roster.Valid.Count() };
+
+    public static RunKind KindOf(FederationOptions? run) =>
+        run?.Study is not { } study ? RunKind.Training : study.TrainsTrees ? RunKind.Trees : RunKind.Analysis;
+
+    /// <summary>Returns the options that stand in for settings that this release cannot read.</summary>
+    public static FederationOptions Unreadable(string run) =>
+        FederationSettings.Defaults with { Name = run, Run = FederationSettings.Defaults.Run with { RunId = run } };
 
     /// <summary>The options of a started run.</summary>
     /// <exception cref="MalformedInputException">This release cannot read the run's settings.</exception>
     public static FederationOptions OptionsOf(FederationStore store, string run) =>
         Read(store.Runs.Find(run)?.Settings ?? throw new MalformedInputException($"run {run}",
             "the run is not in the store."), $"settings of run {run}", store.Blobs);
-
-    /// <summary>
-    /// Whether the run was started by an operator instead of being defined in a seed node's configuration file.
-    /// </summary>
-    public static bool IsStarted(RegisteredRun run) => run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal);
 
     /// <summary>Parses a run's stored settings.</summary>
     /// <param name="check">Inspects the parsed settings and may throw to reject them.</param>
@@ -80,16 +85,5 @@ internal static class StartedRuns
         {
             throw new MalformedInputException($"{error.Origin}", error.Path.Length == 0 ? error.Problem : $"{error.Path}: {error.Problem}");
         }
-    }
-
-    /// <summary>Returns the queued runs after the given one.</summary>
-    public static IEnumerable<RegisteredRun> Behind(FederationStore store, string after)
-    {
-        // Read all runs before the concurrent runs. A concurrent run that starts between the two reads then appears only in the
-        // second list and is not mistaken for a queued run.
-        IReadOnlyList<RegisteredRun> all = store.Runs.All();
-        IReadOnlySet<string> concurrent = store.ConcurrentRuns.All();
-        return all.Skip(all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index + 1)
-            .Where(run => IsStarted(run) && !concurrent.Contains(run.RunId));
     }
 }

@@ -14,9 +14,7 @@ internal sealed class AggregatorHost
     private readonly LeaderEpoch _epoch;
     private readonly WorkPool _work = new(1);
     private readonly RunMailbox<RunInput> _actor;
-    private readonly Lock _gate = new();
     private readonly TaskCompletionSource<RunEnd> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private WishWatch? _wishes;
     private RunWish _wish;
     private bool _isClosed;
 
@@ -50,14 +48,6 @@ internal sealed class AggregatorHost
     /// <summary>Completes when the aggregator has stepped down and has no pending store operations.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
-    public void LookForWish()
-    {
-        lock (_gate)
-        {
-            _wishes?.Look();
-        }
-    }
-
     public void Fail(Exception cause)
     {
         if (!_epoch.IsOver)
@@ -73,15 +63,9 @@ internal sealed class AggregatorHost
     public void StepDown(string reason)
     {
         _epoch.End();
-        lock (_gate)
+        if (Interlocked.Exchange(ref _isClosed, true))
         {
-            if (_isClosed)
-            {
-                return;
-            }
-
-            _isClosed = true;
-            _wishes?.Dispose();
+            return;
         }
 
         Actor.Tell(new RunInput.StepDown(reason));
@@ -98,7 +82,6 @@ internal sealed class AggregatorHost
         _work.Queue(last);
         await last.Done;
         _work.Dispose();
-        await (_wishes?.Ended ?? Task.CompletedTask);
     }
 
     private AggregatorPorts Ports()
@@ -119,11 +102,10 @@ internal sealed class AggregatorHost
             {
                 // Open the run first: a seed node with a different configuration must write nothing, and models may be pruned
                 // only once the run is known.
-                _wish = Open(run);
+                _wish = run.Open();
                 return Epoch;
             },
             Opened = last => _options.Opened(Epoch, last, _wish),
-            Wish = () => _wish,
             Journal = region ?? store.OpenJournal(_options.Self),
             Closed = region,
             Models = models,
@@ -159,22 +141,6 @@ internal sealed class AggregatorHost
         };
     }
 
-    private RunWish Open(RunInStore run)
-    {
-        RunWish wish = run.Open();
-        if (run.Correction is { } correction)
-        {
-            _options.Corrected(correction);
-        }
-
-        lock (_gate)
-        {
-            _wishes = _isClosed ? null : new WishWatch(run, wish, _options.Quorum, input => Actor.Tell(input));
-        }
-
-        return wish;
-    }
-
     private void OnEnded(RunEnd end)
     {
         if (_epoch.IsOver)
@@ -199,6 +165,9 @@ internal sealed record AggregatorHostOptions
     public required string Run { get; init; }
 
     public required FederationOptions Federation { get; init; }
+
+    /// <summary>Whether pauses and quorum changes apply. They do not apply to the short sums of columns and scores.</summary>
+    public bool IsSteered { get; init; }
 
     public required ActorTree Tree { get; init; }
 
@@ -229,9 +198,6 @@ internal sealed record AggregatorHostOptions
     /// <summary>Adjusts the cohort size and quorum that a region uses to select its sites.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 
-    /// <summary>Reads the operators' change to the run's quorum from the store.</summary>
-    public Func<QuorumChange> Quorum { get; init; } = () => QuorumChange.None;
-
     /// <summary>Opens the lookup of site certificates that secure aggregation uses.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }
 
@@ -250,11 +216,6 @@ internal sealed record AggregatorHostOptions
 
     /// <summary>Called on the work pool with the run's stored state when a new aggregator begins.</summary>
     public Action<Epoch, RoundRecord?, RunWish> Opened { get; init; } = (_, _, _) => { };
-
-    /// <summary>
-    /// Called with the changed settings when a run without committed rounds adopts this seed node's configuration.
-    /// </summary>
-    public Action<string> Corrected { get; init; } = _ => { };
 
     public Action<Instant, RunEvent> Observe { get; init; } = (_, _) => { };
 

@@ -3,30 +3,25 @@ using System.Text.RegularExpressions;
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// The connection point for a run's nodes. It holds the sessions, tasks, update spool, table descriptions, status and log. All
-/// queued runs use one instance in turn. Each concurrent run has a separate instance.
+/// The connection point for the nodes at one <see cref="RunAddress"/>: their sessions, tasks, update spool and table
+/// descriptions. Runs use the default address in turn.
 /// </summary>
 internal sealed partial class Lane
 {
-    public Lane(SessionHub sessions, RunProgress progress, ILogger log)
+    public Lane(SessionHub sessions, ILogger log)
     {
-        (Sessions, Progress, Log) = (sessions, progress, log);
+        (Sessions, Log) = (sessions, log);
         Tables = new TableRegistry(() => sessions.NotLeading, TimeProvider.System)
         {
             MisfitReport = (node, error) =>
                 log.Event(LogLevel.Warning, "columns", $"{node} has exited: {error}", ("node", node), ("reason", error)),
         };
-        Tables.Decisions.Changed = (node, sentence) =>
-            log.Event(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
         (sessions.Tables, sessions.Knocked) = (Tables, Tables.Knock);
-        (progress.Sessions, progress.Waiting, progress.Decisions) = (sessions, () => Tables.Waiting, Tables.Decisions);
     }
 
     public SessionHub Sessions { get; }
 
     public TableRegistry Tables { get; }
-
-    public RunProgress Progress { get; }
 
     public ILogger Log { get; }
 
@@ -42,6 +37,23 @@ internal sealed partial class Lane
     {
         Tables.ExpectBrief();
         Sessions.StepDown(NotYet("the seed node is loading the run's state"));
+    }
+
+    /// <summary>Tells the nodes at this address that a run has ended.</summary>
+    public void AnnounceEnd(string run, LifecycleState.Ended end)
+    {
+        string detail = end.IsResumable ? RunNotice.Ended.FailureForSites : RunAdvice.DetailOf(end);
+        Tables.Judge(new RunBrief(run, RunStage.Ended) { Detail = $"the run has ended: {detail}", Outcome = end.Outcome });
+
+        // Nodes without a table poll for the next run at this interval. Nodes with a table are notified immediately.
+        Sessions.StepDown(new Refusal(Reasons.RunEnded, detail, Retryable: true, RetryAfterMilliseconds: 5000));
+    }
+
+    public void AnnounceIdle()
+    {
+        const string Detail = "no run has been started";
+        Tables.Tell(new RunBrief("", RunStage.Ended) { Detail = Detail, IsIdle = true });
+        Sessions.StepDown(NotYet(Detail, retryMilliseconds: 1000));
     }
 
     /// <summary>Sets the model that nodes train next. A small model is sent inline with their tasks.</summary>

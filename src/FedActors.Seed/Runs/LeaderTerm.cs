@@ -3,8 +3,6 @@ namespace FedActors.Seed.Runs;
 /// <summary>One epoch of this seed node's leadership and its active runs. Thread-safe.</summary>
 internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _over = new();
     private readonly List<RunScope> _runs = [];
@@ -17,7 +15,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     /// <summary>Cancelled when this seed node loses leadership.</summary>
     public CancellationToken Over => _over.Token;
 
-    /// <summary>The active runs, in the order in which they began.</summary>
+    /// <summary>The runs that are offered to sites.</summary>
     public IReadOnlyList<RunScope> Runs => _gate.Read<RunScope[]>(() => [.. _runs]);
 
     /// <summary>
@@ -30,16 +28,6 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     /// change.
     /// </summary>
     public Task Changed => Volatile.Read(ref _changed).Task;
-
-    /// <summary>
-    /// Waits at most one second for the change. The timeout is needed because an operator may have sent a command to another
-    /// seed node.
-    /// </summary>
-    public static async Task WaitAsync(Task changed, CancellationToken cancellation)
-    {
-        await changed.WaitAsync(PollInterval, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellation.ThrowIfCancellationRequested();
-    }
 
     /// <summary>Runs a short action whose effect is visible to nodes or operators, unless the leadership term is over.</summary>
     /// <exception cref="OperationCanceledException">The term is over.</exception>
@@ -64,6 +52,21 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         Interlocked.Exchange(ref _changed,
             new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
+    /// <summary>Writes the record of an active run.</summary>
+    public void Save(RunRecord record) => RequireLease(seed.Store.Records.Save(record, seed.Self, epoch));
+
+    /// <summary>Archives ended runs. Their sub-runs end with them.</summary>
+    public void Archive(params IEnumerable<RunRecord> runs) => RequireLease(seed.Store.Archive(
+        [.. runs.SelectMany(run => seed.Store.Records.ChildrenOf(run.Name).Select(child => child with
+        {
+            State = run.State,
+            Since = run.Since,
+
+            // Column totals are never deleted: later statistics are compared with them before they are disclosed.
+            IsDeleted = run.IsDeleted && child.Kind != RunKind.ColumnSums,
+        }).Append(run))],
+        seed.Self, epoch, seed.Options.ModelsKept));
+
     /// <summary>Gives up the lease and waits until the term is over.</summary>
     /// <exception cref="OperationCanceledException">Always, once the term is over.</exception>
     public Task ResignAsync(string reason)
@@ -81,6 +84,16 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         {
             _ = _over.CancelAsync();
             _runs.ForEach(run => run.StepDown(reason));
+        }
+    }
+
+    private void RequireLease(bool isHeld)
+    {
+        if (!isHeld)
+        {
+            seed.Resign(epoch, $"epoch {epoch} has been superseded by a newer leader");
+            Over.WaitHandle.WaitOne();
+            Over.ThrowIfCancellationRequested();
         }
     }
 }

@@ -1,19 +1,37 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>A run that the leader is about to lead.</summary>
+/// <summary>A run that the leader has loaded.</summary>
 internal sealed record PlannedRun(FederationOptions Options)
 {
     /// <summary>The run's model and strategy, if they have already been created.</summary>
     public SeedTask? Task { get; init; }
 
-    /// <summary>
-    /// How the run ended, if the store shows that it has ended. Such a run is not trained or offered to sites again.
-    /// </summary>
-    public RunEnd? End { get; init; }
-
-    /// <summary>Whether a leader has opened the run before.</summary>
-    public bool HasBegun { get; init; }
-
     /// <summary>Adjusts the quorum and cohort size. They are changed only in a region.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
+
+    /// <summary>In a region, the only step of the run.</summary>
+    public IRunStep? OnlyStep { get; init; }
+
+    public RunPlan ToPlan(QuorumChange quorum, bool hasRounds) => new(
+        OnlyStep is not null ? [Options.Study is null ? RunStep.Train : RunStep.Compute]
+        : Options.Study is not null ? RunPlan.OfAnalysis
+        : RunPlan.OfTraining(Options.SitesAgreeOnColumns, Options.Validation is not null, ScoresRun.Follows(Options)))
+    {
+        Sites = Options.Study is null ? [] : Options.Run.Sites,
+        SitesMin = SitesMin(quorum),
+        WaitMax = OnlyStep is null ? Options.Run.WaitMax : null,
+        Population = Options.Run.Privacy?.Population,
+        HasRounds = hasRounds,
+        FollowsParent = OnlyStep is not null,
+    };
+
+    public int SitesMin(QuorumChange quorum)
+    {
+        RunOptions run = Valid(quorum).ApplyTo(Options.Run);
+        return Options.Study is not null && run.Sites.Count > 0 ? run.Sites.Count
+            : Math.Max(Math.Max(run.MembersMin, run.UploadsMin), Options.Study is null ? QuorumChange.MaskedMin(run) : 0);
+    }
+
+    /// <summary>Drops a stored uploads-min that has become invalid because the run's settings were corrected.</summary>
+    public QuorumChange Valid(QuorumChange quorum) => quorum.Validate(Options.Run) is null ? quorum : quorum with { UploadsMin = null };
 }

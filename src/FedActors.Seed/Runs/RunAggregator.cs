@@ -3,10 +3,12 @@ namespace FedActors.Seed.Runs;
 /// <summary>
 /// A run's current aggregator. Each step that has rounds starts a new aggregator, which replaces the previous one.
 /// </summary>
-internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
+internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress progress, StallReporter stalls)
 {
     private readonly Lock _gate = new();
     private AggregatorHost? _host;
+    private AggregatorHostOptions? _options;
+    private (RunWish Wish, QuorumChange Quorum) _wanted = (RunWish.Run, QuorumChange.None);
 
     // The pending store operations of aggregators that have stepped down.
     private Task _work = Task.CompletedTask;
@@ -14,7 +16,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
     /// <summary>Returns the base options for an aggregator of this run. Steps add their own observers.</summary>
     public AggregatorHostOptions OptionsFor(FederationOptions rounds, SeedTask task) => new()
     {
-        Run = run,
+        Run = progress.RunId,
         Tree = term.Seed.Tree,
         Federation = rounds,
         Task = task,
@@ -23,7 +25,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         ModelsKept = term.Seed.Options.ModelsKept,
         UpdateStore = lane.Sessions.Spool,
         StackDirectory = term.Seed.Options.State,
-        Links = new TracedLinks(lane.Sessions, lane.Progress.Exports),
+        Links = new TracedLinks(lane.Sessions, progress.Exports),
         Clock = term.Seed.Clock,
         OpenBook = term.Seed.OpenBook,
         Identity = term.Seed.Identity,
@@ -53,16 +55,41 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         term.WhileLeading(() =>
         {
             _ = StopAsync("the run's next step is starting");
-            started = new AggregatorHost(options, term.Epoch);
-            _gate.Read(() => _host = started);
+            started = new AggregatorHost(options with { Observe = options.Observe + stalls.Watch(options.Cohort) }, term.Epoch);
+            lock (_gate)
+            {
+                (_host, _options) = (started, options);
+                Steer(_wanted.Wish, _wanted.Quorum);
+            }
+
             lane.Sessions.Lead(options.Cohort is { } cohort ? TermsOfQueries(TermsOf(started, options), cohort)
                 : TermsOf(started, options) with { Refusal = refuse });
         });
         return started!;
     }
 
-    /// <summary>Checks immediately whether an operator has changed the run's desired state.</summary>
-    public void LookForWish() => _gate.Read(() => _host)?.LookForWish();
+    /// <summary>Sets the desired state and the quorum of this aggregator and of later ones.</summary>
+    /// <returns>Whether the aggregator leads the run's own rounds, so that it will end the run if asked to stop.</returns>
+    public bool Steer(RunWish wish, QuorumChange quorum)
+    {
+        lock (_gate)
+        {
+            _wanted = (wish, quorum);
+            if (_host is null || !_options!.IsSteered)
+            {
+                return false;
+            }
+
+            if (_options.Cohort is null)
+            {
+                int own = _options.Asking(_options.Federation.Run).MembersMin;
+                _host.Actor.Tell(new RunInput.SetQuorum(quorum with { MembersMin = quorum.MembersMin ?? own }));
+            }
+
+            _host.Actor.Tell(new RunInput.SetWish(wish));
+            return _options.Federation.Name == _options.Run;
+        }
+    }
 
     /// <summary>Stops the aggregator from sending anything further.</summary>
     /// <returns>A task that completes when the aggregator has no pending store operations.</returns>

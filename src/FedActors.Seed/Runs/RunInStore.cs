@@ -13,9 +13,6 @@ internal sealed class RunInStore(
 {
     private (Sha256Digest Digest, ModelVector Model)? _drawn;
 
-    /// <summary>The old and new values of the settings that <see cref="Open"/> corrected, or null if it corrected none.</summary>
-    public string? Correction { get; private set; }
-
     /// <summary>
     /// Registers the run if it is new. If no round is committed yet, the stored configuration is replaced, so that a mistake
     /// can be fixed by restarting the seed nodes.
@@ -30,7 +27,6 @@ internal sealed class RunInStore(
         RegisteredRun known = Find() ?? registry.Open(Describe());
         if ((known.Configuration != options.Configuration || !known.HasBegun || !ReadsTablesAlike(known)) && !hasRounds())
         {
-            Correction = known.Configuration == options.Configuration ? null : ChangedSettings.Between(known, options);
             known = registry.Correct(Describe(), self, epoch);
         }
 
@@ -88,9 +84,6 @@ internal sealed class RunInStore(
     private bool ReadsTablesAlike(RegisteredRun known) => options.Data.AgreedSchema is not { } agreed
         || (StoredColumns.SchemaOf(known).Schema is { } stored && SchemaJson.Write(stored) == SchemaJson.Write(agreed));
 
-    /// <summary>Returns the run's desired state, or null if the run is not in the store.</summary>
-    public RunWish? Wish() => Find()?.Wish;
-
     /// <summary>
     /// Stores the initial model and builds the run's registration record. The model is stored first, so that a crash in between
     /// leaves the run unregistered.
@@ -104,82 +97,6 @@ internal sealed class RunInStore(
         return new RegisteredRun(options.Run.RunId, options.Configuration, EffectiveConfiguration.Json(noted), digest, RunWish.Run, default);
     }
 
-    private RegisteredRun? Find() => registry.All().FirstOrDefault(run => run.RunId == options.Run.RunId);
-}
-
-/// <summary>
-/// Polls the store for the run's desired state and quorum, and forwards changes to the aggregator. It polls every second,
-/// because the change may come through another seed node, and immediately after a local change.
-/// </summary>
-internal sealed class WishWatch : IDisposable
-{
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
-
-    private readonly RunInStore _run;
-    private readonly Func<QuorumChange> _quorum;
-    private readonly Action<RunInput> _tell;
-    private readonly AutoResetEvent _stirred = new(true);
-    private readonly Thread _thread;
-    private RunWish _told;
-    private QuorumChange _toldQuorum = QuorumChange.None;
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile bool _isClosed;
-
-    public WishWatch(RunInStore run, RunWish told, Func<QuorumChange> quorum, Action<RunInput> tell)
-    {
-        (_run, _told, _quorum, _tell) = (run, told, quorum, tell);
-        _thread = new Thread(Watch) { IsBackground = true, Name = "wish" };
-        _thread.Start();
-    }
-
-    /// <summary>Completes when the polling thread has exited.</summary>
-    public Task Ended => _ended.Task;
-
-    public void Look() => _stirred.Set();
-
-    public void Dispose()
-    {
-        _isClosed = true;
-        _stirred.Set();
-    }
-
-    private void Watch()
-    {
-        while (!_isClosed)
-        {
-            _stirred.WaitOne(LookInterval);
-            if (_isClosed || Now() is not ({ } wish, var quorum))
-            {
-                continue;
-            }
-
-            if (quorum != _toldQuorum)
-            {
-                _toldQuorum = quorum;
-                _tell(new RunInput.SetQuorum(quorum));
-            }
-
-            if (wish != _told)
-            {
-                _told = wish;
-                _tell(new RunInput.SetWish(wish));
-            }
-        }
-
-        _ended.SetResult();
-    }
-
-    private (RunWish? Wish, QuorumChange Quorum)? Now()
-    {
-        try
-        {
-            return (_run.Wish(), _quorum());
-        }
-        catch (Exception)
-        {
-            // Catch the exception, because it would otherwise end the process. Lease renewal detects and reports an
-            // unresponsive store, and the next poll retries.
-            return null;
-        }
-    }
+    private RegisteredRun? Find() => registry is SqlRuns indexed ? indexed.Find(options.Run.RunId)
+        : registry.All().FirstOrDefault(run => run.RunId == options.Run.RunId);
 }

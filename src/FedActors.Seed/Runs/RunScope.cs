@@ -1,33 +1,38 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// An active run on the leader. It executes the run's steps and holds their shared state: the nodes' connection point, the
-/// aggregator and the results of earlier steps.
+/// A run that is offered to sites. It performs the life cycle's effects for that run, and holds the state that the steps share.
 /// </summary>
 internal sealed class RunScope
 {
-    // The interval at which idle nodes poll for the next run. Nodes with tabular data are notified immediately.
-    private const int NextRunMilliseconds = 5000;
-
     private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3), EvaluationPoll = TimeSpan.FromMilliseconds(50);
 
+    private readonly Action<LifecycleInput> _tell;
     private ClientId[] _evaluating = [];
+    private CancellationTokenSource _interruption = new();
+    private QuorumChange _quorum = QuorumChange.None;
+    private volatile LifecycleEffect.Steer? _steer;
+    private Task _step = Task.CompletedTask;
 
-    /// <summary>
-    /// Makes this the current run of the given lane (the run queue or a concurrent run), and queues it behind earlier runs that
-    /// share its privacy budget.
-    /// </summary>
-    public RunScope(LeaderTerm term, Lane lane, PlannedRun plan)
+    /// <summary>Makes this the run of the given lane. The caller must hold the leadership term open.</summary>
+    /// <param name="tell">Sends an input to the life cycle.</param>
+    public RunScope(LeaderTerm term, Lane lane, PlannedRun plan, RunRecord record, Action<LifecycleInput> tell)
     {
-        (Term, Lane, Plan, Options) = (term, lane, plan, plan.Options);
-        (Aggregator, Quorum) = (new RunAggregator(term, lane, Name), new RunQuorum(this));
-        term.WhileLeading(() =>
+        (Term, Lane, Plan, Options, _tell) = (term, lane, plan, plan.Options, tell);
+        (Progress, Stalls) = (term.Seed.State.Add(Options, record), new StallReporter(Name, lane, tell));
+        Aggregator = new RunAggregator(term, lane, Progress, Stalls);
+        (Progress.Sessions, Progress.Waiting) = (lane.Sessions, () => lane.Tables.Waiting);
+        Progress.Decisions = new SiteDecisions(TimeProvider.System, record.Excluded)
         {
-            term.Add(this);
-            lane.ExpectRun();
-            Present(plan.Options);
-            term.Seed.Router.SetNeedsSites(lane.Sessions, plan.End is null && TurnHolder is null);
-        });
+            Changed = OnDecision,
+            Cleared = () => tell(new LifecycleInput.Redescribed(Name)),
+        };
+        lane.Tables.Described = (site, table) => term.Seed.Sites.Learn(site, Options.Data.Request.Set ?? SiteRequest.DefaultDataSet, table);
+        lane.Tables.Begin(Progress.Decisions);
+        lane.ExpectRun();
+        Present(Options);
+        DescribeToSites(Options);
+        term.Add(this);
     }
 
     public LeaderTerm Term { get; }
@@ -38,7 +43,16 @@ internal sealed class RunScope
 
     public RunAggregator Aggregator { get; }
 
-    public RunQuorum Quorum { get; }
+    public StallReporter Stalls { get; }
+
+    public RunProgress Progress { get; }
+
+    public RunRecord Record => Progress.Record!;
+
+    public bool HoldsPlace => _steer is not { HoldsPlace: false };
+
+    /// <summary>The number of sites that the run should begin with, because they are connected and have not objected.</summary>
+    public int Expected => _steer?.Expected ?? 0;
 
     public FederationOptions Options { get; private set; }
 
@@ -54,42 +68,86 @@ internal sealed class RunScope
     /// <summary>The sites of an analysis run; null until they are fixed.</summary>
     public FixedCohort? Cohort { get; set; }
 
-    /// <summary>Whether an aggregator is training the run. If so, the aggregator handles operators' commands.</summary>
-    public bool IsTraining { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    /// <summary>Set if a region has left the run, which continues elsewhere.</summary>
+    public RunAbandonedException? Abandoned { get; private set; }
 
-    /// <summary>How training ended; null until then.</summary>
-    public RunEnd? End { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    /// <summary>How the rounds ended; null until then.</summary>
+    public RunEnd? End { get; set; }
 
-    /// <summary>The run that shares this run's privacy budget and must finish first, or null if there is none.</summary>
-    public RunOptions? TurnHolder => PrivacyTurns.WaitsFor(Options.Run, Term.Runs.Select(run => run.Options.Run));
-
-    /// <summary>Executes the steps in order, then notifies the sites that the run has ended.</summary>
-    /// <exception cref="OperationCanceledException">This seed node lost leadership.</exception>
-    /// <exception cref="RunAbandonedException">A step abandoned the run without ending it.</exception>
-    public async Task<RunEnd> RunAsync(IReadOnlyList<IRunStep> steps)
+    /// <summary>Performs a step on the thread pool, and reports its end to the life cycle.</summary>
+    public void Begin(IRunStep step)
     {
-        try
+        CancellationToken interrupted = (_interruption = new CancellationTokenSource()).Token;
+        Stalls.Reset();
+        _step = Task.Run(async () =>
         {
-            await ExecuteAsync(steps);
-            Announce(End!);
-            RecordFailure();
-            return End!;
+            using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(Term.Over, interrupted);
+            LifecycleInput result = await PerformAsync(step, cancellation.Token);
+            Stalls.Reset();
+            _tell(result);
+        });
+    }
+
+    public void Interrupt() => _ = _interruption.CancelAsync();
+
+    public void Steer(LifecycleEffect.Steer steer)
+    {
+        _steer = steer;
+        QuorumChange quorum = steer.Expected > Progress.Quorum.MembersMin ? _quorum with { MembersMin = steer.Expected } : _quorum;
+        if (!Aggregator.Steer(steer.Wish, quorum) && steer.Wish == RunWish.Stop)
+        {
+            Interrupt();
         }
-        finally
+
+        Lane.Tables.Heard?.Invoke();
+    }
+
+    /// <summary>Applies an operator's change of the quorum, and announces it to the sites.</summary>
+    public void Change(QuorumChange quorum)
+    {
+        RunOptions own = Options.Run;
+        if (Progress.Change(_quorum = Plan.Valid(quorum)))
         {
-            // Wait for pending writes: the next run that shares the privacy budget must find all of this run's charges in the
-            // ledger.
-            await Aggregator.StopAsync("its run has ended");
-            Term.Remove(this);
+            Log.Event(LogLevel.Warning, "quorum",
+                $"run {Name} continues with {_quorum}, as set by an operator; it began with {new QuorumChange(own.MembersMin, own.UploadsMin)}",
+                ("run", Name), ("membersMin", _quorum.MembersMin), ("uploadsMin", _quorum.UploadsMin));
+            if (_quorum.UploadsMin is not null)
+            {
+                DescribeToSites(Options with { Run = _quorum.ApplyTo(own) });
+            }
+        }
+
+        if (_steer is { } steer && Record.End is null)
+        {
+            Steer(steer);
         }
     }
+
+    /// <summary>Records a sub-run before its first round.</summary>
+    public void AddSubRun(string name, RunKind kind, int? round = null) => Term.Save(
+        new RunRecord(name, kind) { Parent = Name, ParentRound = round, Owner = Record.Owner, State = Record.State, Since = Term.Seed.Clock() });
+
+    /// <summary>Waits for the step and for pending writes. The next run must find all of this run's privacy charges.</summary>
+    public async Task DrainAsync()
+    {
+        await _step.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Aggregator.StopAsync("its run has ended");
+    }
+
+    /// <summary>Tells the sites that the run has ended.</summary>
+    public void Release() => Term.WhileLeading(() =>
+    {
+        _evaluating = Options.Study is not null || ScoresRun.Follows(Options) ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
+        Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
+        Lane.AnnounceEnd(Name, Record.End!);
+    });
 
     /// <summary>Sets the run options that are shown in the status and passed to the exporters.</summary>
     public void Present(FederationOptions options) => Term.WhileLeading(() =>
     {
         Options = options;
-        Lane.Progress.Begin(options.Run, isStudy: options.Study is not null);
-        Lane.Progress.Exports.Begin(new ExportedRun
+        Progress.Use(options.Run);
+        Progress.Exports.Begin(new ExportedRun
         {
             Options = options,
             NameOf = Lane.NameOf,
@@ -100,7 +158,7 @@ internal sealed class RunScope
 
     /// <summary>Updates the run's status from its stored state.</summary>
     public void ShowStored(RoundRecord? last, RunWish desired) =>
-        Lane.Progress.Resume(Term.Epoch, last, desired, last is null ? StoredEnds.BudgetOf(Store, Options.Run)?.Epsilon : null);
+        Progress.Resume(Term.Epoch, last, desired, last is null ? StoredEnds.BudgetOf(Store, Options.Run)?.Epsilon : null);
 
     /// <summary>Sends the run's description to the sites, so that they can decide whether to take part.</summary>
     /// <remarks>
@@ -123,13 +181,27 @@ internal sealed class RunScope
         Term.WhileLeading(() => Lane.Sessions.StepDown(refusal, next ?? refusal));
 
     /// <summary>Updates the run's status to show what the run is waiting for.</summary>
-    public void Wait(RunNotice notice) => Term.WhileLeading(() => Lane.Progress.Wait(notice));
-
-    /// <summary>Reports the end of training. Later steps may still evaluate the model.</summary>
-    public void ReportEnd(RunEnd end)
+    /// <param name="need">What the step needs from the sites; null if it does not wait for them.</param>
+    public void Wait(RunNotice notice, SiteNeed? need = null)
     {
-        TreeSummary? trees = StoredEnds.TreesOf(Store, Options, end);
-        ReportEnd(trees is null ? end : end with { Detail = StoredEnds.GrownDetail }, trees);
+        Term.WhileLeading(() => Progress.Wait(notice));
+        if (need is not null)
+        {
+            Stalls.Stall(need);
+        }
+    }
+
+    /// <summary>Reports the run's outcome to operators and exporters. A later step may still score the model.</summary>
+    public void ReportEnd()
+    {
+        LifecycleState.Ended ended = Record.End!;
+        if (End is null)
+        {
+            ShowStored(StoredEnds.LastOf(Store, Name), RunWish.Run);
+        }
+
+        RunEnd end = StoredEnds.AtLastRound(Store, Name, ended.Reason, RunAdvice.DetailOf(ended));
+        ReportEnd(end, StoredEnds.TreesOf(Store, Options, end));
     }
 
     private void ReportEnd(RunEnd end, TreeSummary? trees) => Term.WhileLeading(() =>
@@ -138,18 +210,19 @@ internal sealed class RunScope
         End = end;
         if (trees is not null)
         {
-            Lane.Progress.Show(trees.Final(Options.Model.Trees.Count));
+            Progress.Show(trees.Final(Options.Model.Trees.Count));
         }
 
-        Lane.Progress.End(end);
-        Lane.Progress.Exports.End(end, trees);
+        Progress.End(end);
+        Progress.Exports.End(end, trees);
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
         string made = Options.Study is null ? $"; {rounds}model {end.Model}"
             : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows the results" : "";
         Log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
             $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail.TrimEnd('.')}{made}",
             ("rounds", end.CommittedRounds), ("model", (trees?.Model ?? end.Model).ToString()), ("reason", end.Reason.ToString()),
-            ("detail", end.Detail));
+            ("detail", end.Detail),
+            ("outcome", RunFilter.WordFor(Record.State)));
         Term.NotifyChanged();
     });
 
@@ -173,103 +246,56 @@ internal sealed class RunScope
         Lane.Tables.Tell(null);
     }
 
-    private async Task ExecuteAsync(IReadOnlyList<IRunStep> steps)
+    public void LogFailure(string reason) => Log.Event(
+        LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {Term.Epoch} failed: {reason}", ("epoch", Term.Epoch.Value), ("reason", reason));
+
+    /// <inheritdoc cref="LeaderTerm.ResignAsync"/>
+    public Task ResignAsync(string reason)
     {
-        using var stopped = CancellationTokenSource.CreateLinkedTokenSource(Term.Over);
-        Task watching = Task.Run(() => WatchOperatorsAsync(stopped));
+        LogFailure(reason);
+        return Term.ResignAsync(reason);
+    }
+
+    private async Task<LifecycleInput> PerformAsync(IRunStep step, CancellationToken cancellation)
+    {
         try
         {
-            DescribeToSites(Options);
-            foreach (IRunStep step in steps)
+            await step.RunAsync(this, cancellation);
+            return new LifecycleInput.StepEnded(Name, End is { } end ? LifecycleState.Ended.Of(end.Reason, end.Detail) : null);
+        }
+        catch (Exception error) when (!Term.Over.IsCancellationRequested)
+        {
+            string detail = HostFailure.MessageOf(error).TrimEnd('.');
+            if (error is StoreException)
             {
-                await step.RunAsync(this, stopped.Token);
-            }
-        }
-        catch (StoreException error)
-        {
-            Log.Event(LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {Term.Epoch} failed: {error.Message}",
-                ("epoch", Term.Epoch.Value), ("reason", error.Message));
-            await Term.ResignAsync(error.Message);
-        }
-        catch (Exception error) when (error is not RunAbandonedException && !Term.Over.IsCancellationRequested)
-        {
-            await (stopped.IsCancellationRequested
-                ? EndEarlyAsync(RunEndReason.Stopped, StoredEnds.StoppedDetail)
-                : EndEarlyAsync(RunEndReason.Failed, HostFailure.MessageOf(error).TrimEnd('.')));
-        }
-        finally
-        {
-            await stopped.CancelAsync();
-            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    /// <summary>
-    /// Polls for a stop command or a quorum change while no aggregator is training, because no other component would detect
-    /// them.
-    /// </summary>
-    private async Task WatchOperatorsAsync(CancellationTokenSource stopped)
-    {
-        for (Task changed = Term.Changed; End is null; changed = Term.Changed)
-        {
-            try
-            {
-                if (!IsTraining)
-                {
-                    Quorum.Refresh();
-                    bool isStopped = Store.Runs.Find(Name)?.Wish == RunWish.Stop;
-                    await (isStopped && !IsTraining && End is null ? stopped.CancelAsync() : Task.CompletedTask);
-                }
-            }
-            catch (IOException)
-            {
-                // Ignore the error: lease renewal detects and reports an unresponsive store.
+                await ResignAsync(error.Message);
             }
 
-            await LeaderTerm.WaitAsync(changed, stopped.Token);
+            await Aggregator.StopAsync(detail);
+            CloseSessions(Lane.NotYet("the run is interrupted", retryMilliseconds: 500));
+            Abandoned = error as RunAbandonedException;
+            return error switch
+            {
+                _ when cancellation.IsCancellationRequested => new LifecycleInput.StepEnded(Name),
+                AggregatorCrashedException => new LifecycleInput.StepCrashed(Name, error.Message, Progress.Status()?.Committed ?? 0),
+                RunAbandonedException => new LifecycleInput.StepEnded(Name, LifecycleState.Ended.Of(RunEndReason.Stopped, error.Message)),
+                _ => new LifecycleInput.StepEnded(Name, LifecycleState.Ended.Of(RunEndReason.Failed, detail)),
+            };
         }
     }
 
-    private async Task EndEarlyAsync(RunEndReason reason, string detail)
+    private void OnDecision(SiteVerdict verdict)
     {
-        await Aggregator.StopAsync(detail);
-        if (End is null)
+        _tell(new LifecycleInput.SiteDecided(Name, verdict));
+        if (verdict.Objects && Progress.Decisions!.Matters(verdict.Site) && SiteDecisions.SentenceOf(verdict) is var sentence)
         {
-            ReportEnd(StoredEnds.AtLastRound(Store, Name, reason, detail));
+            Log.Event(LogLevel.Warning, "decision", sentence, ("node", verdict.Site), ("reason", sentence));
         }
     }
-
-    /// <summary>
-    /// Records the failure of a queued analysis run, so that the next leader does not retry it. A retry would block the queue
-    /// until all its sites return, and then fail again.
-    /// </summary>
-    private void RecordFailure()
-    {
-        if (Options is not { Study: not null, Run.StartedBy: not null } || Lane.Progress.IsConcurrent || End!.Reason != RunEndReason.Failed)
-        {
-            return;
-        }
-
-        try
-        {
-            Store.Failures.Add(Name, End.Detail);
-        }
-        catch (StoreException)
-        {
-            // Ignore the error: lease renewal detects and reports an unresponsive store, and the next leader retries the run.
-        }
-    }
-
-    private void Announce(RunEnd end) => Term.WhileLeading(() =>
-    {
-        string detail = end.Reason == RunEndReason.Failed ? RunNotice.Ended.FailureForSites : end.Detail;
-        _evaluating = Options.Study is not null || ScoresRun.Follows(Options) ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
-        Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
-        Lane.Tables.Judge(new RunBrief(Name, RunStage.Ended) { Detail = $"the run has ended: {detail}" });
-        Lane.Sessions.StepDown(
-            new Refusal(Reasons.RunEnded, detail, Retryable: true, RetryAfterMilliseconds: NextRunMilliseconds));
-    });
 }
+
+/// <summary>Thrown if an aggregator has crashed for a reason that a restart may cure.</summary>
+internal sealed class AggregatorCrashedException(string reason) : Exception(reason);
 
 /// <summary>
 /// Thrown when this seed node abandons a run that continues elsewhere, for example because a region cannot train its parent's

@@ -18,6 +18,10 @@ internal sealed record SeedServices
 
     public required LaneRouter Router { get; init; }
 
+    public required SeedState State { get; init; }
+
+    public required SiteDirectory Sites { get; init; }
+
     public required Func<Instant> Clock { get; init; }
 
     /// <summary>Opens the lookup of site certificates that secure aggregation uses.</summary>
@@ -30,6 +34,21 @@ internal sealed record SeedServices
 
     /// <summary>Gives up the lease of the given epoch, with a reason.</summary>
     public required Action<Epoch, string> Resign { get; init; }
+}
+
+/// <summary>The changes to runs that only the leader can make.</summary>
+internal interface IRunKeeper
+{
+    IEnumerable<Alarm> Alarms { get; }
+
+    /// <summary>Reads the store and the roster without waiting for the next poll.</summary>
+    void PollNow();
+
+    /// <summary>Reopens a declined, failed or expired run. Returns false if it has not released its sites yet.</summary>
+    bool Resume(string run, string by);
+
+    /// <summary>Deletes an ended run's models and results. Returns false if it has not released its sites yet.</summary>
+    bool Delete(string run, string by);
 }
 
 /// <summary>Reports the quality of a finished run's model.</summary>

@@ -3,7 +3,7 @@ namespace FedActors.Seed.Runs;
 /// <summary>Determines from the store whether and how a run has ended, without starting its aggregator.</summary>
 internal static class StoredEnds
 {
-    public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are complete";
+    public const string ComputedDetail = "its analyses are complete";
     public const string GrownDetail = "all trees have been trained";
 
     /// <summary>
@@ -23,8 +23,8 @@ internal static class StoredEnds
     }
 
     /// <summary>
-    /// Returns how the run ended under these options, or null if it has rounds left. A failed run is retried unless its failure
-    /// is recorded.
+    /// Returns how the run ended under these options, or null if it has rounds left. Only the journal and the ledger
+    /// are consulted.
     /// </summary>
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
@@ -32,29 +32,18 @@ internal static class StoredEnds
         (RunEndReason, string)? end = last is null or { Strategy: QueryBlob.RegionRecordKind } ? null
             : last.Strategy != QueryBlob.RecordKind ? run.CreateRules().EndAfter(last)
             : QueryBlob.IsResult(last) ? (RunEndReason.TargetReached, ComputedDetail) : null;
-        end ??= known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : null;
-        end ??= store.Failures.Of(known.RunId) is { } failure ? (RunEndReason.Failed, failure) : null;
         end ??= last is null ? null : SpentBudget(store, run, now);
         return end is var (reason, detail)
             ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
     }
 
-    /// <summary>
-    /// Returns an end-of-run result that refers to the last committed round, or to round 0 if the store cannot be read.
-    /// </summary>
-    public static RunEnd AtLastRound(FederationStore store, string run, RunEndReason reason, string detail)
-    {
-        try
-        {
-            RoundRecord? last = store.LastEntry(run)?.Open(store.Name);
-            Sha256Digest model = last?.NextModel ?? store.Runs.Find(run)?.InitialModel ?? default;
-            return new RunEnd(reason, last?.Round.Value ?? 0, model, detail);
-        }
-        catch (Exception error) when (error is IOException or MalformedInputException)
-        {
-            return new RunEnd(reason, 0, default, $"{detail}; the run's rounds cannot be read: {error.Message.TrimEnd('.')}");
-        }
-    }
+    /// <summary>Returns an end-of-run result that refers to the last committed round.</summary>
+    public static RunEnd AtLastRound(FederationStore store, string run, RunEndReason reason, string detail) =>
+        LastOf(store, run) is { } last ? new RunEnd(reason, last.Round.Value, last.NextModel, detail)
+        : new RunEnd(reason, 0, store.Runs.Find(run)?.InitialModel ?? default, detail);
+
+    /// <summary>Returns a run's last round, or null if it has none or the record is damaged.</summary>
+    public static RoundRecord? LastOf(FederationStore store, string run) => store.LastEntry(run)?.Read(store.Name).Record;
 
     private static (RunEndReason, string)? SpentBudget(FederationStore store, RunOptions run, Instant now)
     {

@@ -51,6 +51,29 @@ internal abstract record Alarm
         public override string Next => "free disk space or fix the reported error; the commit is retried every second";
     }
 
+    public sealed record RecordTrouble(string Reason) : Alarm
+    {
+        public override string Event => "store-trouble";
+
+        public override string Cause => $"the state of the runs cannot be read or written: {Reason}";
+
+        public override string Concerns => "No run can begin or end";
+
+        public override string Next => "free disk space or fix the reported error; the seed node retries twice a second";
+    }
+
+    /// <summary>The run in the seed node's settings has ended, and its file has changed since.</summary>
+    public sealed record RunFile(string Run, string Conflict) : Alarm
+    {
+        public override string Event => "run-file";
+
+        public override string Cause => $"run {Run} has ended and is not repeated: {Conflict}";
+
+        public override string Concerns => "The changed settings have no effect; other runs are not affected";
+
+        public override string Next => "edit the run file and restart the seed node";
+    }
+
     public sealed record AboveLost(string Address, string Reason, DateTimeOffset Since) : Alarm
     {
         public override string Event => "above-lost";

@@ -1,20 +1,17 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// The progress of the queue's current run or of one concurrent run, and what the run is waiting for. Updated from the run's
+/// The progress of one run, and what the run is waiting for. Updated from the run's
 /// events. Thread-safe.
 /// </summary>
 internal sealed class RunProgress
 {
     private readonly Lock _gate = new();
     private readonly Func<Instant> _clock;
-    private string _runId;
-    private int _roundsMax;
+    private readonly FederationOptions _options;
     private RunOptions _run;
     private int? _needed;
-    private bool _isStarted, _isStudy;
     private QueryOptions? _cohort;
-    private ClientPrivacy? _privacy;
     private readonly Dictionary<ClientId, TaskKey> _working = [];
     private readonly Dictionary<ClientId, string> _unfit = [], _empty = [];
     private readonly Dictionary<ClientId, (Incarnation Incarnation, bool IsMember)> _known = [];
@@ -32,14 +29,16 @@ internal sealed class RunProgress
     private RunNotice? _notice;
     private IterationReport? _iteration;
 
-    public RunProgress(Func<Instant> clock, RunOptions run, RunExports exports)
+    public RunProgress(Func<Instant> clock, FederationOptions options, RunExports exports)
     {
-        (_clock, _runId, _run, Exports) = (clock, run.RunId, run, exports);
-        Begin(run);
+        (_clock, _options, _run, Exports) = (clock, options, options.Run, exports);
+        Spending = _run.Local.ExamplePrivacy is { } noise ? new ExampleSpending(_run.Local, noise) : null;
     }
 
-    /// <summary>Whether the run is concurrent instead of queued.</summary>
-    public bool IsConcurrent { get; init; }
+    /// <summary>The run's life-cycle record; null for a run that has none yet.</summary>
+    public RunRecord? Record { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public bool IsConcurrent => Record is { IsConcurrent: true };
 
     public RunExports Exports { get; }
 
@@ -55,7 +54,7 @@ internal sealed class RunProgress
     /// <summary>The number of sites in the run, or null if this seed node is not the leader.</summary>
     public int? Members => _gate.Read(() => _members);
 
-    public bool HasEnded => EndOf(_runId) is not null;
+    public bool HasEnded => _gate.Read(() => _end is not null);
 
     /// <summary>The alarm raised if the store rejects a round's commit; otherwise null.</summary>
     public Alarm? Alarm => _gate.Read(() => _notTaken);
@@ -66,46 +65,33 @@ internal sealed class RunProgress
     /// <summary>
     /// The reason why sites report no per-site metrics (<c>masked</c> or <c>private</c>), or null if sites may report them.
     /// </summary>
-    public string? SitesHidden { get; private set; }
+    public string? SitesHidden => _run.Encryption is not null ? "masked" : _run.WithholdsLosses ? "private" : null;
 
     /// <summary>The sites' example-level privacy spending, or null if the run does not use example-level privacy.</summary>
-    public ExampleSpending? Spending { get; private set; }
+    public ExampleSpending? Spending { get; }
 
-    /// <summary>The name of the current run.</summary>
-    public string RunId => _runId;
+    /// <summary>The name of the run.</summary>
+    public string RunId => _run.RunId;
 
-    /// <summary>Whether an operator has set the number of sites that the current run waits for.</summary>
+    /// <summary>Whether an operator has set the number of sites that the run waits for.</summary>
     public bool IsQuorumGiven { get; private set; }
 
-    /// <summary>The sites that have not accepted the current run.</summary>
+    /// <summary>The sites that have not accepted the run.</summary>
     public SiteDecisions? Decisions { get; set; }
 
-    /// <summary>The current run's quorum, including operators' changes.</summary>
+    /// <summary>The run's quorum, including operators' changes.</summary>
     public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_run.MembersMin, _run.UploadsMin));
 
     /// <summary>Whether the run is asynchronous, so that no site waits for another.</summary>
-    public bool IsAsynchronous { get; private set; }
+    public bool IsAsynchronous => _run.Versions is not null;
 
     /// <summary>The run's name if its participating sites may be shown, or null if site sampling is secret.</summary>
-    public string? OpenlySampledRun => _privacy?.Mechanism == PrivacyMechanism.Central ? null : _runId;
+    public string? OpenlySampledRun => _run.Privacy?.Mechanism == PrivacyMechanism.Central ? null : RunId;
 
-    /// <param name="isStudy">Whether the run computes analyses.</param>
-    public void Begin(RunOptions run, bool isStudy = false)
-    {
-        lock (_gate)
-        {
-            (_runId, _roundsMax, _run, _privacy, _needed) = (run.RunId, isStudy ? 0 : run.RoundsMax, run, run.Privacy, null);
-            (_isStudy, _cohort, _iteration) = (isStudy, null, null);
-            (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
-            (_members, IsQuorumGiven) = (_members is null ? null : 0, false);
-            (IsAsynchronous, _isStarted) = (run.Versions is not null, run.StartedBy is not null);
-            Spending = run.Local.ExamplePrivacy is { } noise ? new ExampleSpending(run.Local, noise) : null;
-            SitesHidden = run.Encryption is not null ? "masked" : run.WithholdsLosses ? "private" : null;
-            ForgetNodes();
-        }
-    }
+    /// <summary>Switches to options with other defaults, keeping the quorum.</summary>
+    public void Use(RunOptions run) => _gate.Read(() => _run = new QuorumChange(_run.MembersMin, _run.UploadsMin).ApplyTo(run));
 
-    /// <summary>Sets the cohort that answers every query of the current run.</summary>
+    /// <summary>Sets the cohort that answers every query of the run.</summary>
     public void Fix(QueryOptions cohort) => _gate.Read(() => _cohort = cohort);
 
     /// <summary>Updates the status with a finished boosting iteration and exports the iteration's metrics.</summary>
@@ -121,15 +107,7 @@ internal sealed class RunProgress
     /// <summary>Whether the current round sends this model or query to its sites.</summary>
     public bool Asks(Sha256Digest blob) => _gate.Read(() => _open?.Model == blob);
 
-    public void Lead(Epoch epoch)
-    {
-        lock (_gate)
-        {
-            (_ledIn, _members) = (epoch, 0);
-            (_phase, _open, _committed, _notice, _notTaken, _needed) = ("waiting", null, null, null, null, null);
-            ForgetNodes();
-        }
-    }
+    public void Lead(Epoch epoch) => _gate.Read(() => (_ledIn, _members) = (epoch, 0));
 
     /// <summary>
     /// Loads the run's stored state when this seed node becomes the leader: its last committed round and its desired state.
@@ -148,7 +126,7 @@ internal sealed class RunProgress
 
             _committed = last?.Round.Value ?? 0;
             _metrics = last?.Metrics;
-            _epsilon = last?.Privacy?.Epsilon ?? spentBefore ?? (_privacy is null ? null : 0);
+            _epsilon = last?.Privacy?.Epsilon ?? spentBefore ?? (_run.Privacy is null ? null : 0);
             _wish = wish.ToString().ToLowerInvariant();
         }
     }
@@ -165,33 +143,24 @@ internal sealed class RunProgress
         }
     }
 
-    /// <summary>Applies an operator's change to the current run's quorum.</summary>
-    /// <returns>Whether the quorum changed.</returns>
-    public bool Change(string runId, QuorumChange quorum)
+    /// <summary>Applies an operator's change to the quorum, and returns whether the quorum changed.</summary>
+    public bool Change(QuorumChange quorum)
     {
         lock (_gate)
         {
-            RunOptions before = _run;
-            _run = runId == _runId ? quorum.ApplyTo(_run) : _run;
-            IsQuorumGiven |= runId == _runId && quorum.MembersMin is not null;
+            (RunOptions before, _run) = (_run, quorum.ApplyTo(_run));
+            IsQuorumGiven |= quorum.MembersMin is not null;
             return _run != before;
         }
     }
 
-    public void NotLead()
-    {
-        lock (_gate)
-        {
-            (_ledIn, _members, _open, _notTaken) = (null, null, null, null);
-            ForgetNodes();
-        }
-    }
+    public void NotLead() => _gate.Read(() => (_ledIn, _members, _open, _notTaken) = (null, null, null, null));
 
     public void End(RunEnd end)
     {
         lock (_gate)
         {
-            (_phase, _open, _committed, _end, _notice) = ("ended", null, end.CommittedRounds, end, new RunNotice.Ended(end, _isStarted, _isStudy));
+            (_phase, _open, _committed, _end, _notice) = ("ended", null, end.CommittedRounds, end, new RunNotice.Ended(end));
             _wish = end.Reason == RunEndReason.Stopped ? "stop" : _wish;
             _notTaken = null;
             _working.Clear();
@@ -219,7 +188,7 @@ internal sealed class RunProgress
                 case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
                 case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;
                 case RunEvent.WaitingForMembers { Missing: { } missing } when _cohort is not null:
-                    (_phase, _notice) = ("waiting", new RunNotice.SitesMissing(_cohort.NamesOf(missing), _cohort.Cohort.Count, IsFixed: true));
+                    (_phase, _notice) = ("waiting", new RunNotice.SitesMissing(_cohort.NamesOf(missing), _cohort.Cohort.Count, IsFixed: true, _options));
                     break;
                 case RunEvent.WaitingForMembers waiting: (_phase, _needed, _notice) = ("waiting", waiting.Needed, Missing(waiting.Members, waiting.Needed)); break;
                 case RunEvent.WaitingForAbove waiting: (_phase, _needed, _notice) = ("waiting", null, new RunNotice.AboveIsBusy(waiting.Round?.Value)); break;
@@ -267,14 +236,11 @@ internal sealed class RunProgress
             : LackOf(client) is { } lack ? $"not selected: {lack}"
             : "idle");
 
-    /// <summary>Returns how the run ended, or null if it is not known to have ended.</summary>
-    public RunEnd? EndOf(string runId) => _gate.Read<RunEnd?>(() => _phase == "ended" && runId == _runId ? _end : null);
-
     /// <summary>
     /// Returns the run state that is published to cluster members, or null if this seed node is not the leader.
     /// </summary>
     public RunState? RunState(string seed) =>
-        _gate.Read<RunState?>(() => _ledIn is not null ? new RunState(_runId, _phase, _committed ?? 0, _open?.Round.Value, _roundsMax, seed) : null);
+        _gate.Read<RunState?>(() => _ledIn is not null ? new RunState(RunId, _phase, _committed ?? 0, _open?.Round.Value, RoundsMax, seed) : null);
 
     /// <summary>
     /// Returns the run's status, or null if this seed node is not the leader or has not read the run's journal yet.
@@ -309,34 +275,32 @@ internal sealed class RunProgress
 
             next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice ?
                 $"{next}. If they do not return: {advice}" : next;
-            return new RunStatus(
-                _runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss ?? _iteration?.Find("loss"),
-                _metrics?.Accuracy ?? _iteration?.Find("accuracy"), _epsilon, _privacy?.EpsilonMax,
-                _privacy?.Delta, cause, _metrics?.MeasuredOn)
+            var status = new RunStatus(
+                RunId, _wish, _phase, committed, RoundsMax, open, _metrics?.Loss ?? _iteration?.Find("loss"),
+                _metrics?.Accuracy ?? _iteration?.Find("accuracy"), _epsilon, _run.Privacy?.EpsilonMax,
+                _run.Privacy?.Delta, cause, _metrics?.MeasuredOn)
             {
                 Measured = _metrics,
-                Next = IsConcurrent && next is not null ? ConcurrentAdvice.For(_runId, next, _end) : next,
+                Next = next,
                 DetailForSites = notice?.CauseForSites,
                 IsFailing = notice is { IsFailure: true },
                 IsDeclined = isDeclined && _phase == "waiting",
-                IsConcurrent = IsConcurrent,
                 Members = _end is null ? _members : null,
-                IsStudy = _isStudy,
+                IsStudy = _options.Study is not null,
                 Trees = _iteration?.Iteration,
                 TreesMax = _iteration?.IterationsMax,
                 Purpose = _open?.Query?.Purpose,
                 Sites = _cohort?.Names,
             };
+
+            // An end is shown once it is announced, when the final numbers are known.
+            status = Record is { } record && (record.End is null || _end is not null)
+                ? RunAdvice.Project(status, record, _options with { Run = _run }) : status;
+            return status with { Next = status.Next is null ? null : RunAdvice.For(RunId, status.Next) };
         }
     }
 
-    private void ForgetNodes()
-    {
-        _working.Clear();
-        _unfit.Clear();
-        _empty.Clear();
-        _known.Clear();
-    }
+    private int RoundsMax => _options.Study is null ? _run.RoundsMax : 0;
 
     private string? LackOf(ClientId client) => _unfit.GetValueOrDefault(client) ?? _empty.GetValueOrDefault(client);
 
@@ -344,7 +308,7 @@ internal sealed class RunProgress
     /// Extends the notice about missing nodes with the name of a node that is connected but cannot take part, if there is one.
     /// </summary>
     private RunNotice WhyMissing(RunNotice missing, IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf) =>
-        objections.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
+        objections.Where(objection => objection.RunId == RunId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
         : _unfit.Keys.Union(_empty.Keys).ToArray() is [var site, ..] lacking ? new RunNotice.NodesUnfit(missing.Cause, lacking.Length, nameOf?.Invoke(site) ?? $"{site}", LackOf(site)!)
         : missing;
 
@@ -356,7 +320,7 @@ internal sealed class RunProgress
             : $". {string.Join(", ", left.Take(NamedMax))}{(left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "")} {(left.Length == 1 ? "has" : "have")} left";
     }
 
-    private RunNotice Missing(int able, int needed) => needed <= _run.MembersMin ? new RunNotice.NodesMissing(able, needed)
+    private RunNotice Missing(int able, int needed) => needed <= _run.MembersMin || needed > Math.Max(_run.UploadsMin, _run.Encryption is null ? 0 : _run.CohortSize) ? new RunNotice.NodesMissing(able, needed)
         : needed > _run.UploadsMin && _run.Encryption is not null ? new RunNotice.MasksNeedMore(able, needed)
         : new RunNotice.QuorumMissing(able, needed);
 
@@ -366,7 +330,7 @@ internal sealed class RunProgress
         if (_ledIn is not null)
         {
             DateTimeOffset since = _notTaken is { } known && known.Round == trouble.Round.Value ? known.Since : TimeProvider.System.GetUtcNow();
-            (_notTaken, _notice) = (new Alarm.StoreTrouble(trouble.Round.Value, trouble.Reason, since, IsConcurrent ? _runId : null), new RunNotice.NotCommitted(trouble.Round.Value));
+            (_notTaken, _notice) = (new Alarm.StoreTrouble(trouble.Round.Value, trouble.Reason, since, IsConcurrent ? RunId : null), new RunNotice.NotCommitted(trouble.Round.Value));
         }
     }
 

@@ -13,26 +13,38 @@ internal sealed class SeedState : IDisposable
     private readonly Lock _gate = new();
     private readonly Func<Instant> _clock;
     private readonly Func<RunExports> _openExports;
-    private volatile RunProgress[] _runs;
+    private volatile RunProgress[] _runs = [];
+    private volatile bool _isLoaded;
     private Task _exportsClosed = Task.CompletedTask;
     private string _role = "no-leader";
     private Epoch _epoch;
     private (string Name, string Address)? _leader;
     private (string Trouble, DateTimeOffset Since)? _storeTrouble;
 
-    /// <param name="own">The run in the seed node's configuration file.</param>
-    /// <param name="openExports">Opens the exporters for the run queue or for one concurrent run; null for no exporters.</param>
-    public SeedState(Func<Instant> clock, RunOptions own, Func<RunExports>? openExports = null)
+    /// <param name="own">The run in the seed node's configuration file, or the default options.</param>
+    /// <param name="openExports">Opens the exporters for one run; null for no exporters.</param>
+    public SeedState(Func<Instant> clock, FederationOptions own, Func<RunExports>? openExports = null)
     {
         (_clock, _openExports) = (clock, openExports ?? (() => RunExports.Of(_ => { })));
-        Queue = new RunProgress(clock, own, _openExports());
-        _runs = [Queue];
+        Idle = new RunProgress(clock, own, RunExports.Muted());
+
+        // Report mistakes in the export settings now, and not when the first run begins.
+        _openExports().Dispose();
     }
 
-    /// <summary>The queue's current run.</summary>
-    public RunProgress Queue { get; }
+    /// <summary>Stands in for the current run while there is none. It has a status only in a region that waits for its parent.</summary>
+    public RunProgress Idle { get; }
 
-    /// <summary>The queue's run, then the concurrent runs in start order, including the last few that have ended.</summary>
+    /// <summary>The run that commands refer to by default: the first unfinished queued run, or else the one that ended last.</summary>
+    public RunProgress Current => _runs.FirstOrDefault(run => run is { IsConcurrent: false, HasEnded: false })
+        ?? _runs.Where(run => !run.IsConcurrent).MaxBy(run => run.Record?.Since) ?? Idle;
+
+    /// <summary>Whether this seed node is the leader and has loaded the stored runs.</summary>
+    public bool IsLoaded { get => _isLoaded; set => _isLoaded = value; }
+
+    public Instant Now => _clock();
+
+    /// <summary>The runs that this leader has offered to sites, in that order, including the last few that have ended.</summary>
     public IReadOnlyList<RunProgress> Runs => _runs;
 
     public bool IsLeading => _gate.Read(() => _role == "leading");
@@ -47,22 +59,26 @@ internal sealed class SeedState : IDisposable
 
     public RunProgress? Find(string runId) => Runs.FirstOrDefault(run => run.RunId == runId);
 
-    /// <summary>Adds a concurrent run, replacing any earlier entry with that name.</summary>
-    public RunProgress AddConcurrent(RunOptions run)
+    /// <summary>Adds a run, replacing any earlier entry with that name.</summary>
+    public RunProgress Add(FederationOptions options, RunRecord? record)
     {
         lock (_gate)
         {
-            var added = new RunProgress(_clock, run, _openExports()) { IsConcurrent = true };
-            if (_role == "leading")
-            {
-                added.Lead(_epoch);
-            }
-
-            IEnumerable<RunProgress> concurrent = _runs.Skip(1);
-            Remove([.. concurrent.Where(old => old.HasEnded).SkipLast(EndedKeptMax)
-                .Union(concurrent.Where(old => old.RunId == run.RunId))]);
+            var added = new RunProgress(_clock, options, _openExports()) { Record = record };
+            added.Lead(_epoch);
+            IEnumerable<RunProgress> ended = _runs.Where(old => old.HasEnded && old != Current).OrderBy(old => old.Record?.Since);
+            Remove([.. ended.SkipLast(EndedKeptMax).Union(_runs.Where(old => old.RunId == added.RunId))]);
             _runs = [.. _runs, added];
             return added;
+        }
+    }
+
+    /// <summary>Drops a run whose stored record has changed, or with null all runs.</summary>
+    public void Forget(string? run)
+    {
+        lock (_gate)
+        {
+            Remove([.. _runs.Where(old => run is null || old.RunId == run)]);
         }
     }
 
@@ -71,8 +87,8 @@ internal sealed class SeedState : IDisposable
         lock (_gate)
         {
             (_role, _epoch, _leader) = ("leading", epoch, (name, address));
-            Remove(_runs[1..]);
-            Queue.Lead(epoch);
+            Remove(_runs);
+            Idle.Lead(epoch);
         }
     }
 
@@ -81,8 +97,9 @@ internal sealed class SeedState : IDisposable
         lock (_gate)
         {
             (_role, _leader, _epoch) = (leader is null ? "no-leader" : "following", leader, epoch ?? _epoch);
-            Array.ForEach(_runs, run => run.NotLead());
-            Remove(_runs[1..]);
+            _isLoaded = false;
+            Array.ForEach([Idle, .. _runs], run => run.NotLead());
+            Remove(_runs);
         }
     }
 
@@ -113,11 +130,12 @@ internal sealed class SeedState : IDisposable
     public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int connectedMin, string storeKind,
         IEnumerable<Alarm> alarms)
     {
-        RunProgress[] runs = _runs;
+        (bool isLoaded, RunProgress current) = (_isLoaded, Current);
+        RunProgress[] runs = [current, .. _runs.Where(run => run != current && (run.IsConcurrent || !run.HasEnded))];
         RunStatus?[] statuses = [.. runs.Select(run => run.Status())];
         int connected = Math.Max(connectedMin, runs.Max(run => run.Connected));
         string[] sentences = [.. Alarms.Concat(alarms).Select(alarm => $"{alarm}")];
-        int? members = Queue.Members;
+        int? members = current.Members;
         lock (_gate)
         {
             var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
@@ -126,6 +144,7 @@ internal sealed class SeedState : IDisposable
                     statuses[0], sentences)
             {
                 Runs = [.. statuses.OfType<RunStatus>()],
+                IsIdle = isLoaded && current == Idle,
             };
         }
     }
@@ -133,12 +152,8 @@ internal sealed class SeedState : IDisposable
     /// <summary>Waits until the exporters have delivered their last metrics.</summary>
     public void Dispose()
     {
-        lock (_gate)
-        {
-            Remove(_runs[1..]);
-        }
-
-        Queue.Exports.Dispose();
+        Forget(null);
+        Idle.Exports.Dispose();
         _exportsClosed.Wait();
     }
 

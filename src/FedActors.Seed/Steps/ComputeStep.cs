@@ -11,22 +11,22 @@ internal sealed class ComputeStep : IRunStep
         {
             Observe = report =>
             {
-                run.Lane.Progress.Iterate(report);
+                run.Progress.Iterate(report);
                 lines?.Observe(report);
             },
         });
-        var rounds = new SupervisedRounds(run);
-        run.Lane.Progress.Fix(cohort);
+        run.Progress.Fix(cohort);
         run.Term.WhileLeading(() => run.Lane.Tables.Decisions.Restrict(study.Sites));
-        return rounds.RunAsync(async () =>
+        return MainRounds.LeadAsync(run, async () =>
         {
             lines = new StudyLines(run, cohort);
-            AggregatorHostOptions options = rounds.Observed(run.Aggregator.OptionsFor(run.Options, source, cohort),
+            AggregatorHostOptions options = MainRounds.Observed(run, run.Aggregator.OptionsFor(run.Options, source, cohort),
                 lines.Observe);
             AggregatorHost host = run.Aggregator.Start(options);
             run.Brief(new RunBrief(run.Name, RunStage.Compute) { Sites = study.Sites, IsMasked = study.IsMasked });
             RunEnd end = await host.Result.WaitAsync(cancellation);
-            return end.Reason == RunEndReason.TargetReached ? end with { Detail = StoredEnds.ComputedDetail } : end;
+            string done = run.Record.Kind == RunKind.Trees ? StoredEnds.GrownDetail : StoredEnds.ComputedDetail;
+            return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;
         }, cancellation);
     }
 }

@@ -58,20 +58,26 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         (int count, long changed) = (0, time.GetTimestamp());
         while (true)
         {
-            (int membersMin, int uploadsMin) = run.Lane.Progress.Quorum;
+            (int membersMin, int uploadsMin) = run.Progress.Quorum;
             int needed = Math.Max(membersMin, uploadsMin);
             IReadOnlyList<ReportedTable> sites = tables.Present;
             (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
-            TimeSpan quiet = (needed > 1 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
-            if (sites.Count == 0 || sites.Count + tables.Decisions.RefusedByPolicy < needed)
+            TimeSpan quiet = (needed > 1 || run.Record.SitesAtSubmission > 1 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
+            var need = new SiteNeed([.. sites.Select(site => site.Site)]);
+
+            // A run that does not specify its number of sites also waits for sites whose approval is pending.
+            string[] undecided = needed == 1 && !run.Progress.IsQuorumGiven ? tables.Decisions.With(Acceptance.Waiting) : [];
+            if (Math.Max(needed, QuorumChange.MaskedMin(run.Options.Run)) is var least && sites.Count < least)
             {
-                run.Wait(new RunNotice.TablesMissing(sites.Count, needed, uploadsMin > membersMin, [.. tables.Misfits.Take(5)]));
+                run.Wait(new RunNotice.TablesMissing(sites.Count, least, uploadsMin > membersMin, [.. tables.Misfits.Take(5)]), need);
             }
-            else if (tables.Decisions.Any(Acceptance.Considering)
-                || (tables.Decisions.Any(Acceptance.Waiting) && needed == 1 && !run.Lane.Progress.IsQuorumGiven))
+            else if (undecided.Length > 0)
             {
-                // A run that does not specify its number of sites also waits for sites that have not decided yet.
-                run.Wait(new RunNotice.DecisionsPending(sites.Count));
+                run.Wait(new RunNotice.DecisionsPending(sites.Count), need with { Awaited = undecided });
+            }
+            else if (sites.Count < run.Expected || tables.Decisions.With(Acceptance.Considering) is [_, ..])
+            {
+                run.Wait(new RunNotice.SitesPrepare(), need);
             }
             else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out SchemaDraft? draft))
             {
@@ -95,7 +101,12 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         }
         catch (AgreementException error)
         {
-            run.Wait(new RunNotice.TablesDiffer(error.Message));
+            if (error.IsOfSettings)
+            {
+                throw new MalformedInputException($"run {run.Name}", error.Message);
+            }
+
+            run.Wait(new RunNotice.TablesDiffer(error.Message), new([.. sites.Select(site => site.Site)]) { Obstacle = WaitReason.Tables });
             if (error.Message != _conflict)
             {
                 _conflict = error.Message;

@@ -13,16 +13,14 @@ internal sealed class FixCohortStep : IRunStep
     private readonly long _began = TimeProvider.System.GetTimestamp();
     private (string Cause, long Since) _shown;
     private RunNotice? _logged;
-    private int _promised;
-
-    // The number of sites that were ready when the run description last changed. These sites must describe their columns again.
-    private int _readyBefore;
+    private int _promised, _sitesMax;
 
     /// <summary>The reason why the cohort is not fixed yet, as a clause; null if unknown.</summary>
     public string? WaitsFor => _logged?.Cause;
 
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
+        await RequireSettingsAsync(run);
         FixedCohort? cohort = FixedCohort.Find(run.Store, run.Name, run.Options.Configuration);
         if (cohort is null)
         {
@@ -46,6 +44,17 @@ internal sealed class FixCohortStep : IRunStep
         run.Term.WhileLeading(() => run.Lane.Tables.Describe(FixedCohort.DescriptionOf(run.Options, cohort.Promised)));
     }
 
+    /// <summary>Stops a run, before any site is contacted, that began with other settings than this seed node's file has.</summary>
+    private static async Task RequireSettingsAsync(RunScope run)
+    {
+        if (!run.Options.Run.IsRegion && BegunRun.Conflict(run.Store, run.Options) is { } conflict)
+        {
+            // Another seed node may have the right file. Give way if a failover disturbs no other run.
+            await (run.Term.Runs.Count == 1 && run.Record.Owner is null ? run.ResignAsync(conflict) : Task.CompletedTask);
+            throw new MalformedInputException($"run {run.Name}", conflict);
+        }
+    }
+
     /// <returns>The cohort, or null if the run must wait.</returns>
     private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs)
     {
@@ -54,48 +63,35 @@ internal sealed class FixCohortStep : IRunStep
         ReportedTable[] ready = [.. run.Lane.Tables.Present
             .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
 
-        // Secure aggregation is the default with three or more sites, so adding a third site changes the run description that
-        // all sites must accept.
+        // Secure aggregation is the default in a federation of three or more sites, whether or not they answer. An outage or a
+        // refusal therefore never removes it.
         int masksMin = SecAggSetting.CohortMin;
-        _readyBefore = Math.Min(_readyBefore, Connected(run).Distinct().Count());
-        bool isMasked = run.Options.Run.Encryption is not null
-            || (run.Options.MasksByDefault && (needed is null || Math.Max(_readyBefore, ready.Length) >= masksMin));
+        int sites = named.Count > 0 ? named.Count : Math.Max(run.Record.SitesAtSubmission, run.Term.Seed.Sites.Roster().Valid.Count());
+        _sitesMax = Math.Max(_sitesMax, sites);
+        bool isMasked = run.Options.Run.Encryption is not null || (run.Options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
         int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
         if (promised != _promised)
         {
             Describe(run, promised);
-            (_readyBefore, ready) = (needed is null ? 0 : ready.Length, []);
+            ready = [];
         }
 
-        RequireKnownColumns(run, named, ready.Length == 0 && needed is not null ? promised : int.MaxValue);
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
         RunNotice? notice = needed is null ? new RunNotice.SitesNotCounted(here)
-            : named.Except(here).ToArray() is [_, ..] missing ? new RunNotice.SitesMissing(missing, named.Count, IsFixed: false)
-            : here.Length < promised ? new RunNotice.TooFewSites(here, promised)
+            : named.Except(here).ToArray() is [_, ..] missing ? new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options)
+            : here.Length < promised ? new RunNotice.TooFewSites(here, promised, isMasked ? masksMin : run.Options.Run.UploadsMin)
             : named.Count == 0 && OthersMayCome(run, here) ? new RunNotice.SitesPrepare()
             : null;
-        return notice is null ? Merge(run, needs, ready) : Wait(run, notice);
-    }
-
-    /// <summary>
-    /// Fails the run if a column is missing at all of its sites. That indicates a mistake in the run file, and waiting would
-    /// block the queue.
-    /// </summary>
-    private static void RequireKnownColumns(RunScope run, IReadOnlyList<string> named, int sites)
-    {
-        if (run.Lane.Tables.Decisions.LackingColumns.FirstOrDefault(same => same.Count() >= sites && !named.Except(same).Any()) is { } all)
-        {
-            throw new MalformedInputException(string.Join(", ", all), all.Key);
-        }
+        return notice is null ? Merge(run, needs, ready) : Wait(run, notice, ready);
     }
 
     /// <summary>Returns the number of sites that the run waits for, or null if it is unspecified.</summary>
     private static int? Needed(RunScope run)
     {
-        (int membersMin, int uploadsMin) = run.Lane.Progress.Quorum;
+        (int membersMin, int uploadsMin) = run.Progress.Quorum;
         int count = Math.Max(membersMin, uploadsMin);
         return run.Options.Run.Sites.Count > 0 ? run.Options.Run.Sites.Count
-            : count > 1 || run.Lane.Progress.IsQuorumGiven ? count : null;
+            : count > 1 || run.Progress.IsQuorumGiven ? count : null;
     }
 
     private void Describe(RunScope run, int promised) => run.Term.WhileLeading(() =>
@@ -107,11 +103,11 @@ internal sealed class FixCohortStep : IRunStep
         _promised = promised;
     });
 
-    private bool OthersMayCome(RunScope run, string[] here) => run.Lane.Tables.Decisions.Any(Acceptance.Considering)
+    private bool OthersMayCome(RunScope run, string[] here) => run.Lane.Tables.Decisions.With(Acceptance.Considering) is [_, ..]
         || (TimeProvider.System.GetElapsedTime(_began) < SilenceMax
             && Connected(run).Except(here).Except(run.Lane.Tables.Decisions.Objecting).Any());
 
-    private static IEnumerable<string> Connected(RunScope run) => run.Term.Seed.Router.Hubs.SelectMany(hub => hub.ConnectedSites);
+    private static IEnumerable<string> Connected(RunScope run) => run.Term.Seed.Sites.Roster().Connected;
 
     private FixedCohort? Merge(RunScope run, AnalysisNeeds? needs, ReportedTable[] sites)
     {
@@ -133,13 +129,17 @@ internal sealed class FixCohortStep : IRunStep
         catch (AgreementException error)
         {
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
-                : Wait(run, new RunNotice.TablesDiffer(error.Message));
+                : Wait(run, new RunNotice.TablesDiffer(error.Message), sites);
         }
     }
 
-    private FixedCohort? Wait(RunScope run, RunNotice notice)
+    private FixedCohort? Wait(RunScope run, RunNotice notice, ReportedTable[] ready)
     {
-        run.Wait(notice);
+        run.Wait(notice, new SiteNeed([.. ready.Select(site => site.Site)])
+        {
+            SitesMin = _promised,
+            Obstacle = notice switch { RunNotice.TablesDiffer => WaitReason.Tables, RunNotice.SitesNotCounted => WaitReason.Operator, _ => null },
+        });
 
         // Connected sites respond quickly and each response changes the status notice, so log only notices that persist.
         _shown = notice.Cause == _shown.Cause ? _shown : (notice.Cause, TimeProvider.System.GetTimestamp());

@@ -9,13 +9,12 @@ internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunSt
     {
         IReadOnlyList<string> sitesAbove = await JoinCohortAsync(run, cancellation);
         QueryOptions cohort = run.Cohort!.ToQueryOptions();
-        var rounds = new SupervisedRounds(run);
-        run.Lane.Progress.Fix(cohort);
-        await rounds.RunAsync(async () =>
+        run.Progress.Fix(cohort);
+        await MainRounds.LeadAsync(run, async () =>
         {
             var bridge = new RegionBridge();
             AggregatorHostOptions options =
-                rounds.Observed(
+                MainRounds.Observed(run,
                     run.Aggregator.OptionsFor(run.Options, source: null, cohort), new StudyLines(run, cohort).Observe);
             AggregatorHost host = run.Aggregator.Start(options with { Above = bridge });
             run.Brief(new RunBrief(run.Name, RunStage.Compute)

@@ -12,10 +12,9 @@ internal sealed class ScoreStep : IRunStep
     private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether the ended run's scores still need to be summed and stored.</summary>
-    public static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
-        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && run.Study is null && ScoresRun.Follows(run)
-        && NamedScores(store, run.Name) is null
-        && StoredScores.Of(run.Name, end.CommittedRounds, store.Runs.All(), store) is null;
+    private static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
+        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && NamedScores(store, run.Name) is null
+        && StoredScores.Of(run.Name, end.CommittedRounds, store) is null;
 
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
@@ -29,12 +28,6 @@ internal sealed class ScoreStep : IRunStep
         catch (Exception error) when (!cancellation.IsCancellationRequested)
         {
             LogUnknown(run, error.Message);
-        }
-
-        if (run.End!.Reason != RunEndReason.Failed)
-        {
-            await Task.Run(() => run.Term.Seed.Results.WarnOfLeak(run.Name), cancellation)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -119,6 +112,7 @@ internal sealed class ScoreStep : IRunStep
         FederationOptions scores =
             ScoresRun.For(run.Options, last.Round.Value, run.Term.Epoch, results[0].Classes, results[0].Outputs,
                 results.Length, results.Max(each => each.CellMin ?? DataSetRules.CellMinDefault));
+        run.AddSubRun(scores.Name, RunKind.Scores, last.Round.Value);
         AggregatorHost host =
             run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)), run.Lane.Tables.RefusalOfScores);
         run.Brief(new RunBrief(scores.Name, RunStage.AddScores) { IsOfMetricsOnly = !results[0].HasScores });
@@ -137,7 +131,7 @@ internal sealed class ScoreStep : IRunStep
 
         if (NamedScores(run.Store, run.Name) is { } named)
         {
-            run.Lane.Progress.Exports.JudgeNamed(named.Round, named.Metrics.ByLabel());
+            run.Progress.Exports.JudgeNamed(named.Round, named.Metrics.ByLabel());
             run.Log.Event(LogLevel.Information, "model",
                 $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, summed with secure "
                 + "aggregation",
@@ -156,7 +150,7 @@ internal sealed class ScoreStep : IRunStep
             return;
         }
 
-        run.Lane.Progress.Exports.Judge(round, metrics);
+        run.Progress.Exports.Judge(round, metrics);
         string rows = $"{MetricText.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
         run.Log.Event(LogLevel.Information, "model",
             $"run {run.Name}: the model of round {round} has {MetricText.All(metrics)} on {rows}, summed with secure "
@@ -168,7 +162,7 @@ internal sealed class ScoreStep : IRunStep
 
     /// <summary>Returns the summed metrics of the sites' scripts, or null if they have not been summed.</summary>
     private static PooledMetrics? NamedScores(FederationStore store, string run) =>
-        store.LastEntry(run)?.Open(store.Name) is { } last ? StoredScores.NamedOf(last, store.Runs.All(), store) : null;
+        store.LastEntry(run)?.Open(store.Name) is { } last ? StoredScores.NamedOf(last, store) : null;
 
     private static void LogUnknown(RunScope run, string reason) => run.Log.Event(LogLevel.Warning, "model",
         $"run {run.Name}: the last model's metrics over all sites are unavailable: {reason}",

@@ -16,7 +16,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 
     public static void LogWait(RunScope run, RunNotice notice)
     {
-        string next = run.Lane.Progress.IsConcurrent ? ConcurrentAdvice.For(run.Name, notice.Next, end: null) : notice.Next;
+        string next = RunAdvice.For(run.Name, notice.Next);
         run.Log.Event(LogLevel.Warning, "waiting", $"run {run.Name}: {notice.Cause.TrimEnd('.')}. What to do: {next}",
             ("run", run.Name), ("reason", notice.Cause));
     }
@@ -34,7 +34,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 run.Log.Event(LogLevel.Information, "connecting", $"waiting for {names} to connect", ("sites", names));
                 break;
             case RunEvent.WaitingForMembers { Missing: { } missing }:
-                LogWait(run, new RunNotice.SitesMissing(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true));
+                LogWait(run, new RunNotice.SitesMissing(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run.Options));
                 break;
             case RunEvent.RoundStarted started:
                 _purpose = started.Plan.Query!.Purpose;

@@ -8,8 +8,6 @@ internal sealed class SumColumnsStep : IRunStep
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100), SumMax = TimeSpan.FromMinutes(2);
 
-    private int _restarts;
-
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         while (run.Columns is { Draft: { } draft, Giving: var giving })
@@ -23,12 +21,11 @@ internal sealed class SumColumnsStep : IRunStep
                 // Start again without the site that declined, so that it does not affect the schema or the scales.
                 run.Log.Event(LogLevel.Warning, "columns", $"restarting the comparison of the sites' columns: {error.Message}",
                     ("reason", error.Message));
-                _restarts++;
                 _ = run.Aggregator.StopAsync("the comparison of the sites' columns is restarting");
                 await new DescribeStep(isAgain: true).RunAsync(run, cancellation);
                 continue;
             }
-            catch (Exception error) when (!cancellation.IsCancellationRequested)
+            catch (Exception error) when (error is not StoreException && !cancellation.IsCancellationRequested)
             {
                 run.Log.Event(LogLevel.Error, "columns",
                     $"the sites' column statistics cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numeric "
@@ -48,7 +45,10 @@ internal sealed class SumColumnsStep : IRunStep
         CancellationToken cancellation)
     {
         int wanted = giving.Count, cellMin = giving.Max(site => site.Table!.CellMin ?? DataSetRules.CellMinDefault);
-        FederationOptions sums = SumsRun.For(run.Options, draft, run.Term.Epoch, wanted, _restarts) with { CellMin = cellMin };
+        int restarts = Enumerable.Range(0, int.MaxValue)
+            .First(count => run.Store.Records.Find(SumsRun.NameFor(run.Name, run.Term.Epoch, count)) is null);
+        FederationOptions sums = SumsRun.For(run.Options, draft, run.Term.Epoch, wanted, restarts) with { CellMin = cellMin };
+        run.AddSubRun(sums.Name, RunKind.ColumnSums);
         run.Wait(new RunNotice.ColumnsAreAdded());
 
         ModelVector totals = await (sums.Run.Encryption is null
@@ -78,11 +78,11 @@ internal sealed class SumColumnsStep : IRunStep
         try
         {
             ModelVector? known = null;
-            if (StoredColumns.IsRepeated(sums, run.Store.Runs.All()))
+            if (StoredColumns.IsRepeated(sums, run.Store))
             {
                 Sha256Digest first =
                     await SumAsync(run, sums with { Run = sums.Run with { RoundsMax = 1 } }, draft, giving, cancellation);
-                known = StoredColumns.SumsBefore(sums, first, run.Store.Runs.All(), run.Store);
+                known = StoredColumns.SumsBefore(sums, first, run.Store);
             }
 
             return known ?? await TotalsAsync(run, sums, draft, giving, cancellation);
@@ -114,7 +114,7 @@ internal sealed class SumColumnsStep : IRunStep
                 if (happened is RunEvent.RoundFailed failed)
                 {
                     var notice = new RunNotice.ColumnsNotAdded(run.Lane.WithNames(failed.Reason));
-                    run.Lane.Progress.Wait(notice);
+                    run.Progress.Wait(notice);
                     byPolicy = notice.Reason.Contains("policy: ", StringComparison.Ordinal) ? notice.Reason : byPolicy;
                     run.Log.Event(failed.Attempt == 1 ? LogLevel.Warning
                         : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));

@@ -35,16 +35,15 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             run.Log.Event(LogLevel.Information, "approximate", notice);
         }
 
-        var rounds = new SupervisedRounds(run);
-        await rounds.RunAsync(() =>
+        await MainRounds.LeadAsync(run, () =>
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);
-            AggregatorHostOptions observed = rounds.Observed(run.Aggregator.OptionsFor(options, task), (now, happened) =>
+            AggregatorHostOptions observed = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, task), (now, happened) =>
             {
                 lines.Observe(now, happened);
                 above?.Hear(happened);
             });
-            return LeadAsync(run, observed with { Quorum = run.Quorum.ForAggregator }, cancellation);
+            return LeadAsync(run, observed, cancellation);
         }, cancellation);
     }
 

@@ -37,7 +37,7 @@ internal sealed class ValidateStep : IRunStep
         {
             run.CloseSessions(Lane.NotYet("the sites must register for cross-validation first"));
             run.Term.WhileLeading(() => run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait)));
-            int Needed() => run.Lane.Progress.Quorum is var (members, uploads) ? Math.Max(members, uploads) : 0;
+            int Needed() => run.Progress.Quorum is var (members, uploads) ? Math.Max(members, uploads) : 0;
             await SitesAsync(run, Needed, cancellation);
         }
 
@@ -60,7 +60,7 @@ internal sealed class ValidateStep : IRunStep
                 return sites;
             }
 
-            run.Wait(new RunNotice.NodesMissing(sites.Length, needed()));
+            run.Wait(new RunNotice.NodesMissing(sites.Length, needed()), new([.. sites.Select(site => site.Site)]) { SitesMin = needed() });
             await Task.Delay(PollInterval, cancellation);
         }
     }
@@ -71,7 +71,8 @@ internal sealed class ValidateStep : IRunStep
         if (run.Store.Runs.Find(fold.Name) is not { } known
             || StoredEnds.Of(run.Store, known, fold.Run, run.Term.Seed.Clock()) is null)
         {
-            AggregatorHostOptions options = run.Aggregator.OptionsFor(fold, task) with { Quorum = run.Quorum.ForAggregator };
+            run.AddSubRun(fold.Name, RunKind.Fold);
+            AggregatorHostOptions options = run.Aggregator.OptionsFor(fold, task);
             RunEnd end = await LeadAsync(
                 run, options, TrainStep.BriefOf(run, fold) with { Stage = RunStage.TrainFold }, step, cancellation);
             if (end is { Reason: RunEndReason.Failed or RunEndReason.Stopped } or { CommittedRounds: 0 })
@@ -107,6 +108,7 @@ internal sealed class ValidateStep : IRunStep
         {
             Stage = RunStage.ScoreFolds, Sites = cohort.Study.Sites, IsMasked = cohort.Study.IsMasked,
         };
+        run.AddSubRun(scores.Name, RunKind.FoldScores);
         RunEnd end = await LeadAsync(run, run.Aggregator.OptionsFor(scores, source, cohort.ToQueryOptions()), brief,
             "scoring the held-out rows", cancellation);
         bool isDone = end.Reason == RunEndReason.TargetReached;
@@ -128,7 +130,7 @@ internal sealed class ValidateStep : IRunStep
         };
     }
 
-    /// <summary>Leads a sub-run to its end, forwarding operators' pause and resume commands to it.</summary>
+    /// <summary>Leads a sub-run to its end.</summary>
     private static async Task<RunEnd> LeadAsync(
         RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
     {
@@ -138,24 +140,15 @@ internal sealed class ValidateStep : IRunStep
         run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));
         run.Wait(new RunNotice.Validating(step));
         AggregatorHost host = run.Aggregator.Start(
-            options with { Observe = (_, happened) => Show(run, step, happened) },
+            options with { IsSteered = true, Observe = (_, happened) => Show(run, step, happened) },
             node => run.Lane.Tables.IsAsking(node.Client!.Value) ? null : unaware);
         run.Brief(brief);
-        for (bool wasPaused = false; await Task.WhenAny(host.Result, Task.Delay(PollInterval, cancellation)) != host.Result;)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            if ((run.Store.Runs.Find(run.Name)?.Wish == RunWish.Pause) != wasPaused)
-            {
-                wasPaused = !wasPaused;
-                host.Actor.Tell(new RunInput.SetWish(wasPaused ? RunWish.Pause : RunWish.Run));
-            }
-        }
-
+        RunEnd end = await host.Result.WaitAsync(cancellation);
         run.Brief(new RunBrief(run.Name, RunStage.Wait));
         run.CloseSessions(
             new Refusal(Reasons.RunEnded, $"{step} has ended", Retryable: true, RetryAfterMilliseconds: 100),
                 Lane.NotYet("the run's next step is starting"));
-        return await host.Result;
+        return end;
     }
 
     private static void Show(RunScope run, string step, RunEvent happened)
@@ -169,12 +162,11 @@ internal sealed class ValidateStep : IRunStep
                 new RunNotice.Validating($"{step} is waiting for nodes: {waiting.Members} of {waiting.Needed} are connected"),
             RunEvent.RoundFailed failed => new RunNotice.AttemptFailed(
                 failed.Round.Value, failed.Attempt, $"in {step}: {run.Lane.WithNames(failed.Reason)}"),
-            RunEvent.Paused => new RunNotice.Paused(),
             _ => null,
         };
         if (notice is not null)
         {
-            run.Lane.Progress.Wait(notice);
+            run.Progress.Wait(notice);
         }
     }
 

@@ -46,4 +46,5 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(FixedCohort))]
+[JsonSerializable(typeof(SiteFacts))]
 internal sealed partial class CohortJson : JsonSerializerContext;

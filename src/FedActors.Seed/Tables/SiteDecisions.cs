@@ -1,105 +1,92 @@
 namespace FedActors.Seed.Tables;
 
-/// <summary>
-/// Tracks the sites that have not accepted the current run, based on the decision messages that their nodes send periodically.
-/// Thread-safe.
-/// </summary>
-internal sealed class SiteDecisions(TimeProvider time)
+/// <summary>Collects the sites' decisions on one run, which their nodes repeat while they do not take part. Thread-safe.</summary>
+/// <param name="excluded">The sites that an earlier leader knew not to take part.</param>
+internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excluded = null)
 {
     private const int NamedMax = 5, ReasonLengthMax = 400;
 
-    // The time after which an unresponsive node's decision is discarded. Nodes resend their decision twice a second.
+    // Nodes resend their decision twice a second. An older decision is from a node that is gone, and is not shown.
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
-    private readonly SortedDictionary<ClientId, Said> _said = [];
-    private IReadOnlyList<string> _only = [];
+    private readonly SortedDictionary<string, (SiteVerdict Verdict, long At)> _said = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _excluded = [.. excluded ?? []];
+    private volatile IReadOnlyList<string> _only = [];
 
-    /// <summary>
-    /// Called with the site's name and a descriptive sentence when a site starts waiting for approval or declines the run.
-    /// </summary>
-    public Action<string, string>? Changed { get; set; }
+    /// <summary>Called with each decision that differs from the site's last one. The handler must not block.</summary>
+    public Action<SiteVerdict>? Changed { get; init; }
 
-    public void Hear(PeerIdentity node, Acceptance decision, string? reason)
+    /// <summary>Called when all sites must decide again.</summary>
+    public Action? Cleared { get; init; }
+
+    /// <summary>The sites that are waiting for manual approval or have declined the run.</summary>
+    public IEnumerable<string> Objecting => Current().Where(verdict => verdict.Objects).Select(verdict => verdict.Site);
+
+    public static string SentenceOf(SiteVerdict verdict) => verdict switch
     {
-        var said = new Said(node.Name, decision, ShownText.OneLine(reason ?? "", ReasonLengthMax, '?').Replace('`', '\''), time.GetTimestamp());
-        bool isNews;
+        { Cause: DeclineCause.Revoked } => $"the certificate of {verdict.Site} is revoked",
+        { Decision: Acceptance.Waiting } => $"{verdict.Site} has not approved the run yet",
+        { Decision: Acceptance.Declined } => $"{verdict.Site} has declined the run: {verdict.Text}",
+        _ => $"{verdict.Site} is preparing for the run",
+    };
+
+    public void Hear(SiteVerdict verdict)
+    {
+        verdict = verdict with { Text = verdict.Objects ? ShownText.OneLine(verdict.Text ?? "", ReasonLengthMax, '?').Replace('`', '\'') : null };
         lock (_gate)
         {
-            if (!Matters(node.Name))
-            {
-                return;
-            }
-
             // A site that is re-reading its data keeps its earlier refusal.
-            Said? before = _said.GetValueOrDefault(node.Client!.Value);
-            said = decision == Acceptance.Considering && before is { Decision: Acceptance.Declined } ? before with { At = said.At } : said;
-            isNews = said.Sentence != before?.Sentence && decision is Acceptance.Waiting or Acceptance.Declined;
-            _said[node.Client.Value] = said;
-        }
-
-        if (isNews)
-        {
-            Changed?.Invoke(node.Name, said.Sentence);
+            SiteVerdict? before = _said.GetValueOrDefault(verdict.Site).Verdict;
+            verdict = verdict.Decision == Acceptance.Considering && before is { Decision: Acceptance.Declined } ? before : verdict;
+            _said[verdict.Site] = (verdict, time.GetTimestamp());
+            _ = verdict.Objects ? _excluded.Add(verdict.Site) : verdict.Decision == Acceptance.Accepted && _excluded.Remove(verdict.Site);
+            if (verdict != before)
+            {
+                Changed?.Invoke(verdict);
+            }
         }
     }
 
-    /// <summary>Clears all decisions, because sites must decide again on a new run or description.</summary>
+    /// <summary>Takes a site's joining as its acceptance. Nodes without a table do not report that separately.</summary>
+    public void Join(string site)
+    {
+        if (_gate.Read(() => _said.ContainsKey(site) || _excluded.Contains(site)))
+        {
+            Hear(new SiteVerdict(site, Acceptance.Accepted));
+        }
+    }
+
+    public bool Excludes(string site) => _gate.Read(() => _excluded.Contains(site));
+
     public void Clear()
     {
         lock (_gate)
         {
             _said.Clear();
-            _only = [];
+            Cleared?.Invoke();
         }
     }
 
-    /// <summary>Limits reporting to the sites that take part in the current run. An empty list means all sites.</summary>
-    public void Restrict(IReadOnlyList<string> sites) => _gate.Read(() => _only = sites);
+    /// <summary>Limits reporting to the sites that take part in the run. An empty list means all sites.</summary>
+    public void Restrict(IReadOnlyList<string> sites) => _only = sites;
 
-    /// <summary>
-    /// The number of connected sites whose policy refuses the run. They count towards <c>run.members-min</c>, because waiting
-    /// for them would not help.
-    /// </summary>
-    public int RefusedByPolicy => Current().Count(said => said.Decision == Acceptance.Declined && said.Reason.StartsWith("policy: ", StringComparison.Ordinal));
-
-    /// <summary>The sites that are waiting for manual approval or have declined the run.</summary>
-    public IEnumerable<string> Objecting => Current().Where(said => said.Decision != Acceptance.Considering).Select(said => said.Site);
-
-    /// <summary>The sites that decline because they lack a column, grouped by their reason.</summary>
-    public ILookup<string, string> LackingColumns => Current()
-        .Where(said => said.Decision == Acceptance.Declined && said.Reason.Contains(DataRequestException.NoSuchColumn, StringComparison.Ordinal))
-        .ToLookup(said => said.Reason, said => said.Site);
+    public bool Matters(string site) => _only is [] || _only.Contains(site);
 
     /// <summary>Whether a site has declined the run and no other site is still deciding.</summary>
-    public bool IsDeclined() => Current() is { Length: > 0 } all && all.All(said => said.Decision == Acceptance.Declined);
+    public bool IsDeclined() => Current() is { Length: > 0 } all && all.All(verdict => verdict.Decision == Acceptance.Declined);
 
-    public bool Any(Acceptance decision) => Current().Any(said => said.Decision == decision);
+    public string[] With(Acceptance decision) => [.. Current().Where(verdict => verdict.Decision == decision).Select(verdict => verdict.Site)];
 
-    /// <summary>
-    /// Returns a sentence for each site that is awaiting approval, has declined or is still reading its data. Sites awaiting
-    /// approval come first.
-    /// </summary>
+    /// <summary>Returns a sentence for each site that has not accepted the run. Sites awaiting approval come first.</summary>
     public IReadOnlyList<string> Sentences()
     {
-        Said[] all = [.. Current().OrderBy(said => said.Decision != Acceptance.Waiting)];
-        return [.. all.Take(NamedMax).Select(said => said.Sentence), .. all.Length > NamedMax ? [$"{all.Length - NamedMax} more "
-            + "sites are not taking part yet"] : Array.Empty<string>()];
+        SiteVerdict[] all = [.. Current().OrderBy(verdict => verdict.Decision != Acceptance.Waiting)];
+        string[] more = all.Length > NamedMax ? [$"{all.Length - NamedMax} more sites are not taking part yet"] : [];
+        return [.. all.Take(NamedMax).Select(SentenceOf), .. more];
     }
 
-    private Said[] Current() =>
-        _gate.Read<Said[]>(() => [.. _said.Values.Where(said => said.Decision != Acceptance.Accepted && Matters(said.Site)
-            && time.GetElapsedTime(said.At) < GoneAfter)]);
-
-    private bool Matters(string site) => _only.Count == 0 || _only.Contains(site);
-
-    private sealed record Said(string Site, Acceptance Decision, string Reason, long At)
-    {
-        public string Sentence => Decision switch
-        {
-            Acceptance.Waiting => $"{Site} has not approved the run yet",
-            Acceptance.Declined => $"{Site} has declined the run: {Reason}",
-            _ => $"{Site} is preparing for the run",
-        };
-    }
+    private SiteVerdict[] Current() => _gate.Read<SiteVerdict[]>(() => [.. _said.Values
+        .Where(said => said.Verdict.Decision != Acceptance.Accepted && Matters(said.Verdict.Site) && time.GetElapsedTime(said.At) < GoneAfter)
+        .Select(said => said.Verdict)]);
 }

@@ -10,26 +10,26 @@ internal static class StoredColumns
     /// Returns the column statistics that may be published, taking into account the statistics of earlier runs. Null if the
     /// columns were not summed.
     /// </summary>
-    public static FederationStatistics? StatisticsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
+    public static FederationStatistics? StatisticsOf(string run, FederationStore store)
     {
         List<FederationStatistics> published = [];
-        foreach (string earlier in SubRuns.OfColumns(known).Select(sums => sums.Key).TakeWhile(name => name != run))
+        foreach (string earlier in SubRuns.OfColumns(store).Reverse().Select(sums => sums.Record!.Parent!).Distinct().TakeWhile(name => name != run))
         {
-            if (TotalsOf(earlier, known, store) is { } totals)
+            if (TotalsOf(earlier, store) is { } totals)
             {
                 published.Add(totals.Beside(published));
             }
         }
 
-        return TotalsOf(run, known, store)?.Beside(published);
+        return TotalsOf(run, store)?.Beside(published);
     }
 
-    private static FederationStatistics? TotalsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
+    private static FederationStatistics? TotalsOf(string run, FederationStore store)
     {
-        foreach (RegisteredRun sums in SubRuns.OfColumns(known)[run].Reverse())
+        foreach (RegisteredRun sums in SubRuns.Of(store, run, RunKind.ColumnSums))
         {
             if (OptionsOf(sums) is { Data.AgreedSchema: { } draft } options && RecordOf(store, sums.RunId, 1) is { } first
-                && (SumsOf(store, sums) ?? SumsBefore(options, first.NextModel, known, store)) is { } vector)
+                && (SumsOf(store, sums) ?? SumsBefore(options, first.NextModel, store)) is { } vector)
             {
                 return FederationStatistics.Of(new ColumnLayout(new SchemaDraft(draft, options.Run.ExamplesMax)), vector.Values, options.CellMin) with { Sites = SitesOf(store, sums.RunId) };
             }
@@ -42,20 +42,21 @@ internal static class StoredColumns
     public static int SitesOf(FederationStore store, string sums) =>
         Enumerable.Range(1, ColumnLayout.Rounds).Select(round => RecordOf(store, sums, round)).OfType<RoundRecord>().Select(record => record.Accepted.Count).DefaultIfEmpty(0).Min();
 
-    public static bool IsRepeated(FederationOptions sums, IReadOnlyList<RegisteredRun> known) => Alike(sums, known).Any();
+    public static bool IsRepeated(FederationOptions sums, FederationStore store) => Alike(sums, store, _ => true).Any();
 
     /// <summary>
     /// Returns the column totals of an earlier run whose first round gave the same sums, which shows that the tables are
     /// unchanged. The totals must be reused because sites help to unmask at most two sums that start from the same model.
     /// </summary>
-    public static ModelVector? SumsBefore(FederationOptions sums, Sha256Digest first, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
-        Alike(sums, known).Where(run => RecordOf(store, run.RunId, 1)?.NextModel == first).Select(run => SumsOf(store, run)).FirstOrDefault(vector => vector is not null);
+    public static ModelVector? SumsBefore(FederationOptions sums, Sha256Digest first, FederationStore store) =>
+        Alike(sums, store, entry => entry.Committed == ColumnLayout.Rounds && RecordOf(store, entry.Run.RunId, 1)?.NextModel == first)
+            .Select(run => SumsOf(store, run)).FirstOrDefault(vector => vector is not null);
 
-    private static IEnumerable<RegisteredRun> Alike(FederationOptions sums, IReadOnlyList<RegisteredRun> known)
+    private static IEnumerable<RegisteredRun> Alike(FederationOptions sums, FederationStore store, Func<RunEntry, bool> isCandidate)
     {
         string wanted = TextOf(sums.Data.AgreedSchema!);
-        return SubRuns.OfColumns(known).SelectMany(ofRun => ofRun).Where(run => run.RunId != sums.Name
-            && OptionsOf(run) is { Data.AgreedSchema: { } draft } options && options.Run.ExamplesMax == sums.Run.ExamplesMax && TextOf(draft) == wanted).Reverse();
+        return SubRuns.OfColumns(store).Where(isCandidate).Select(entry => entry.Run).Where(run => run.RunId != sums.Name
+            && OptionsOf(run) is { Data.AgreedSchema: { } draft } options && options.Run.ExamplesMax == sums.Run.ExamplesMax && TextOf(draft) == wanted);
     }
 
     private static string TextOf(Schema schema) => JsonSerializer.Serialize(schema, AgreementJson.Default.Schema);
@@ -97,9 +98,9 @@ internal static class StoredScores
     /// <summary>Returns the scores that the sites summed, or null if there are none.</summary>
     /// <param name="round">The run's last committed round. Scores of an earlier round belong to a different model.</param>
     public static PublishedScores? Of(
-        string run, int round, IReadOnlyList<RegisteredRun> known, FederationStore store, IReadOnlyList<string>? classNames = null)
+        string run, int round, FederationStore store, IReadOnlyList<string>? classNames = null)
     {
-        foreach (RegisteredRun scores in SubRuns.OfScores(known, run, round))
+        foreach (RegisteredRun scores in SubRuns.Of(store, run, RunKind.Scores, round))
         {
             if (store.LastEntry(scores.RunId) is { } last && StoredColumns.Read(store, last.Open(store.Name).NextModel) is { } vector)
             {
@@ -115,8 +116,8 @@ internal static class StoredScores
     /// Returns the summed metrics that the sites' scripts reported for the exported model, or null if there are none.
     /// </summary>
     /// <param name="last">The run's last record.</param>
-    public static PooledMetrics? NamedOf(RoundRecord last, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
-        SubRuns.OfScores(known, last.RunId, last.Round.Value)
+    public static PooledMetrics? NamedOf(RoundRecord last, FederationStore store) =>
+        SubRuns.Of(store, last.RunId, RunKind.Scores, last.Round.Value)
         .Select(scores => PooledMetrics.Of(1, store.LastEntry(scores.RunId)?.Open(store.Name).Metrics))
         .FirstOrDefault(found => found is not null) is { } named ? named with { Round = (last.Best?.Round ?? last.Round).Value } : null;
 }

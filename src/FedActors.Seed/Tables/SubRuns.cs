@@ -1,24 +1,25 @@
 namespace FedActors.Seed.Tables;
 
-/// <summary>
-/// Finds the sub-runs in which the column, score and validation steps store their rounds. A sub-run is linked to its main run
-/// only by its name, which this class parses.
-/// </summary>
+/// <summary>Finds the sub-runs in which the column, score and validation steps store their rounds.</summary>
 internal static class SubRuns
 {
-    /// <summary>Whether the name is that of a sub-run that sums columns or scores, or trains a fold.</summary>
-    public static bool IsSubRun(string name) =>
-        SumsRun.RunOf(name) is not null || ScoresRun.Of(name) is not null || ValidationRuns.Of(name) is not null;
+    /// <summary>Returns a run's stored sub-runs of one kind, newest first.</summary>
+    /// <param name="round">See <see cref="RunRecord.ParentRound"/>.</param>
+    public static IEnumerable<RegisteredRun> Of(FederationStore store, string run, RunKind kind, int? round = null) =>
+        store.Records.ChildrenOf(run).Where(child => child.Kind == kind && child.ParentRound == round)
+            .Select(child => store.Runs.Find(child.Name)).OfType<RegisteredRun>();
 
-    /// <summary>Returns the sub-runs that score a run's folds, newest first.</summary>
-    public static IEnumerable<RegisteredRun> OfHeldOutRows(IEnumerable<RegisteredRun> known, string run) =>
-        known.Where(each => ValidationRuns.Of(each.RunId) is { Fold: null } scores && scores.Run == run).Reverse();
+    /// <summary>Enumerates the sub-runs of all runs that sum columns, newest first.</summary>
+    public static IEnumerable<RunEntry> OfColumns(FederationStore store) =>
+        store.Records.Newest(new RunFilter { Kind = RunFilter.WordFor(RunKind.ColumnSums), HasSubRuns = true });
 
-    /// <summary>Returns the sub-runs that sum columns, grouped by run, oldest first.</summary>
-    public static ILookup<string, RegisteredRun> OfColumns(IEnumerable<RegisteredRun> known) =>
-        known.Where(each => SumsRun.RunOf(each.RunId) is not null).ToLookup(each => SumsRun.RunOf(each.RunId)!);
-
-    /// <summary>Returns the sub-runs that score a run's model after the given final round, newest first.</summary>
-    public static IEnumerable<RegisteredRun> OfScores(IEnumerable<RegisteredRun> known, string run, int round) =>
-        known.Where(each => ScoresRun.Of(each.RunId) == (run, round)).Reverse();
+    /// <summary>
+    /// Returns the sub-run that a name stands for, or null. Earlier releases link a sub-run to its parent only by its name, so
+    /// such names stay reserved.
+    /// </summary>
+    public static RunRecord? FromName(string name) =>
+        SumsRun.RunOf(name) is { } summed ? new(name, RunKind.ColumnSums) { Parent = summed }
+        : ScoresRun.Of(name) is var (scored, round) ? new(name, RunKind.Scores) { Parent = scored, ParentRound = round }
+        : ValidationRuns.Of(name) is var (validated, fold, _) ? new(name, fold is null ? RunKind.FoldScores : RunKind.Fold) { Parent = validated }
+        : null;
 }

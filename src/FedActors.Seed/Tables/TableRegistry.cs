@@ -19,14 +19,16 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private readonly SortedDictionary<ClientId, ReportedTable> _told = [];
     private readonly HashSet<ClientId> _askers = [];
     private readonly SortedDictionary<ClientId, JudgedModel> _judged = [];
-    private readonly Dictionary<string, long> _askedAt = [];
     private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private RunBrief? _brief;
     private bool _isBriefExpected;
     private int _version;
     private (RunDescription Description, Sha256Digest Digest)? _described;
 
-    public SiteDecisions Decisions { get; } = new(time);
+    public SiteDecisions Decisions { get; private set; } = new(time);
+
+    /// <summary>Called with each table description that a site sends.</summary>
+    public Action<string, SiteTable>? Described { get; set; }
 
     /// <summary>The digest of the run description that is sent to nodes; null before the first run.</summary>
     public Sha256Digest? DescriptionDigest => _gate.Read(() => _described?.Digest);
@@ -56,9 +58,6 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>Whether the node polls for the run's steps. Other nodes train according to their own configuration.</summary>
     public bool IsAsking(ClientId node) => _gate.Read(() => _askers.Contains(node));
 
-    public IReadOnlyList<string> Asking =>
-        _gate.Read<string[]>(() => [.. _askedAt.Where(site => time.GetElapsedTime(site.Value) < GoneAfter).Select(site => site.Key)]);
-
     public Refusal? RefusalOfOlder(PeerIdentity node)
     {
         if (_gate.Read(() => _brief) is not { Stage: not RunStage.Ended, Description: { Study: not null } or { Validation: not null } } brief)
@@ -67,8 +66,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         }
 
         string what = brief.Description.Study is null ? "cross-validated scores" : "analyses";
-        _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
-        Decisions.Hear(node, Acceptance.Declined, $"its node runs an earlier release, which cannot compute {what}; upgrade it");
+        Decisions.Hear(new SiteVerdict(
+            node.Name, Acceptance.Declined, DeclineCause.Unavailable, $"its node runs an earlier release, which cannot compute {what}; upgrade it"));
         return new Refusal(Reasons.NotInCohort,
             $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this "
             + "node to take part; until then, the node will wait for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
@@ -83,6 +82,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             Tell(brief);
         }
     }
+
+    /// <summary>Forgets the previous run at this address. Nodes wait until the new run's first step is announced.</summary>
+    public void Begin(SiteDecisions decisions) =>
+        _gate.Read(() => (Decisions, _described, _brief, _isBriefExpected) = (decisions, null, null, true));
 
     /// <summary>Begins a run, for which every node must describe its table again.</summary>
     /// <param name="isAgain">Whether the same run is restarting, in which case reports of mismatched files are kept.</param>
@@ -187,18 +190,18 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public async Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation)
     {
         ClientId client = node.Client!.Value;
-        _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
         if (said is not null && Read(said, AgreementJson.Default.SiteDecision) is { Decision: { } decision } position)
         {
-            // If the run has ended, the site has nothing left to decide.
-            RunBrief? present = _gate.Read(() => _brief);
+            (RunBrief? present, SiteDecisions decisions) = _gate.Read(() => (_brief, Decisions));
             if (position.Run is { } run && run != present?.Description?.Run)
             {
                 // The decision is about an earlier run; the site has not seen the current one yet.
                 decision = Acceptance.Considering;
             }
 
-            Decisions.Hear(node, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, position.Flaw);
+            // A site that has been told of the run's end has nothing left to decide.
+            DeclineCause? cause = decision == Acceptance.Declined ? position.Cause ?? LegacyDecisions.CauseOf(position.Flaw ?? "") : null;
+            decisions.Hear(new SiteVerdict(node.Name, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, cause, position.Flaw));
             if (decision is Acceptance.Waiting or Acceptance.Declined)
             {
                 // The site's earlier description no longer applies.
@@ -209,7 +212,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
             // Answer without registering the node as polling. Nodes without a table also send decisions, and the run must not
             // wait for their evaluations when it ends.
-            return Answer(present);
+            return Answer(present, node.Name);
         }
 
         if (said is not null && Read(said, AgreementJson.Default.JudgedModel) is { } judged)
@@ -256,6 +259,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             {
                 MisfitReport?.Invoke(node.Name, flaw);
             }
+            else
+            {
+                Decisions.Hear(new SiteVerdict(node.Name, Acceptance.Accepted));
+                (table is null ? null : Described)?.Invoke(node.Name, table!);
+            }
 
             Heard?.Invoke();
         }
@@ -266,11 +274,17 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             Forget(client);
         }
 
-        return Answer(await BriefAsync(client, node.Name, after, cancellation));
+        return Answer(await BriefAsync(client, node.Name, after, cancellation), node.Name);
     }
 
-    private (byte[]? Answer, Problem? Problem) Answer(RunBrief? brief) =>
-        brief is null ? (null, NotLeading()) : (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
+    /// <summary>A site that does not take part gets no schema, which holds the other sites' pooled statistics.</summary>
+    private (byte[]? Answer, Problem? Problem) Answer(RunBrief? brief, string site)
+    {
+        brief = brief is { Schema: not null } or { IsRefused: true } && Decisions.Excludes(site)
+            ? new RunBrief(brief.Description?.Run ?? brief.Run, RunStage.Describe) { Version = brief.Version, Description = brief.Description }
+            : brief;
+        return brief is null ? (null, NotLeading()) : (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
+    }
 
     /// <summary>Deserialises a message, or returns null if it is of another type.</summary>
     private static T? Read<T>(byte[] said, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type)

@@ -64,7 +64,7 @@ internal static class StoreAudit
                 }
             }
 
-            if (last is not null)
+            if (last is not null && !(store.HasRecords && store.Records.Find(run) is { IsDeleted: true }))
             {
                 models.CheckLast(last);
             }

@@ -9,13 +9,13 @@ namespace FedActors.Storage.Blobs;
 /// </summary>
 internal sealed class BlobOwners
 {
-    /// <summary>
-    /// The owner name for blobs that are kept as long as their run is registered: initial models and uploaded weights.
-    /// </summary>
-    public const string Registry = "registry";
+    /// <summary>The owner of uploaded weights, which are stored before a run refers to them.</summary>
+    public const string Uploads = "uploads";
 
     private readonly BlobTurns _turns = new();
     private readonly ConcurrentDictionary<Sha256Digest, HashSet<string>> _owners = [];
+
+    public static string StartOf(string runId) => $"initial models of {runId}";
 
     public static string ModelsOf(string runId) => $"models of {runId}";
 
@@ -47,6 +47,22 @@ internal sealed class BlobOwners
 
             _owners.TryRemove(digest, out _);
             blobs.Delete(digest);
+        }
+    }
+
+    /// <summary>Drops a run's claims without deleting anything, because the store's archive now lists its blobs.</summary>
+    public void Forget(string runId)
+    {
+        string[] names = [StartOf(runId), ModelsOf(runId), VectorsOf(runId)];
+        foreach (Sha256Digest digest in _owners.Keys)
+        {
+            lock (_turns.Of(digest))
+            {
+                if (_owners.TryGetValue(digest, out HashSet<string>? owners) && owners.RemoveWhere(names.Contains) > 0 && owners.Count == 0)
+                {
+                    _owners.TryRemove(digest, out _);
+                }
+            }
         }
     }
 

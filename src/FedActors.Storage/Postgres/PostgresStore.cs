@@ -38,6 +38,9 @@ internal sealed class PostgresStore : FederationStore
 
     public override IReadOnlyList<Sha256Digest> ListBlobs() => _blobs.List();
 
+    public override bool HasBlob(Sha256Digest blob) =>
+        Database.Do($"looking for blob {blob.Short}", session => session.Scalar("select 1 from blobs where digest = $1", blob)) is not null;
+
     public override bool IsWhole(Sha256Digest blob) => _blobs.IsWhole(blob);
 
     public override void Dispose()
@@ -75,6 +78,13 @@ internal sealed class PostgresStore : FederationStore
 
         StoreSettings.RequireVersion(Name, Setting(session, "schema"), StoreSchema.Version);
         RequireTables(session, schema);
+        HasRecords = HasTable(session, schema, "run_records");
+        if (!HasRecords && !_options.ReadOnly)
+        {
+            session.Execute(StoreSchema.Postgres);
+            HasRecords = true;
+        }
+
         if (_options is { Federation: { } federation, ReadOnly: false })
         {
             session.Execute("insert into store (key, value) values ('federation', $1) on conflict do nothing", federation);

@@ -2,6 +2,8 @@ namespace FedActors.Storage.Sql;
 
 internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 {
+    internal const string Columns = "runs.run_id, configuration, settings, initial_model, wish, created_at";
+
     public RegisteredRun Open(RegisteredRun run) => database.Together($"opening run {run.RunId}", session =>
     {
         Insert(session, run);
@@ -41,9 +43,6 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 
     public RegisteredRun? Find(string runId) => database.Do($"reading run {runId}", session => Find(session, runId));
 
-    /// <summary>Registers a run. Returns false if its name is taken.</summary>
-    public bool TryAdd(RegisteredRun run) => database.Together($"adding run {run.RunId}", session => Insert(session, run));
-
     internal static RegisteredRun? Find(SqlSession session, string runId) => Select(session, "where run_id = $1", runId).SingleOrDefault();
 
     internal static bool Insert(SqlSession session, RegisteredRun run) => session.Execute(
@@ -55,16 +54,13 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 
     private static RegisteredRun Read(SqlSession session, string runId) => Select(session, "where run_id = $1", runId).Single();
 
-    private static List<RegisteredRun> Select(SqlSession session, string clause, params ReadOnlySpan<object?> values) => session.Rows(
-        row => new RegisteredRun(
-            row.GetString(0),
-            new Sha256Digest(row.GetFieldValue<byte[]>(1)),
-            row.GetString(2),
-            new Sha256Digest(row.GetFieldValue<byte[]>(3)),
-            Enum.Parse<RunWish>(row.GetString(4)),
-            StoreClock.Read(row, 5)),
-        $"select run_id, configuration, settings, initial_model, wish, created_at from runs {clause}",
-        values);
+    /// <summary>Reads the <see cref="Columns"/>, which must come first in the row.</summary>
+    internal static RegisteredRun Read(System.Data.Common.DbDataReader row) => new(
+        row.GetString(0), new Sha256Digest(row.GetFieldValue<byte[]>(1)), row.GetString(2),
+        new Sha256Digest(row.GetFieldValue<byte[]>(3)), Enum.Parse<RunWish>(row.GetString(4)), StoreClock.Read(row, 5));
+
+    private static List<RegisteredRun> Select(SqlSession session, string clause, params ReadOnlySpan<object?> values) =>
+        session.Rows(Read, $"select {Columns} from runs {clause}", values);
 }
 
 /// <summary>

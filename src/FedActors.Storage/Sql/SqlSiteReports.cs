@@ -29,6 +29,14 @@ internal sealed class SqlSiteReports(ISqlDatabase database) : ICentreReports
         return changed == 0 ? 0 : session.Execute(_keepScores, ScoresEntry.KeyOf(runId, client), ScoresEntry.Write(report));
     });
 
+    internal static void Delete(SqlSession session, string runId)
+    {
+        session.Execute(
+            "delete from store where key in (select $2 || cast(client as text) from centre_reports where run_id = $1)",
+            runId, ScoresEntry.KeyOf(runId));
+        session.Execute("delete from centre_reports where run_id = $1", runId);
+    }
+
     public IReadOnlyList<(ClientId Client, CentreReport Report)> Of(string runId) => database.Do(
         $"reading the site reports of run {runId}", session => session.Rows(
         row =>

@@ -77,6 +77,8 @@ internal sealed class SqliteBlobs(SqliteDatabase database, FileBlobs files, Blob
         .. files.List(),
     ];
 
+    public bool Has(Sha256Digest digest) => Small(digest, Exists) is not null || files.Find(digest) is not null;
+
     public bool IsWhole(Sha256Digest digest) => Small(digest, Bytes) is byte[] bytes ? Sha256Digest.Of(bytes) == digest : files.Verify(digest) is true;
 
     public void Dispose() => copies.Dispose();

@@ -52,6 +52,8 @@ internal sealed class SqliteStore : FederationStore
 
     public override IReadOnlyList<Sha256Digest> ListBlobs() => _blobs.List();
 
+    public override bool HasBlob(Sha256Digest blob) => _blobs.Has(blob);
+
     public override bool IsWhole(Sha256Digest blob) => _blobs.IsWhole(blob);
 
     public override void Dispose()
@@ -106,6 +108,8 @@ internal sealed class SqliteStore : FederationStore
             StoreSettings.RequireVersion(Name, version, StoreSchema.Version);
         }
 
+        HasRecords = !_options.ReadOnly
+            || _database.Do("reading the schema", session => session.Scalar("select 1 from sqlite_schema where name = 'run_records'")) is not null;
         if (!_options.ReadOnly)
         {
             _database.Together("creating the tables", session => session.Execute(StoreSchema.Sqlite));

@@ -1,10 +1,10 @@
-namespace FedActors.Seed.Lanes;
+namespace FedActors.Seed.Scheduling;
 
 /// <summary>
-/// Leads a region's run queue, which takes part in the parent federation's runs one after another. A region does not request a
+/// Submits the parent federation's runs to a region's scheduler, one after another. A region does not request a
 /// specific run: it joins the parent's queued run or, if the parent's queue is idle, the oldest concurrent run.
 /// </summary>
-internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, StopRequest stop)
+internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane, RunAbove above, StopRequest stop)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(1);
 
@@ -13,23 +13,22 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
 
     // Whether the nodes have been notified of a run's end. If not, they are sent the reason why the region is waiting.
     private bool _hasEndedRun;
-    private bool _hasServed;
 
-    /// <returns>
-    /// The last run that was led, if the seed node should exit after that run. Null if the seed node stops because of a problem
-    /// with the parent run.
-    /// </returns>
-    public async Task<RunScope?> RunAsync()
+    public async Task RunAsync()
     {
         try
         {
-            return await FollowAsync(LastLed());
+            RunScope last = await FollowAsync(LastLed());
+            await last.WaitForEvaluationsAsync();
+            stop.Ask("the run has ended", last.Record.End!.IsResumable ? HostExit.Failed : HostExit.Done);
         }
-        catch (Exception error) when (!term.Over.IsCancellationRequested)
+        catch (Exception error)
         {
-            HostExit exit = error is MalformedInputException or RunAbandonedException ? HostExit.Refused : HostExit.Failed;
-            stop.Ask($"the region cannot take part in the parent run: {error.Message}", exit);
-            return null;
+            if (!term.Over.IsCancellationRequested)
+            {
+                HostExit exit = error is MalformedInputException or RunAbandonedException ? HostExit.Refused : HostExit.Failed;
+                stop.Ask($"the region cannot take part in the parent run: {error.Message}", exit);
+            }
         }
     }
 
@@ -59,8 +58,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
             {
                 lane.Log.Event(LogLevel.Information, "above-changed", $"run {name}: {left.Message}", ("run", name));
             }
-            catch (RunAbandonedException misfit)
-                when (!_options.ExitWhenRunEnds && (brief.Description?.Study is not null || HasServedBefore(name)))
+            catch (RunAbandonedException misfit) when (!_options.ExitWhenRunEnds)
             {
                 above.PassOver(name, misfit.Message);
             }
@@ -72,20 +70,18 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
 
     private async Task<RunScope> LeadAsync(PlannedRun plan, IRunStep step)
     {
-        var run = new RunScope(term, lane, plan with { Asking = options => RegionCentres.Asking(_options, options) });
         _hasEndedRun = false;
-        try
-        {
-            await run.RunAsync([step]);
-            _hasEndedRun = _hasServed = true;
-            return run;
-        }
-        catch (RunAbandonedException)
+        RunScope run = await host.LeadAsync(plan with { Asking = options => RegionCentres.Asking(_options, options), OnlyStep = step })
+            ?? throw new RunAbandonedException("the run could not be offered to the region's sites");
+        if (run.Abandoned is { } abandoned)
         {
             run.CloseSessions(Lane.NotYet($"this region is skipping run {run.Name}", retryMilliseconds: 500));
-            lane.Progress.Exports.End(ExportOutcome.Stopped, model: "");
-            throw;
+            term.Seed.State.Forget(null);
+            throw abandoned;
         }
+
+        _hasEndedRun = true;
+        return run;
     }
 
     private PlannedRun PlanOf(RunBrief brief) => Planned(() =>
@@ -128,26 +124,10 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
             term.WhileLeading(() =>
             {
                 string waits = $"this region is waiting for the parent run: {detail}";
-                lane.Progress.Wait(new RunNotice.NothingAbove(detail));
-                lane.Tables.Tell(new RunBrief(lane.Progress.RunId, RunStage.Wait) { Detail = waits });
+                term.Seed.State.Idle.Wait(new RunNotice.NothingAbove(detail));
+                lane.Tables.Tell(new RunBrief(_options.Federation.Name, RunStage.Wait) { Detail = waits });
                 lane.Sessions.StepDown(Lane.NotYet(waits, retryMilliseconds: 500));
             });
-        }
-    }
-
-    /// <summary>
-    /// Whether the region's configuration has worked for another run. If not, the configuration is probably wrong.
-    /// </summary>
-    private bool HasServedBefore(string run)
-    {
-        try
-        {
-            return _hasServed || _store.Runs.All().Any(known => known.RunId != run && _store.LastEntry(known.RunId) is not null);
-        }
-        catch (IOException)
-        {
-            // Do not exit because the store is unresponsive; lease renewal detects and reports that failure.
-            return true;
         }
     }
 

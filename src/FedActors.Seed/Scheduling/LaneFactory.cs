@@ -1,7 +1,7 @@
-namespace FedActors.Seed.Lanes;
+namespace FedActors.Seed.Scheduling;
 
 /// <summary>
-/// Creates a seed node's lanes (connection points for nodes): one for the run queue and one for each concurrent run. The lanes'
+/// Creates a seed node's lanes (connection points for nodes): the default one, and one for each named address. The lanes'
 /// upload spools are kept across leadership terms. Thread-safe.
 /// </summary>
 internal sealed class LaneFactory
@@ -9,26 +9,24 @@ internal sealed class LaneFactory
     private const string ConcurrentPrefix = "concurrent-";
 
     private readonly SeedOptions _options;
-    private readonly SeedState _state;
     private readonly NetworkMetrics _metrics;
     private readonly ILogger _log;
     private readonly SpoolSpace _space;
     private readonly ConcurrentDictionary<string, UpdateSpool> _spools = new(StringComparer.Ordinal);
 
-    public LaneFactory(SeedOptions options, SeedState state, NetworkMetrics metrics, ILogger log)
+    public LaneFactory(SeedOptions options, NetworkMetrics metrics, ILogger log)
     {
-        (_options, _state, _metrics, _log, _space) = (options, state, metrics, log, new SpoolSpace(options.Limits));
-        Queue = Create(new UpdateSpool(Root, options.Federation.Run.RunId, options.Limits, _space), state.Queue, log);
+        (_options, _metrics, _log, _space) = (options, metrics, log, new SpoolSpace(options.Limits));
+        Default = Create(new UpdateSpool(Root, options.Federation.Run.RunId, options.Limits, _space), log);
     }
 
-    public Lane Queue { get; }
+    public Lane Default { get; }
 
     private string Root => Path.Combine(_options.State, "spool");
 
     /// <exception cref="MalformedInputException">The spool's directory cannot be used.</exception>
-    public Lane ForConcurrent(RunOptions run) => Create(
-        _spools.GetOrAdd(run.RunId, name => new UpdateSpool(DirectoryOf(name), name, _options.Limits, _space)),
-        _state.AddConcurrent(run), _log.ForRun(run.RunId));
+    public Lane Named(string run) =>
+        Create(_spools.GetOrAdd(run, name => new UpdateSpool(DirectoryOf(name), name, _options.Limits, _space)), _log.ForRun(run));
 
     /// <summary>
     /// Deletes the upload spools of all concurrent runs except the given ones, including spools left by an earlier process.
@@ -60,6 +58,5 @@ internal sealed class LaneFactory
         Path.Combine(Root,
             $"{ConcurrentPrefix}{Sha256Digest.Of(System.Text.Encoding.UTF8.GetBytes(run).AsSpan()).ToString()[..16]}");
 
-    private Lane Create(UpdateSpool spool, RunProgress progress, ILogger log) =>
-        new(new SessionHub(spool, _options.Limits, _metrics, TimeProvider.System), progress, log);
+    private Lane Create(UpdateSpool spool, ILogger log) => new(new SessionHub(spool, _options.Limits, _metrics, TimeProvider.System), log);
 }

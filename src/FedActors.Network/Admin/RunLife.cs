@@ -1,0 +1,63 @@
+namespace FedActors.Network.Admin;
+
+/// <summary>The part of a run's status that comes from its life-cycle record. Seed nodes of earlier releases omit it.</summary>
+internal abstract record RunLife
+{
+    /// <summary>One of training, analysis or trees; for a sub-run, column-sums, scores, fold or fold-scores.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Kind { get; init; }
+
+    /// <inheritdoc cref="RunRecord.Owner"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Owner { get; init; }
+
+    /// <inheritdoc cref="RunRecord.Parent"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Parent { get; init; }
+
+    /// <summary>One of queued, waiting, running or paused, or the <see cref="Outcome"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Lifecycle { get; init; }
+
+    /// <summary>One of finished, stopped, declined, failed or expired; null until the run has ended.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Outcome { get; init; }
+
+    /// <inheritdoc cref="RunRecord.Since"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Since { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RunWait? WaitsFor { get; init; }
+
+    /// <inheritdoc cref="RunRecord.Reopenings"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RunReopening>? Reopenings { get; init; }
+
+    /// <inheritdoc cref="RunRecord.IsDeleted"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDeleted { get; init; }
+
+    public static T Add<T>(T view, RunRecord record)
+        where T : RunLife => view with
+        {
+            Kind = RunFilter.WordFor(record.Kind),
+            Owner = record.Owner,
+            Parent = record.Parent,
+            Lifecycle = RunFilter.WordFor(record.State),
+            Outcome = record.End is { } end ? RunFilter.WordFor(end) : null,
+            Since = Moment(record.Since),
+            WaitsFor = record.State is LifecycleState.Waiting wait ? new RunWait(RunFilter.WordFor(wait.For), wait.Parties) : null,
+            Reopenings = record.Reopenings is [] ? null : [.. record.Reopenings.Select(
+                each => new RunReopening(RunFilter.WordFor(each.Cause), RunFilter.WordFor(each.From), each.By, Moment(each.At)))],
+            IsDeleted = record.IsDeleted,
+        };
+
+    public static DateTimeOffset Moment(Instant instant) =>
+        DateTimeOffset.UnixEpoch.AddTicks(instant.Microseconds * TimeSpan.TicksPerMicrosecond);
+}
+
+/// <param name="Reason">One of sites, approval, newcomers, tables, operator or privacy-budget.</param>
+internal sealed record RunWait(string Reason, IReadOnlyList<string> Parties);
+
+internal sealed record RunReopening(string Cause, string From, string? By, DateTimeOffset At);

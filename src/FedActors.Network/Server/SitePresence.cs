@@ -1,0 +1,62 @@
+using Microsoft.AspNetCore.Http;
+
+namespace FedActors.Network.Server;
+
+/// <summary>Tracks which sites' nodes are connected to this seed node, whatever runs they take part in. Thread-safe.</summary>
+internal sealed class SitePresence(TimeProvider time)
+{
+    // A node always has a session or a long poll open, except for short pauses between them.
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<string, Site> _sites = new(StringComparer.Ordinal);
+
+    /// <summary>Called when a site connects that was not connected.</summary>
+    public Action? Connected { get; set; }
+
+    /// <summary>The sites that have tried to connect, with the serial number of the certificate that each used.</summary>
+    public IEnumerable<(string Name, string Serial, bool IsConnected)> All =>
+        _sites.Select(site => (site.Key, site.Value.Serial, IsConnected(site.Value)));
+
+    /// <summary>The middleware that observes requests. People's requests with a node's kit do not count.</summary>
+    public Task Observe(HttpContext context, RequestDelegate next)
+    {
+        if (context.Features.Get<CertificateVerdict>() is { Reason: Reasons.CertificateRevoked, Identity: { Role: PeerRole.Node } revoked })
+        {
+            _sites.TryAdd(revoked.Name, new Site { Serial = context.Connection.ClientCertificate!.SerialNumber });
+        }
+
+        return context.Request.Path.Value is WirePaths.Session or WirePaths.Cluster or WirePaths.ConcurrentRuns or AdminPaths.Brief
+            && context.Features.Get<Peer>() is { Identity.Role: PeerRole.Node } peer
+            ? During(peer, context, next)
+            : next(context);
+    }
+
+    private async Task During(Peer peer, HttpContext context, RequestDelegate next)
+    {
+        string serial = peer.Certificate.SerialNumber;
+        Site site = _sites.GetOrAdd(peer.Identity.Name, _ => new Site { Serial = serial });
+        bool isNew = !IsConnected(site);
+        site.Serial = serial;
+        Interlocked.Increment(ref site.Requests);
+        try
+        {
+            (isNew ? Connected : null)?.Invoke();
+            await next(context);
+        }
+        finally
+        {
+            Volatile.Write(ref site.LeftAt, time.GetTimestamp());
+            Interlocked.Decrement(ref site.Requests);
+        }
+    }
+
+    private bool IsConnected(Site site) =>
+        Volatile.Read(ref site.Requests) > 0 || (Volatile.Read(ref site.LeftAt) is not 0 and var left && time.GetElapsedTime(left) < PauseMax);
+
+    private sealed class Site
+    {
+        public required string Serial;
+        public int Requests;
+        public long LeftAt;
+    }
+}

@@ -1,0 +1,49 @@
+namespace FedActors.Seed.Operations;
+
+/// <summary>Decides who may download a blob, from the runs that the blob belongs to.</summary>
+internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKept)
+{
+    /// <summary>Whether the site has declined the run, or the run's parent, or has not approved it.</summary>
+    public bool Excludes(string run, string site) => state.Find(run) is { HasEnded: false, Decisions: { } live } ? live.Excludes(site)
+        : runs.RecordOf(run) is { } record && (record.Parent is { } parent ? Excludes(parent, site) : record.Excluded.Contains(site));
+
+    /// <summary>
+    /// Whether a blob holds totals to which the disclosure threshold has not been applied: sums of columns or scores, or a
+    /// computation's query or intermediate state.
+    /// </summary>
+    public bool HoldsRawTotals(Sha256Digest blob) => Candidates(blob).Any(last =>
+        (QueryBlob.IsOfComputation(last) || runs.RecordOf(last.RunId) is { Kind: RunKind.ColumnSums or RunKind.Scores })
+        && runs.Journal().Read(last.RunId).Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record))));
+
+    /// <summary>
+    /// Whether a blob describes other sites' rows in a way that this site may not see: a computation's result, checkpoint or
+    /// earlier trees, or anything from runs that the site takes no part in.
+    /// </summary>
+    public bool IsWithheldFrom(Sha256Digest blob, string site)
+    {
+        if (state.Runs.Any(run => run.Asks(blob) && !Excludes(run.RunId, site)))
+        {
+            return false;
+        }
+
+        RoundRecord[] candidates = [.. Candidates(blob)];
+        bool Keeps(RoundRecord last) =>
+            runs.Store.Records.BlobsOf(last.RunId).Contains(blob) || runs.Store.BlobsOf(last.RunId, modelsKept).Contains(blob);
+
+        // Runs with the same settings share their initial model, which this run's sites have not influenced.
+        ILookup<bool, RoundRecord> byExclusion = candidates.ToLookup(last => Excludes(last.RunId, site));
+        return candidates.Any(last => QueryBlob.IsOfComputation(last) && (last.ServerVectors == blob
+                || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(last.RunId)?.StartingWeights == blob))
+            || (byExclusion[true].Any(last => Keeps(last) && !IsInitial(runs.Find(last.RunId), blob)) && !byExclusion[false].Any(Keeps));
+    }
+
+    private static bool IsInitial(RegisteredRun? run, Sha256Digest blob) =>
+        run?.InitialModel == blob || run?.WholeModel == blob || run?.StartingWeights == blob;
+
+    /// <summary>
+    /// Returns the last round of each run that the blob may belong to. The unarchived runs are read first, so that a run that is
+    /// being archived is not missed.
+    /// </summary>
+    private IEnumerable<RoundRecord> Candidates(Sha256Digest blob) => runs.Store.UnarchivedRuns().Union(runs.Store.Records.Keeping(blob))
+        .Select(run => StoredEnds.LastOf(runs.Store, run)).OfType<RoundRecord>();
+}

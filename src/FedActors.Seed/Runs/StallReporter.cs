@@ -1,0 +1,74 @@
+namespace FedActors.Seed.Runs;
+
+/// <summary>Tells the life cycle when a run's step lacks sites and when it moves on, without repeating itself. Thread-safe.</summary>
+internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput> tell)
+{
+    private readonly Lock _gate = new();
+    private Func<SiteNeed?>? _ofAggregator;
+    private SiteNeed? _told;
+    private bool _isUnderWay;
+
+    /// <summary>Called when a step begins or ends.</summary>
+    public void Reset() => _gate.Read(() => (_ofAggregator, _told, _isUnderWay) = (null, null, false));
+
+    /// <summary>Reports what a step needs while it has no aggregator.</summary>
+    public void Stall(SiteNeed need)
+    {
+        lock (_gate)
+        {
+            _ofAggregator = null;
+            Tell(need);
+        }
+    }
+
+    /// <summary>Counts the members again. An aggregator reports that it is waiting only once, while sites come and go.</summary>
+    public void Refresh()
+    {
+        lock (_gate)
+        {
+            Tell(_ofAggregator?.Invoke());
+        }
+    }
+
+    /// <summary>Returns the observer for a new aggregator.</summary>
+    public Action<Instant, RunEvent> Watch(QueryOptions? cohort)
+    {
+        HashSet<ClientId> members = [], unfit = [], empty = [];
+        return (_, happened) =>
+        {
+            using Lock.Scope turn = _gate.EnterScope();
+            switch (happened)
+            {
+                case RunEvent.MemberJoined joined:
+                    members.Add(joined.Client);
+                    lane.Tables.Decisions.Join(lane.NameOf(joined.Client));
+                    break;
+                case RunEvent.MemberLeft left: Array.ForEach([members, unfit, empty], each => each.Remove(left.Client)); break;
+                case RunEvent.MemberUnfit member: unfit.Add(member.Client); break;
+                case RunEvent.MemberDescribed member: unfit.Remove(member.Client); break;
+                case RunEvent.MemberEmpty { Reason: null } member: empty.Remove(member.Client); break;
+                case RunEvent.MemberEmpty member: empty.Add(member.Client); break;
+                case RunEvent.WaitingForMembers waiting:
+                    // If there are enough members, the round only waits for stragglers, which its own time-outs handle.
+                    _ofAggregator = () => members.Except(unfit).Except(empty).Select(lane.NameOf).ToArray() is var ready
+                        && ready.Length < waiting.Needed ? new SiteNeed(ready) { Required = cohort?.Names ?? [] } : null;
+                    Refresh();
+                    break;
+                case RunEvent.RoundStarted or RunEvent.WaitingForAbove:
+                    (_isUnderWay ? null : tell)?.Invoke(new LifecycleInput.Progressed(run));
+                    (_ofAggregator, _told, _isUnderWay) = (null, null, true);
+                    break;
+            }
+        };
+    }
+
+    private void Tell(SiteNeed? need)
+    {
+        if (need is not null && !(_told is { } told && (told.SitesMin, told.Obstacle) == (need.SitesMin, need.Obstacle)
+            && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited) && told.Required.SequenceEqual(need.Required)))
+        {
+            (_told, _isUnderWay) = (need, false);
+            tell(new LifecycleInput.Stalled(run, need));
+        }
+    }
+}

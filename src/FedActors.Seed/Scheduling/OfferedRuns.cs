@@ -1,0 +1,198 @@
+namespace FedActors.Seed.Scheduling;
+
+/// <summary>Performs the life cycle's effects on the store, the lanes and the log. Used on the leader's queue only.</summary>
+internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<LifecycleInput> tell)
+{
+    // How long an ended run keeps its named address, to notify nodes of its end and to receive their evaluations.
+    private static readonly TimeSpan LaneAfterEnd = TimeSpan.FromMinutes(1);
+
+    private readonly SeedServices _seed = term.Seed;
+    private readonly ILogger _log = lanes.Default.Log;
+    private RunScope? _lastClosed;
+    private bool _isDefaultUsed, _hasEnded, _hasLastQueuedFailed, _hasConcurrentFailed;
+
+    public void Store(LoadedRun run, RunRecord record)
+    {
+        // A new leader begins with the first step, so a mere change of step is not worth a flush to disk.
+        RunRecord before = run.Record;
+        if ((before.State, record.State) is not (LifecycleState.Running, LifecycleState.Running)
+            || record with { State = before.State, Since = before.Since } != before)
+        {
+            term.Save(record);
+        }
+
+        run.Record = record;
+        run.Scope?.Progress.Record = record;
+        term.NotifyChanged();
+        if (record.State is LifecycleState.Waiting wait && wait.For != (before.State as LifecycleState.Waiting)?.For)
+        {
+            _log.Event(LogLevel.Information, wait.For == WaitReason.PrivacyBudget ? "waiting" : "run-waiting",
+                $"run {record.Name} is waiting for {RunAdvice.Whom(wait)}", ("run", record.Name), ("for", RunFilter.WordFor(wait.For)),
+                ("after", string.Join(", ", wait.Parties)), ("population", run.Plan.Options.Run.Privacy?.Population));
+        }
+    }
+
+    public void Open(LoadedRun run) => term.WhileLeading(() =>
+    {
+        (string name, string? by, bool isDefault) = (run.Record.Name, run.Record.Owner, run.Record.Address == RunAddress.Default);
+        try
+        {
+            run.Scope = new RunScope(term, isDefault ? lanes.Default : lanes.Named(name), run.Plan, run.Record, tell);
+        }
+        catch (Exception error)
+        {
+            run.Failure = HostFailure.MessageOf(error);
+            _seed.State.Forget(name);
+            return;
+        }
+
+        if (!isDefault)
+        {
+            _seed.Router.Add(name, run.Scope.Lane.Sessions);
+        }
+
+        _isDefaultUsed |= isDefault;
+        run.Scope.Change(run.Command.Quorum);
+        if (by is not null && run.Record.End is null)
+        {
+            run.Scope.Log.Event(LogLevel.Information, "next-run", $"starting run {name}, requested by {by}", ("run", name), ("by", by));
+        }
+    });
+
+    public void Steer(LoadedRun run, LifecycleEffect.Steer steer)
+    {
+        run.Scope?.Steer(steer);
+        ListWaiting();
+    }
+
+    public void Begin(LoadedRun run, RunStep step)
+    {
+        if (run.Scope is not { } scope)
+        {
+            tell(new LifecycleInput.StepEnded(run.Record.Name, LifecycleState.Ended.Of(RunEndReason.Failed, run.Failure)));
+            return;
+        }
+
+        term.WhileLeading(() => _seed.Router.SetNeedsSites(scope.Lane.Sessions, true));
+        scope.Begin(run.Plan.OnlyStep ?? step switch
+        {
+            RunStep.Describe => new DescribeStep(),
+            RunStep.SumColumns => new SumColumnsStep(),
+            RunStep.Validate => new ValidateStep(),
+            RunStep.Train => new TrainStep(),
+            RunStep.Score => new ScoreStep(),
+            RunStep.FixCohort => new FixCohortStep(),
+            _ => (IRunStep)new ComputeStep(),
+        });
+    }
+
+    public void Announce(LoadedRun run)
+    {
+        if (run.Scope is { Abandoned: null } scope)
+        {
+            scope.ReportEnd();
+            return;
+        }
+
+        run.Scope?.Progress.Exports.End(ExportOutcome.Stopped, model: "");
+        _log.Event(run.Record.End!.IsResumable ? LogLevel.Error : LogLevel.Information, "run-dropped",
+            $"run {run.Record.Name}: {RunAdvice.CauseOf(run.Record)}", ("run", run.Record.Name), ("outcome", RunFilter.WordFor(run.Record.State)));
+    }
+
+    /// <summary>Releases a run's sites. The task completes when the run has no pending store operations.</summary>
+    public Task ReleaseAsync(LoadedRun run)
+    {
+        if (run.Scope is { Abandoned: null } scope)
+        {
+            scope.Release();
+        }
+
+        return Task.Run(async () =>
+        {
+            await (run.Scope?.DrainAsync() ?? Task.CompletedTask);
+            if (run is { Scope.End: not null, Record: { Kind: RunKind.Training, End.IsResumable: false } })
+            {
+                _seed.Results.WarnOfLeak(run.Record.Name);
+            }
+        });
+    }
+
+    public void Close(LoadedRun run)
+    {
+        (_hasEnded, bool isFailed) = (true, run.Record.End!.IsResumable);
+        _hasConcurrentFailed |= isFailed && run.Record.IsConcurrent;
+        _hasLastQueuedFailed = run.Record.IsConcurrent ? _hasLastQueuedFailed : isFailed;
+        if (run.Scope is not { } scope)
+        {
+            return;
+        }
+
+        term.Remove(_lastClosed = scope);
+        ListWaiting();
+        if (scope.Lane != lanes.Default)
+        {
+            lanes.KeepSpoolsOf([.. term.Runs.Select(other => other.Name)]);
+            _ = RemoveLaterAsync(scope.Lane.Sessions);
+            if (!_isDefaultUsed)
+            {
+                // Nodes that exit when the run ends listen at the default address.
+                term.WhileLeading(() => lanes.Default.AnnounceEnd(scope.Name, run.Record.End));
+            }
+        }
+    }
+
+    /// <summary>Admits nodes. If no run has the default address, the last queued run remains the current one.</summary>
+    /// <param name="last">Loads that run. Null in a region, whose parent supplies the runs.</param>
+    public void Admit(Func<(PlannedRun Plan, RunRecord Record)?>? last)
+    {
+        if (!_isDefaultUsed && last?.Invoke() is var (plan, record))
+        {
+            var run = new LoadedRun(plan) { Record = record with { Address = RunAddress.Default } };
+            if (record is { Owner: { } by, End.IsResumable: false })
+            {
+                _log.Event(LogLevel.Information, "last-run", $"run {record.Name} is over, but remains the current run because no "
+                    + "other run has started since", ("run", record.Name), ("by", by));
+            }
+
+            Open(run);
+            try
+            {
+                Announce(run);
+            }
+            finally
+            {
+                run.Scope?.Release();
+                Close(run);
+            }
+        }
+
+        lanes.KeepSpoolsOf([.. term.Runs.Select(run => run.Name)]);
+        term.WhileLeading(() =>
+        {
+            if (!_isDefaultUsed && last is not null)
+            {
+                _seed.Router.SetNeedsSites(lanes.Default.Sessions, false);
+                lanes.Default.AnnounceIdle();
+            }
+
+            _seed.Router.Open();
+            _seed.State.IsLoaded = true;
+        });
+    }
+
+    /// <summary>Waits until the sites have evaluated the last model, and returns the exit code. Null if no run has ended.</summary>
+    public HostExit? AwaitEnd()
+    {
+        _lastClosed?.WaitForEvaluationsAsync().GetAwaiter().GetResult();
+        return !_hasEnded ? null : _hasLastQueuedFailed || _hasConcurrentFailed ? HostExit.Failed : HostExit.Done;
+    }
+
+    private void ListWaiting() => term.WhileLeading(() =>
+        _seed.Router.SetWaiting([.. term.Runs.Where(run => !run.HoldsPlace).Select(run => run.Lane == lanes.Default ? "" : run.Name)]));
+
+    private async Task RemoveLaterAsync(SessionHub sessions)
+    {
+        await Task.Delay(LaneAfterEnd, term.Over);
+        _seed.Router.Remove(sessions);
+    }
+}

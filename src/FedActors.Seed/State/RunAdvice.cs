@@ -1,0 +1,124 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Seed.State;
+
+/// <summary>Turns a run's typed state into the sentences that operators read: what happened, and which command helps.</summary>
+internal static partial class RunAdvice
+{
+    /// <summary>Makes the commands in a piece of advice name their run, so that they cannot act on another one.</summary>
+    public static string For(string run, string advice) => CommandOfRun().Replace(advice, command => $"{command.Value} --run {Quoted(run)}");
+
+    /// <summary>Adds a run's record to its status. The record decides wherever the two disagree.</summary>
+    /// <param name="options">The run's options with its current quorum; null if they cannot be read.</param>
+    public static RunStatus Project(RunStatus status, RunRecord record, FederationOptions? options)
+    {
+        RunNotice paused = new RunNotice.Paused();
+        status = status is { Phase: "paused" } ? status with { Phase = "waiting", Wish = "run", Detail = null, Next = null } : status;
+        status = RunLife.Add(status, record) with { IsConcurrent = record.IsConcurrent };
+        return record.State switch
+        {
+            LifecycleState.Ended end => status with
+            {
+                Phase = "ended",
+                IsFailing = end.IsResumable,
+                IsDeclined = end.Outcome == RunOutcome.Declined,
+                Detail = CauseOf(record),
+                Next = NextOf(record, options, status.Committed),
+            },
+            LifecycleState.Paused => status with { Phase = "paused", Wish = "pause", Detail = paused.Cause, Next = paused.Next },
+            LifecycleState.Currentd => status with
+            {
+                Detail = "it is queued behind the runs that are computing",
+                Next = "no action is needed; `fedactors runs --state running` lists those runs",
+            },
+            LifecycleState.Waiting wait when status.Next is null || wait.For == WaitReason.PrivacyBudget =>
+                status with { Detail = $"waiting for {Whom(wait)}", Next = NextOf(wait) },
+            LifecycleState.Waiting wait => status with { Detail = $"{status.Detail}. It is waiting for {Whom(wait)}" },
+            _ => status,
+        };
+    }
+
+    public static string CauseOf(RunRecord record) => record.End!.Outcome switch
+    {
+        RunOutcome.Declined => "it was declined",
+        RunOutcome.Expired => "it has expired",
+        RunOutcome.Failed => "it has failed",
+        _ => "it has ended",
+    } + $": {DetailOf(record.End).TrimEnd('.')}{(record.IsDeleted ? ". Its models and results have been deleted" : "")}";
+
+    public static string DetailOf(LifecycleState.Ended end) => end switch
+    {
+        { Lost: { } lost } => string.Join(". ", lost.GroupBy(site => site.Text ?? site.Site).Select(same =>
+            same.Skip(1).Any() ? $"{string.Join(", ", same.Select(site => site.Site))}: {same.Key}" : SiteDecisions.SentenceOf(same.First()))),
+        { Wait: { } wait } => $"it waited longer than run.wait-max for {Whom(wait)}",
+        { IsReplaced: true } => "another run has taken its place in the seed node's settings",
+        _ => end.Detail ?? "an operator stopped the run",
+    };
+
+    public static string Whom(LifecycleState.Waiting wait) => (wait.For, string.Join(", ", wait.Parties)) switch
+    {
+        (WaitReason.Approval, var sites) => $"approval at {sites}",
+        (WaitReason.Newcomers, _) => "further sites to join the federation",
+        (WaitReason.Tables, var sites) => $"{sites} to make their tables compatible",
+        (WaitReason.Operator, _) => "an operator to state the number of sites",
+        (WaitReason.PrivacyBudget, var run) => $"run {run}, which spends the same privacy budget",
+        (_, var sites) => sites,
+    };
+
+    /// <summary>Returns a sentence on how a finished training run can go further, or null if it cannot.</summary>
+    public static string? Further(RunRecord record) => record.End!.Reason switch
+    {
+        _ when record.Kind != RunKind.Training || record.End.Outcome != RunOutcome.Finished || record.IsDeleted => null,
+        RunEndReason.BudgetSpent => "The privacy budget that these sites have spent cannot be restored. Raising privacy.epsilon "
+            + "weakens the protection of their data and requires a new run",
+        _ when record.Owner is not null => "To train the model further, export it and start a new run with model.from set to the exported file",
+        RunEndReason.RoundsDone => Raise("raise run.rounds"),
+        RunEndReason.TargetReached => Raise("change run.target-accuracy or run.target-loss"),
+        RunEndReason.NoImprovement => Raise("raise run.patience"),
+        _ => Raise("raise run.time-budget"),
+    };
+
+    private static string NextOf(LifecycleState.Waiting wait) => wait.For == WaitReason.PrivacyBudget
+        ? $"no action is needed: this run begins when {wait.Parties[0]} has ended. `fedactors stop --run {Quoted(wait.Parties[0])} "
+            + "--yes` ends that run now"
+        : "start the missing nodes with `fedactors node --kit DIR`; `fedactors stop --yes` ends the run";
+
+    private static string NextOf(RunRecord record, FederationOptions? options, int committed)
+    {
+        LifecycleState.Ended end = record.End!;
+        if (!end.IsResumable || record.IsDeleted)
+        {
+            string fetch = committed == 0 || record.IsDeleted ? ""
+                : record.Kind == RunKind.Training ? "`fedactors model export --to model.safetensors` fetches the run's model; "
+                : end.Outcome == RunOutcome.Finished || record.Kind == RunKind.Trees ? "`fedactors results` shows the results; "
+                : "";
+            return $"{fetch}`fedactors start FILE.conf` begins the next run{(Further(record) is { } further ? $". {further}" : "")}";
+        }
+
+        string resume = $"`fedactors resume` then continues with round {committed + 1}";
+        string again = end switch
+        {
+            { Outcome: RunOutcome.Expired } => $"remove the cause of the wait; {resume}",
+            { Outcome: RunOutcome.Declined } => $"change the run and start it under a new name, or ask those sites to allow it; {resume}",
+            _ => $"if the run file is at fault, correct it and start the run under a new name. Otherwise fix the cause; {resume}",
+        };
+        return options is not null && WithFewerSites(end, options, committed) is { } fewer ? $"{fewer}. Alternatively, {again}" : again;
+    }
+
+    private static string? WithFewerSites(LifecycleState.Ended end, FederationOptions options, int committed)
+    {
+        IReadOnlyList<string> gone = end.Wait?.Parties ?? [.. end.Lost?.Select(site => site.Site) ?? []];
+        return end.SitesLeft is not (> 0 and var left) || end.Wait?.For is WaitReason.Tables or WaitReason.PrivacyBudget ? null
+            : options.Study is null ? FewerSites.Advice(options.Run, left)
+            : options.Run.Sites.Count == 0 && committed == 0 ? null
+            : RunNotice.Without(gone, left + gone.Count, options, hasAnswers: committed > 0);
+    }
+
+    private static string Raise(string how) => $"To continue the run, {how} in every seed node's configuration and restart the leader";
+
+    private static string Quoted(string run) => run.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.')
+        ? run : $"'{run.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    [GeneratedRegex("`fedactors (resume|stop|members|results|model export)(?! --run)")]
+    private static partial Regex CommandOfRun();
+}

@@ -1,0 +1,72 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>Leads a run's own rounds, as opposed to those of its sub-runs.</summary>
+internal static class MainRounds
+{
+    /// <param name="lead">Starts an aggregator and waits for it to finish.</param>
+    /// <exception cref="AggregatorCrashedException">The life cycle should restart the aggregator.</exception>
+    public static async Task LeadAsync(RunScope run, Func<Task<RunEnd>> lead, CancellationToken cancellation)
+    {
+        try
+        {
+            RunEnd end = await lead();
+            run.End = end with { Detail = run.Lane.WithNames(end.Detail) };
+        }
+        catch (Exception error) when (error is not (StoreException or RunAbandonedException) && !cancellation.IsCancellationRequested)
+        {
+            // Another seed node may have more memory or the right run file. Give way if a failover disturbs no other run.
+            if (run.Term.Runs.Count == 1 && (error is OutOfMemoryException
+                || (error is MalformedInputException && run.Record.Owner is null && BegunRun.Conflict(run.Store, run.Options) is not null)))
+            {
+                await run.ResignAsync(error.Message);
+            }
+
+            run.LogFailure(error.Message + (error is InvariantBrokenException ? " This is a bug in FedActors." : ""));
+            if (error is MalformedInputException)
+            {
+                throw;
+            }
+
+            var notice = new RunNotice.AggregatorRestarts(error.Message);
+            run.Wait(notice);
+            throw new AggregatorCrashedException(notice.Cause);
+        }
+    }
+
+    /// <summary>Forwards the aggregator's events to the status, the log and the exporters.</summary>
+    public static AggregatorHostOptions Observed(RunScope run, AggregatorHostOptions options, Action<Instant, RunEvent> log)
+    {
+        (RunProgress progress, bool isHeld) = (run.Progress, false);
+        return options with
+        {
+            IsSteered = true,
+            Opened = (_, last, wish) =>
+            {
+                run.ShowStored(last, wish);
+                if (last is not null)
+                {
+                    run.Log.Event(LogLevel.Information, "resumed", $"the run resumes after round {last.Round}, model {last.NextModel.Short}",
+                        ("round", last.Round.Value), ("model", last.NextModel.ToString()));
+                }
+            },
+            Observe = (now, happened) =>
+            {
+                happened = happened is RunEvent.RoundFailed failed ? failed with { Reason = run.Lane.WithNames(failed.Reason) } : happened;
+                progress.Hear(happened);
+
+                // The scheduler also pauses the aggregator of a run that has no place, which is not an operator's pause.
+                isHeld = happened is RunEvent.Paused ? run.Record.State is not LifecycleState.Paused : isHeld;
+                if (!isHeld || happened is not (RunEvent.Paused or RunEvent.Resumed))
+                {
+                    log(now, happened);
+                }
+
+                progress.Exports.Observe(now, happened);
+                if (progress.OpenlySampledRun is { } name)
+                {
+                    progress.Sites.Hear(name, now, happened);
+                }
+            },
+        };
+    }
+}

@@ -1,0 +1,99 @@
+namespace FedActors.Seed.Tables;
+
+/// <summary>
+/// What the federation knows about its sites across runs: who they are, whether they are connected or revoked, and the names of
+/// the data sets and columns that they have disclosed. Thread-safe.
+/// </summary>
+/// <param name="expected">The sites in <c>seed-node.sites</c>.</param>
+internal sealed class SiteDirectory(SitePresence presence, Func<string, bool> isRevoked, IReadOnlyList<string> expected)
+{
+    private const int NamesMax = 2000, DataSetsMax = 100;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, SiteFacts> _sites = expected.Distinct().ToDictionary(site => site, _ => new SiteFacts());
+    private readonly HashSet<string> _unsaved = [];
+
+    public SitePresence Presence => presence;
+
+    /// <summary>The revoked sites of the latest roster.</summary>
+    public IReadOnlySet<string> Revoked { get; private set; } = new HashSet<string>();
+
+    /// <summary>Reads what other seed nodes and earlier processes have stored.</summary>
+    public void Load(FederationStore store)
+    {
+        (IReadOnlyList<RegisteredSite> registered, var stored) = (store.Sites.All(), store.SiteFacts.All());
+        lock (_gate)
+        {
+            foreach (RegisteredSite site in registered)
+            {
+                _sites[site.Site.Name] = FactsOf(site.Site.Name) with { HasConnected = true };
+            }
+
+            foreach ((string site, string facts) in stored)
+            {
+                _sites[site] = JsonSerializer.Deserialize(facts, CohortJson.Default.SiteFacts)!;
+            }
+        }
+    }
+
+    public void Save(FederationStore store)
+    {
+        (string Site, SiteFacts Facts)[] changed = _gate.Read(() => _unsaved.Select(site => (site, _sites[site])).ToArray());
+        if (changed.Length > 0)
+        {
+            store.SiteFacts.Save([.. changed.Select(each => (each.Site, JsonSerializer.Serialize(each.Facts, CohortJson.Default.SiteFacts)))]);
+            _gate.Read(() => changed.Count(each => _sites[each.Site] == each.Facts && _unsaved.Remove(each.Site)));
+        }
+    }
+
+    public SiteRoster Roster()
+    {
+        lock (_gate)
+        {
+            HashSet<string> connected = [];
+            foreach ((string site, string serial, bool isConnected) in presence.All)
+            {
+                // An attempt with an old, revoked certificate says nothing about a site that has a newer one.
+                Change(site, isConnected || FactsOf(site).Serial is null ? FactsOf(site) with { Serial = serial, HasConnected = true } : null);
+                connected.UnionWith(isConnected ? [site] : []);
+            }
+
+            HashSet<string> revoked = [.. _sites.Where(site => site.Value.Serial is { } serial && isRevoked(serial)).Select(site => site.Key)];
+            return new SiteRoster(_sites.Keys.ToHashSet(), connected, Revoked = revoked);
+        }
+    }
+
+    public bool HasConnected(string site) => _gate.Read(() => FactsOf(site).HasConnected);
+
+    /// <summary>Remembers the names that a site has disclosed to a run.</summary>
+    public void Learn(string site, string dataSet, SiteTable table)
+    {
+        lock (_gate)
+        {
+            Dictionary<string, string[]> sets = new(FactsOf(site).Columns ?? []);
+            string[] before = sets.GetValueOrDefault(dataSet, []);
+            sets[dataSet] = [.. before.Union(table.Columns.Select(column => column.Name).Append(table.Label))
+                .Where(name => name.Length is > 0 and <= 200).Take(NamesMax)];
+            Change(site, sets[dataSet].Length > before.Length && sets.Count <= DataSetsMax ? FactsOf(site) with { Columns = sets } : null);
+        }
+    }
+
+    /// <summary>Returns the known columns of each known data set, over all sites.</summary>
+    public ILookup<string, string> Columns() => _gate.Read(() => _sites.Values.SelectMany(site => site.Columns ?? [])
+        .SelectMany(set => set.Value.Select(column => (set.Key, column))).Distinct().ToLookup(each => each.Key, each => each.column));
+
+    private SiteFacts FactsOf(string site) => _sites.GetValueOrDefault(site) ?? new SiteFacts();
+
+    private void Change(string site, SiteFacts? facts)
+    {
+        if (facts is not null && facts != _sites.GetValueOrDefault(site))
+        {
+            _sites[site] = facts;
+            _unsaved.Add(site);
+        }
+    }
+}
+
+/// <param name="Serial">The serial number of the certificate with which the site last connected.</param>
+/// <param name="Columns">The disclosed column names of each data set.</param>
+internal sealed record SiteFacts(bool HasConnected = false, string? Serial = null, Dictionary<string, string[]>? Columns = null);

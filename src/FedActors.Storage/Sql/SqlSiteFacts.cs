@@ -1,0 +1,13 @@
+namespace FedActors.Storage.Sql;
+
+/// <summary>Stores what seed nodes have learned about each site, as text that the seed node formats.</summary>
+internal sealed class SqlSiteFacts(ISqlDatabase database)
+{
+    public IReadOnlyList<(string Site, string Facts)> All() => database.Do(
+        "listing the known sites", session => session.Rows(row => (row.GetString(0), row.GetString(1)), "select name, facts from site_facts"));
+
+    public void Save(IReadOnlyList<(string Site, string Facts)> sites) => database.Together("recording the known sites", session =>
+        sites.Sum(site => session.Execute(
+            "insert into site_facts (name, facts) values ($1, $2) on conflict (name) do update set facts = excluded.facts",
+            site.Site, site.Facts)));
+}
