@@ -18,6 +18,7 @@ def main() -> None:
         return
     # This import takes over standard output, before the script can print anything.
     from fedactors import _session as session
+    from fedactors._errors import MissingModule
 
     sys.argv = session.Arguments([script, *(session.start.get("arguments") or sys.argv[2:])])
     first_process = os.getpid()
@@ -29,6 +30,9 @@ def main() -> None:
         else:
             runpy.run_path(script, run_name="__main__")
         code = 0
+    except MissingModule as error:
+        print(error, file=sys.stderr)
+        code = error.EXIT_CODE
     except SystemExit as error:
         code = error.code if isinstance(error.code, int) else int(error.code is not None)
         if code:

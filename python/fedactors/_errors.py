@@ -5,6 +5,12 @@ from __future__ import annotations
 import sys
 
 
+class MissingModule(SystemExit):
+    """Ends the process with an exit code that tells the node to try again later."""
+
+    EXIT_CODE = 69
+
+
 class ShareableError(ValueError):
     """An error whose message contains none of the site's data and may therefore be sent to the seed node."""
 

@@ -250,7 +250,7 @@ internal abstract record RunNotice
 
     public sealed record AttemptFailed(int Round, int Attempt, string Reason) : RunNotice
     {
-        public override string Cause => $"round {Round}, attempt {Attempt} failed: {DeclineAdvice.Explain(Reason).TrimEnd('.')}";
+        public override string Cause => $"round {Round}, attempt {Attempt} failed: {Reason.TrimEnd('.')}";
 
         public override string Next => "the round is retried, up to run.attempts-max attempts. "
             + $"{char.ToUpperInvariant(WhoIsAway[0])}{WhoIsAway[1..]}";

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import sys
 
+from .._errors import MissingModule
 from ._errors import AdapterError, missing_module
 
 
@@ -18,6 +19,8 @@ def run(description: str, script: str) -> None:
             from .nvflare import serve
         serve(script, options)
     except ModuleNotFoundError as error:
-        sys.exit(missing_module(error))
+        raise MissingModule(missing_module(error)) from None
     except AdapterError as error:
+        if isinstance(error.__context__, ImportError):
+            raise MissingModule(str(error)) from None
         sys.exit(str(error))

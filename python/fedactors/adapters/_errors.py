@@ -14,7 +14,6 @@ class AdapterError(Exception):
 
 
 def missing_module(error: ImportError) -> str:
-    # The node matches "needs the module" to recognise that retrying later can help.
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.startswith(os.getcwd() + os.sep)]
     place = f" ({os.path.basename(frames[-1].filename)}, line {frames[-1].lineno})" if frames else ""
     return (

@@ -68,7 +68,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",
             $"the analysis names \"{name}\", but {DataRequestException.NoSuchColumn}.{near} Correct the name, or ask the site.")
         {
-            Column = name,
+            Column = name, Problem = DataProblem.NoColumn,
         };
     }
 }

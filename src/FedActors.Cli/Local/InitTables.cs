@@ -25,7 +25,7 @@ internal static class InitTables
         {
             return site.File is null ? null : CountRows(plan.Run, needs, node.Federation.Data);
         }
-        catch (DataRequestException error) when (error.Message.Contains("data.regression = true", StringComparison.Ordinal))
+        catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
         {
             throw new UsageException($"{error.Message} To set it, add --regression.");
         }

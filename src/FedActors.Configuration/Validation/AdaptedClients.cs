@@ -55,10 +55,4 @@ internal static class AdaptedClients
         ["checkpoint"] = options.Model.Checkpoint,
         ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
-
-    /// <summary>
-    /// Whether a client failed to start because a Python module is missing. The module can be installed while the node runs.
-    /// </summary>
-    public static bool LacksModule(ModelOptions model, Exception error) =>
-        model.IsAdapted && error.Message.Contains("the client needs the module", StringComparison.Ordinal);
 }

@@ -13,7 +13,6 @@ internal static class DeclineAdvice
     /// <summary>
     /// Appends advice to the reason for a failed round, if the cause is a site policy rule that has a known fix.
     /// </summary>
-    /// <param name="reason">The failure reason, which includes a node's message.</param>
-    public static string Explain(string reason) =>
-        reason.Contains("policy: chain", StringComparison.Ordinal) ? $"{reason.TrimEnd('.')}. {Chain}" : reason;
+    public static string Explain(RunEvent.RoundFailed failed) =>
+        failed.Refusal == TaskRefusal.Chain ? $"{failed.Reason.TrimEnd('.')}. {Chain}" : failed.Reason;
 }

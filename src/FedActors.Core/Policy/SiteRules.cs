@@ -20,7 +20,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
 
         effects.Add(new ClientEffect.Report(
             $"policy, rule {refusal.Rule}: refused the task for round {task.Key.Round}. {refusal.Detail}."));
-        return $"policy: {refusal.Rule}";
+        return TaskRefusal.PolicyPrefix + refusal.Rule;
     }
 
     /// <summary>Discloses only the metrics that both the site's policy and the run's terms allow.</summary>
@@ -44,7 +44,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
             && SitePolicy.CostOf(task) is > 0 and var cost)
         {
             _paidFor = task.Key;
-            return memory.Spend(cost) || site.Policy?.TotalEpsilonMax is null ? null : "policy: total-epsilon-max";
+            return memory.Spend(cost) || site.Policy?.TotalEpsilonMax is null ? null
+                : $"{TaskRefusal.PolicyPrefix}total-epsilon-max";
         }
 
         return null;

@@ -25,5 +25,9 @@ public abstract record TrainingOutcome
 
     /// <summary>Training failed; the contents of the update are undefined.</summary>
     /// <param name="Reason">A description of what happened, where, and how to fix it.</param>
-    public sealed record Failed(string Reason) : TrainingOutcome;
+    public sealed record Failed(string Reason) : TrainingOutcome
+    {
+        /// <summary>Whether training produced values that are not finite.</summary>
+        internal bool HasDiverged { get; init; }
+    }
 }

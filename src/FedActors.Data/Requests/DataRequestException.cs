@@ -8,8 +8,8 @@ namespace FedActors.Data.Requests;
 internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
 {
     /// <summary>
-    /// The text that <see cref="ForOperator"/> contains if a column is unknown. Seed nodes look for this exact text in the
-    /// sites' responses, so it must not change.
+    /// The text that <see cref="ForOperator"/> contains if a column is unknown. Seed nodes of earlier releases look for this
+    /// exact text in the sites' responses, so it must not change.
     /// </summary>
     public const string NoSuchColumn = "the site offers no such column";
 
@@ -24,6 +24,24 @@ internal sealed class DataRequestException(string source, string message, string
     /// </summary>
     public string? Column { get; init; }
 
-    /// <summary>Whether the request is valid but its filter matches no rows.</summary>
-    public bool SelectsNoRow { get; init; }
+    public DataProblem Problem { get; init; }
+}
+
+/// <summary>Why a table cannot satisfy a request.</summary>
+internal enum DataProblem
+{
+    /// <summary>The table's values do not suit the request.</summary>
+    Misfit,
+
+    /// <summary>A column or the label is absent or excluded.</summary>
+    NoColumn,
+
+    /// <summary>The request is valid, but its filter matches no rows.</summary>
+    NoRow,
+
+    /// <summary>The label has too many distinct values for classification.</summary>
+    TooManyClasses,
+
+    /// <summary>The request exceeds what a person at the site has approved.</summary>
+    NotApproved,
 }

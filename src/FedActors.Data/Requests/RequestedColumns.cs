@@ -73,7 +73,7 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         {
             string problem = $"the run predicts classes, but {named} has too many distinct values to be a class label. Set "
                 + "data.regression = true if it is a number.";
-            throw new DataRequestException(table.Profile.Source, problem, problem);
+            throw new DataRequestException(table.Profile.Source, problem, problem) { Problem = DataProblem.TooManyClasses };
         }
     }
 
@@ -89,12 +89,15 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     private DataRequestException NotOffered(string name, string setting)
     {
         string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];
+        string near = Wording.Nearest(name, offered) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
         string problem = table.Profile.Find(name) is not null ? "but this site excludes that column with data.csv.ignored, "
             + "data.csv.key or data.csv.group."
-            : "but there is no such column; the table has "
-                + $"{Cells.List(offered)}.{(Wording.Nearest(name, offered) is { } near ? $" Did you mean \"{near}\"?" : "")}";
+            : $"but there is no such column; the table has {Cells.List(offered)}.{near}";
         return new DataRequestException(
             table.Profile.Source, $"data.{setting} names \"{name}\", {problem}",
-            $"data.{setting} names \"{name}\", but {DataRequestException.NoSuchColumn}. Correct the name, or ask the site.");
+            $"data.{setting} names \"{name}\", but {DataRequestException.NoSuchColumn}.{near} Correct the name, or ask the site.")
+        {
+            Problem = DataProblem.NoColumn,
+        };
     }
 }

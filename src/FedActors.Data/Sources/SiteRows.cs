@@ -105,7 +105,10 @@ internal sealed class SiteRows : IDisposable
                 Table.Profile.Source, $"the run's schema uses the column \"{used}\", which is excluded by one of the data "
                     + "settings \"ignored\", \"columns\", \"key\" or \"group\". Remove the column from the schema, or change "
                     + "that setting.",
-                $"the run's schema uses \"{used}\", but the site offers no such column to this run.");
+                $"the run's schema uses \"{used}\", but the site offers no such column to this run.")
+            {
+                Problem = DataProblem.NoColumn,
+            };
         }
     }
 
@@ -164,7 +167,7 @@ internal sealed class SiteRows : IDisposable
             {
                 const string Problem =
                     "neither the run nor the data set specifies the column to predict. Set data.label in the run file.";
-                throw new DataRequestException(table.Profile.Source, Problem, Problem);
+                throw new DataRequestException(table.Profile.Source, Problem, Problem) { Problem = DataProblem.NoColumn };
             }
 
             CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
@@ -200,7 +203,10 @@ internal sealed class SiteRows : IDisposable
                 throw new DataRequestException(
                     table.Profile.Source, string.Join("; ", ["no row matches data.where = "
                         + $"\"{filter}\"", .. selector.Notes]) + ". Correct the filter.",
-                    $"the site cannot provide rows for data.where = \"{filter}\". Widen the filter.") { SelectsNoRow = true };
+                    $"the site cannot provide rows for data.where = \"{filter}\". Widen the filter.")
+                {
+                    Problem = DataProblem.NoRow,
+                };
             }
         }
 

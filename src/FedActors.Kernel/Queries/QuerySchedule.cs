@@ -6,12 +6,6 @@ namespace FedActors.Core.Queries;
 /// </summary>
 internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(run)
 {
-    private const string PolicyRefusal = "policy: ";
-
-    // The refusal reason that a site sends when it receives a task from a stale leader. A stale leader must not end the run
-    // because of this refusal.
-    private const string ChainRefusal = "policy: chain";
-
     private ClientId[] _reported = [];
     private int _failures;
     private string? _closeFailure;
@@ -112,10 +106,10 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         return refusals.Length == 0 ? null : string.Join("; ", refusals);
     }
 
+    /// <summary>A site refuses the tasks of a stale leader, which must not end the run because of that.</summary>
     private static string? RefusalOf(string reason) =>
-        reason.StartsWith(QueryWork.Refused, StringComparison.Ordinal) ? reason[QueryWork.Refused.Length..]
-        : reason.StartsWith(PolicyRefusal, StringComparison.Ordinal) && reason != ChainRefusal ? reason
-        : null;
+        TaskRefusal.Decode(reason) is not { } refusal || refusal == TaskRefusal.Chain ? null
+        : refusal.IsOfPolicy ? reason : refusal.Detail;
 
     /// <summary>Reports the sites that have not answered by the deadline. The round stays open.</summary>
     private void OnOverdue()

@@ -7,7 +7,7 @@ namespace FedActors.Core.Queries;
 internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = false) : ISiteWork
 {
     /// <summary>The prefix that marks a refusal as permanent, meaning that a retry would also be refused.</summary>
-    public const string Refused = "refused: ";
+    public const string Refused = TaskRefusal.QueryPrefix;
 
     private readonly ArrayCache<float> _updates = new();
 

@@ -554,7 +554,11 @@ public sealed class RoundMachine
     {
         if (Abandon(reason))
         {
-            Report(new RunEvent.RoundFailed(Plan.Round, Plan.Attempt, reason));
+            Report(new RunEvent.RoundFailed(Plan.Round, Plan.Attempt, reason)
+            {
+                Refusal = Slots.Where(outcome => outcome == SlotOutcome.Declined)
+                    .Select(slot => TaskRefusal.Decode(Slots.DetailOf(slot) ?? "")).FirstOrDefault(refusal => refusal is not null),
+            });
         }
     }
 

@@ -71,7 +71,11 @@ public abstract record RunEvent
     public sealed record RoundCommitted(RoundRecord Record) : RunEvent;
 
     /// <summary>An attempt failed.</summary>
-    public sealed record RoundFailed(RoundNumber Round, int Attempt, string Reason) : RunEvent;
+    public sealed record RoundFailed(RoundNumber Round, int Attempt, string Reason) : RunEvent
+    {
+        /// <summary>The first deliberate refusal of the round's task by a site; null if there was none.</summary>
+        internal TaskRefusal? Refusal { get; init; }
+    }
 
     /// <summary>The store failed to write a record or a model. The write is retried until it succeeds.</summary>
     public sealed record JournalTrouble(RoundNumber Round, string Reason) : RunEvent;

@@ -61,4 +61,7 @@ internal sealed class TrainerException(string message, bool isOver, string? told
     /// script before there is a run, so the settings may be missing.
     /// </summary>
     public bool NeedsSettings { get; init; }
+
+    /// <summary>Whether a client's adapter reported a missing Python module, which can be installed while the node runs.</summary>
+    public bool LacksModule { get; init; }
 }

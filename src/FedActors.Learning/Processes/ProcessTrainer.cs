@@ -58,7 +58,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             });
 
         TrainingOutcome.Failed Diverged(string found) => new($"{what} diverged: {found}. Lower the learning rate (currently "
-            + $"{local.LearningRate}) or check that the features and the model are finite.");
+            + $"{local.LearningRate}) or check that the features and the model are finite.") { HasDiverged = true };
     }
 
     /// <summary>

@@ -295,6 +295,9 @@ internal sealed class TrainerProcess : IDisposable
             reason = $"was terminated: {(error is EndOfStreamException ? "it closed its output" : error.Message)}";
         }
 
+        // EX_UNAVAILABLE of sysexits.h; see MissingModule in the Python package.
+        bool lacksModule = reason is null && _process.ExitCode == 69;
+
         // For a process ended by a signal, .NET reports the exit code as 128 plus the signal number.
         reason ??= _process.ExitCode > 128 ? "was terminated by signal "
             + $"{_process.ExitCode - 128}{(_process.ExitCode == 137 ? ", which the system sends when memory runs out" : "")}"
@@ -302,6 +305,9 @@ internal sealed class TrainerProcess : IDisposable
                 + "task in fedactors.tasks(model):\""
             : $"ended with exit code {_process.ExitCode}";
         string last = _words.Last(), told = $"the trainer process {reason}";
-        return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true, told);
+        return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true, told)
+        {
+            LacksModule = lacksModule,
+        };
     }
 }

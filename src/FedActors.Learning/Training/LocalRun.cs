@@ -110,7 +110,8 @@ internal sealed unsafe class LocalRun : IDisposable
             ? new TrainingOutcome.Trained(_examples, 0, lossSum / _batchSize, received)
             : Failed(
                 $"cannot compute a gradient: the loss of the received model is {lossSum / _batchSize}",
-                "Check that the features and the model are finite.");
+                "Check that the features and the model are finite.")
+        with { HasDiverged = true };
     }
 
     private TrainingOutcome Steps(
@@ -197,7 +198,8 @@ internal sealed unsafe class LocalRun : IDisposable
 
     private TrainingOutcome.Failed Diverged(string found, int epoch, int step) => Failed(
         $"diverged in epoch {epoch} at step {step}: {found}",
-        $"Lower the learning rate (currently {_local.LearningRate}) or check that the features and the model are finite.");
+        $"Lower the learning rate (currently {_local.LearningRate}) or check that the features and the model are finite.")
+        with { HasDiverged = true };
 
     private TrainingOutcome.Failed Failed(string what, string fix) =>
         new($"Training of {_task.Client} in round {_task.Round} {what}. {fix}");

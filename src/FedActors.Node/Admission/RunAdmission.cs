@@ -35,7 +35,7 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
             }
         }
 
-        if (!present.IsAccepted && present.Refusal is not { IsOfLimit: true })
+        if (!present.IsAccepted && present.Refusal is not { Cause: DeclineCause.Busy })
         {
             site.Limit.Leave(lane);
         }
@@ -66,8 +66,8 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
 
     private bool IsDue(SiteRun present) => present switch
     {
-        { Refusal.IsOfLimit: true } => site.Limit.TryEnter(lane),
-        { Refusal: { } refusal } => refusal.MayPass && time.GetElapsedTime(_examinedAt) >= ReadAgain,
+        { Refusal.Cause: DeclineCause.Busy } => site.Limit.TryEnter(lane),
+        { Refusal: not null } => time.GetElapsedTime(_examinedAt) >= ReadAgain,
         { IsReady: false } => present.Approval!() == Verdict.Approved,
         _ => present.IsAccepted && !site.Limit.TryEnter(lane),
     };

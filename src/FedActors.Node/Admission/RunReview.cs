@@ -24,14 +24,14 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
                 + "data.set" : $"no data set named {name}";
             return new(run, description, site.Options)
             {
-                Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets"),
+                Refusal = new(DeclineCause.NoDataSet, $"it offers {lacks}", $"this site offers {lacks}. See node.data-sets"),
             };
         }
 
         _study = description?.Study is null ? null : new StudyReview(description, options);
         RunRefusal? ofPolicy = _study is not null ? _study.Validate()
             : ValidatePolicy(options, run, description) is not { } broken ? null
-            : new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}");
+            : new(DeclineCause.Policy, $"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}");
         if (ofPolicy is not null)
         {
             return new(run, description, options) { Refusal = ofPolicy };
@@ -42,14 +42,12 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         {
             const string Needs = "validation.folds requires the site's data to be its own table, and does not support a script "
                 + "or a custom trainer";
-            return new(run, description, options) { Refusal = new(Needs, Needs) };
+            return new(run, description, options) { Refusal = new(DeclineCause.Misfit, Needs, Needs) };
         }
 
         if (!site.Limit.TryEnter(lane))
         {
-            string full = $"has reached its limit of {Figures.Count(options.RunsMax, "run")} at once (node.runs-max), and will "
-                + "join when one of its runs ends";
-            return new(run, description, options) { Refusal = new($"it {full}", $"this node {full}") { IsOfLimit = true } };
+            return new(run, description, options) { Refusal = RunRefusal.Busy(options.RunsMax) };
         }
 
         (RunData? data, RunRefusal? ofRows) = (null, null);
@@ -61,7 +59,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
         {
             data?.Dispose();
-            return new(run, description, options) { Refusal = RefusalOf(error, options) };
+            return new(run, description, options) { Refusal = RunRefusal.OfData(error, options.Rules) };
         }
     }
 
@@ -102,8 +100,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         catch (DataRequestException error)
             when (request.Where is not null && RunData.FollowsSchema(options) && options.Federation.Data.IsTable)
         {
-            ofRows = error.SelectsNoRow ? new RunRefusal(FilterRefused, error.Message) { MayPass = true }
-                : RefusalOf(error, options);
+            ofRows = error.Problem == DataProblem.NoRow ? new RunRefusal(DeclineCause.Policy, FilterRefused, error.Message)
+                : RunRefusal.OfData(error, options.Rules);
             return Open(request with { Where = null });
         }
     }
@@ -145,7 +143,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             claim = null;
             string few = $"has fewer than {cellMin} rows with a value in every column that the study needs "
                 + "(node.policy.cell-min)";
-            return new RunRefusal($"it {few}", $"this site {few}") { MayPass = true };
+            return new RunRefusal(DeclineCause.Policy, $"it {few}", $"this site {few}");
         }
 
         claim = data.Study is { } study ? site.Ledgers.Studies(options).Claim(study.Entry, selected, filter)
@@ -154,11 +152,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         {
             string why = selected.Length < cellMin ? $"which is below the minimum of {cellMin}"
                 : $"but this selection differs from that of an earlier or active run by fewer than {cellMin} rows";
-            return new RunRefusal(FilterRefused, $"the run selects {Figures.Count(selected.Length, "row")}, {why} "
-                + "(node.policy.cell-min), so the results would reveal individual rows")
-            {
-                MayPass = true,
-            };
+            return new RunRefusal(DeclineCause.Policy, FilterRefused,
+                $"the run selects {Figures.Count(selected.Length, "row")}, {why} "
+                + "(node.policy.cell-min), so the results would reveal individual rows");
         }
 
         if (usable.Length < selected.Length)
@@ -184,10 +180,4 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             .Order(StringComparer.Ordinal)],
         Rows = hasRows ? table?.Profile.Rows : null,
     };
-
-    private static RunRefusal RefusalOf(Exception error, NodeOptions options) => new(
-        error is DataRequestException misfit && options.Rules.Metrics.Allows(SiteMetrics.Columns)
-            ? misfit.ForOperator.TrimEnd('.')
-            : "its data cannot be read for this run; the site's log has the reason",
-        error.Message.TrimEnd('.')) { MayPass = true };
 }

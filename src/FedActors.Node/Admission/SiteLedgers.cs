@@ -33,7 +33,17 @@ internal sealed class SiteLedgers(ILogger log)
     {
         lock (_opened)
         {
-            return (T)(_opened.GetValueOrDefault((typeof(T), options.State)) ?? (_opened[(typeof(T), options.State)] = open()));
+            try
+            {
+                (Type, string) key = (typeof(T), options.State);
+                return (T)(_opened.GetValueOrDefault(key) ?? (_opened[key] = open()));
+            }
+            catch (MalformedInputException error)
+            {
+                // A damaged ledger is the site's fault, and must not be reported as a misfit of the run.
+                error.Data[typeof(SiteLedgers)] = true;
+                throw;
+            }
         }
     }
 

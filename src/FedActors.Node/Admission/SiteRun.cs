@@ -70,10 +70,10 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Returns the site's decision in the form that is sent to the seed node.</summary>
     public SiteDecision Decision() => (Refusal, Approval is null ? Verdict.Approved : Approval()) switch
     {
-        ({ } refusal, _) => new() { Decision = Acceptance.Declined, Flaw = refusal.ForOperator },
+        ({ } refusal, _) => Declined(refusal.Cause, refusal.ForOperator),
         (_, null) => new() { Decision = Acceptance.Waiting, Flaw = "the run requires manual approval at the site" },
-        (_, Verdict.Rejected) => new() { Decision = Acceptance.Declined, Flaw = "the site's reviewer has rejected it" },
-        (_, Verdict.Withdrawn) => new() { Decision = Acceptance.Declined, Flaw = "the site's reviewer has withdrawn the approval" },
+        (_, Verdict.Rejected) => Declined(DeclineCause.Rejected, "the site's reviewer has rejected it"),
+        (_, Verdict.Withdrawn) => Declined(DeclineCause.Rejected, "the site's reviewer has withdrawn the approval"),
         _ => new() { Decision = IsReady ? Acceptance.Accepted : Acceptance.Considering },
     };
 
@@ -92,18 +92,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
         Claim?.Dispose();
         Data?.Dispose();
     }
-}
 
-/// <summary>The reason why a site declines a run.</summary>
-/// <param name="ForOperator">A clause that is sent to the seed node. It discloses nothing about the site's rows.</param>
-/// <param name="ForSite">A sentence for the site's own logs, with the fix.</param>
-internal sealed record RunRefusal(string ForOperator, string ForSite)
-{
-    /// <summary>Whether the refusal is caused by the site's data, which can be corrected while the node is running.</summary>
-    public bool MayPass { get; init; }
-
-    /// <summary>
-    /// Whether the run is refused only because of the node's run limit, in which case it waits for a free slot.
-    /// </summary>
-    public bool IsOfLimit { get; init; }
+    private static SiteDecision Declined(DeclineCause cause, string flaw) =>
+        new() { Decision = Acceptance.Declined, Cause = cause, Flaw = flaw };
 }

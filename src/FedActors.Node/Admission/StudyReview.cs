@@ -18,26 +18,27 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     {
         if (options.SiteName is { } own && description.Sites?.Contains(own) == false)
         {
-            return new RunRefusal("it is not in run.sites", "this site is not listed in the run's settings (run.sites)");
+            return new RunRefusal(
+                DeclineCause.NotListed, "it is not in run.sites", "this site is not listed in the run's settings (run.sites)");
         }
 
         if (_plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)
         {
             string lacks = $"has not installed the analysis method \"{SafeText.Line(unknown.Kind)}\"";
-            return new RunRefusal(
+            return new RunRefusal(DeclineCause.Misfit,
                 $"it {lacks}", $"this node {lacks}. Specify the method's assembly in analysis-assembly, or upgrade the node");
         }
 
         try
         {
             return StudyPolicy.Validate(description, Needs, options.Rules, out string? forOperator) is { } broken
-                ? new RunRefusal(forOperator!, $"policy, rule {broken.Rule}: {broken.Detail}") : null;
+                ? new RunRefusal(DeclineCause.Policy, forOperator!, $"policy, rule {broken.Rule}: {broken.Detail}") : null;
         }
         catch (Exception error)
         {
             // Catch all exceptions, because a user-defined analysis method may throw any type.
             string problem = error.Message.TrimEnd('.');
-            return new RunRefusal(
+            return new RunRefusal(DeclineCause.Misfit,
                 $"its version of the method rejects the settings{(error is AnalysisException ? $": {problem}" : "")}",
                 $"the method rejects the settings: {problem}");
         }

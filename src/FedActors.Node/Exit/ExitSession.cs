@@ -132,7 +132,7 @@ internal sealed class ExitSession(
 
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
     {
-        const string Reason = "policy: approval";
+        const string Reason = $"{TaskRefusal.PolicyPrefix}approval";
         exit.Warn("trouble", $"policy, rule approval: refused the task for round {task.Key.Round}, because {violation}, which "
             + "the site has not accepted.");
         exit.Record(Request(part, task.Key, "declined", $"the task does not match what the site has accepted: {violation}"));
@@ -159,7 +159,7 @@ internal sealed class ExitSession(
                 return true;
             case AggregatorMessage.TaskDeclined declined when _answered != (part, declined.Key, declined.Reason):
                 _answered = (part, declined.Key, declined.Reason);
-                if (declined.Reason.StartsWith("policy: ", StringComparison.Ordinal))
+                if (TaskRefusal.Decode(declined.Reason) is { IsOfPolicy: true })
                 {
                     sum?.Decline();
                 }

@@ -17,7 +17,8 @@ internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReas
         try
         {
             TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
-            return outcome is TrainingOutcome.Failed failed && !tellsReasons ? Withhold(task, failed.Reason) : outcome;
+            return outcome is TrainingOutcome.Failed failed && !tellsReasons
+                ? Withhold(task, failed.Reason, failed.HasDiverged) : outcome;
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
@@ -25,13 +26,13 @@ internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReas
         }
     }
 
-    private TrainingOutcome.Failed Withhold(TrainingTask task, string reason)
+    private TrainingOutcome.Failed Withhold(TrainingTask task, string reason, bool hasDiverged = false)
     {
         log.Event(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
 
         // Divergence is reported explicitly, because only the run's operator can fix it.
         string what = $"Training of {task.Client} in round {task.Round}";
-        return new TrainingOutcome.Failed(reason.StartsWith($"{what} diverged", StringComparison.Ordinal)
+        return new TrainingOutcome.Failed(hasDiverged
             ? $"{what} diverged. Lower the learning rate (currently {task.Local.LearningRate}); the node's own log has the "
                 + "details."
             : $"{what} failed; the node's own log has the reason.");

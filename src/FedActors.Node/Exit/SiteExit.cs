@@ -63,7 +63,10 @@ internal sealed class SiteExit(
     /// <summary>Sends the site's decision on a run that it has not joined yet, and returns the run's next step.</summary>
     public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
     {
-        var told = new SiteDecision { Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw };
+        var told = new SiteDecision
+        {
+            Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw, Cause = decision.Cause,
+        };
         if (part is not null && told.Flaw is not null && _told != (part.Run, told))
         {
             _told = (part.Run, told);

@@ -164,7 +164,8 @@ internal static class NodeProgram
         {
             return NodeTask.Create(options, number, isTrial: true);
         }
-        catch (MalformedInputException error) when (AdaptedClients.LacksModule(options.Federation.Model, error))
+        catch (MalformedInputException error)
+            when (error.Data[typeof(TrainerProcesses)] is TrainerException { LacksModule: true })
         {
             log.Event(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node will try again when a run begins.",
                 ("reason", error.Message));

@@ -1,3 +1,5 @@
+using FedActors.Learning.Processes;
+
 namespace FedActors.Node.Lanes;
 
 /// <summary>Applies the schema and model from the seed node's <c>RunBrief</c> to this site's data.</summary>
@@ -76,21 +78,35 @@ internal static class LocalSchema
         };
     }
 
-    /// <summary>
-    /// Returns a clause for the seed node that explains why the site's data do not fit a run. It contains no data values.
-    /// </summary>
+    /// <summary>Returns the refusal of a run whose step could not be prepared.</summary>
     /// <param name="agreed">The run's schema; null if it is not known yet.</param>
-    public static string WhyMisfit(Schema? agreed, SiteRun part, MalformedInputException error)
+    public static RunRefusal RefusalOf(Schema? agreed, SiteRun part, Exception error)
     {
+        string own = HostFailure.MessageOf(error).TrimEnd('.');
+        var ofScript = error.Data[typeof(TrainerProcesses)] as TrainerException;
+        bool isOfScript = part.HasOwnData || (part.Options.Federation.Model.IsOfScript && ofScript is not null);
+        if (error is not MalformedInputException || error.Data.Contains(typeof(SiteLedgers))
+            || (!isOfScript && part.Data is not { IsDescribed: true } && error is not DataRequestException))
+        {
+            return new(DeclineCause.Unavailable, "its node could not take part in this run; the site's log has the reason", own);
+        }
+
+        if (isOfScript)
+        {
+            return new(ofScript is { LacksModule: true } ? DeclineCause.Unavailable : DeclineCause.Misfit,
+                "its script failed to start for this run; the site's log has the reason. Check model.settings and model.arguments",
+                own);
+        }
+
         Table? table = part.Data?.Rows?.Table;
         string[] missing = table is null ? []
             : [.. (agreed?.Columns.Select(column => column.Name) ?? []).Append(table.Options.Label!)
             .Where(name => table.Profile.Find(name) is null).Take(NamedMax).Select(name => $"\"{name}\"")];
-        bool namesColumns = part.Rules.Metrics.Allows(SiteMetrics.Columns);
-        return namesColumns && error is DataRequestException refused ? refused.ForOperator.TrimEnd('.')
-            : namesColumns && missing.Length > 0 ? $"its file has no column {string.Join(", ", missing)}"
-            : $"{(part.Data?.Pictures is null ? "its file does" : "its images do")} not fit the run; the site's log has the "
-                + "reason";
+        string subject = part.Data?.Pictures is null ? "its file does" : "its images do";
+        return error is DataRequestException ? RunRefusal.OfData(error, part.Rules)
+            : part.Rules.Metrics.Allows(SiteMetrics.Columns) && missing.Length > 0
+            ? new(DeclineCause.NoColumn, $"its file has no column {string.Join(", ", missing)}", own)
+            : new(DeclineCause.Misfit, $"{subject} not fit the run; the site's log has the reason", own);
     }
 
     private static string TextOf(ModelTerms model) => JsonSerializer.Serialize(model, AgreementJson.Default.ModelTerms);
@@ -98,6 +114,6 @@ internal static class LocalSchema
     private static DataRequestException Unapproved(string what)
     {
         string problem = $"the run asks for {what}, which is not in the approved description";
-        return new DataRequestException("node.policy.approval", $"{problem}.", problem);
+        return new DataRequestException("node.policy.approval", $"{problem}.", problem) { Problem = DataProblem.NotApproved };
     }
 }

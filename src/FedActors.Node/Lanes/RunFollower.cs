@@ -23,7 +23,7 @@ internal sealed class RunFollower(
     private SiteRun? _described, _withoutSums;
     private Rehearsal? _rehearsal;
     private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
-    private (SiteRun Part, string Reason, long At)? _misfit;
+    private (SiteRun Part, RunRefusal Reason, long At)? _misfit;
     private (SiteRun? Part, SiteScores? Scores) _evaluated = evaluated;
     private int _evaluationReportedIn;
     private string? _bystanderOf;
@@ -135,7 +135,7 @@ internal sealed class RunFollower(
             }
 
             node.Site.Limit.Leave(node.Lane.Name);
-            return new SiteDecision { Decision = Acceptance.Declined, Flaw = reason };
+            return new SiteDecision { Decision = Acceptance.Declined, Flaw = reason.ForOperator, Cause = reason.Cause };
         }
 
         return part.Decision() is { Decision: not Acceptance.Accepted } decision ? decision : null;
@@ -311,16 +311,14 @@ internal sealed class RunFollower(
         FederationOptions own = node.Options.Federation;
         bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
         bool isOfScript = part.HasOwnData || (own.Model.IsOfScript && error.Data.Contains(typeof(TrainerProcesses)));
-        string reason = isOfScript
-            ? "its script failed to start for this run; the site's log has the reason. Check model.settings and model.arguments"
-            : LocalSchema.WhyMisfit(brief.Schema, part, error);
+        RunRefusal reason = LocalSchema.RefusalOf(brief.Schema, part, error);
         bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
             || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.Approval is not null;
         if (!nextRunMayFit)
         {
             using var patience = new CancellationTokenSource(MisfitPatience);
             string fix = part.Data?.Pictures is null ? "the file or data.csv" : "the images or data.pictures";
-            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason}. Correct {fix} at that site, and start the node "
+            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason.ForOperator}. Correct {fix} at that site, and start the node "
                 + "again" },
                 part, patience.Token);
 

@@ -231,7 +231,7 @@ internal sealed class RunProgress
                     _working.Remove(ended.Client);
                     break;
                 case RunEvent.RoundFailed failed:
-                    (_open, _notTaken, _notice) = (null, null, new RunNotice.AttemptFailed(failed.Round.Value, failed.Attempt, failed.Reason));
+                    (_open, _notTaken, _notice) = (null, null, new RunNotice.AttemptFailed(failed.Round.Value, failed.Attempt, DeclineAdvice.Explain(failed)));
                     break;
                 case RunEvent.JournalTrouble trouble: NotTaken(trouble); break;
                 case RunEvent.RoundCommitted committed:

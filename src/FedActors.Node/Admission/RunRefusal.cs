@@ -1,0 +1,30 @@
+namespace FedActors.Node.Admission;
+
+/// <summary>The reason why a site declines a run.</summary>
+/// <param name="ForOperator">A clause that is sent to the seed node. It discloses nothing about the site's rows.</param>
+/// <param name="ForSite">A sentence for the site's own logs, with the fix.</param>
+internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string ForSite)
+{
+    public static RunRefusal Busy(int runsMax)
+    {
+        string full = $"has reached its limit of {Figures.Count(runsMax, "run")} at once (node.runs-max), and will join when one "
+            + "of its runs ends";
+        return new(DeclineCause.Busy, $"it {full}", $"this node {full}");
+    }
+
+    /// <summary>Classifies a failure to read the data. A site that withholds its column names never reports a missing one.</summary>
+    public static RunRefusal OfData(Exception error, DataSetRules rules)
+    {
+        bool namesColumns = rules.Metrics.Allows(SiteMetrics.Columns);
+        DeclineCause cause = (error as DataRequestException)?.Problem switch
+        {
+            null => DeclineCause.Unavailable,
+            DataProblem.NoRow or DataProblem.NotApproved => DeclineCause.Policy,
+            DataProblem.NoColumn when namesColumns => DeclineCause.NoColumn,
+            _ => DeclineCause.Misfit,
+        };
+        string told = namesColumns && error is DataRequestException misfit ? misfit.ForOperator.TrimEnd('.')
+            : "its data cannot be read for this run; the site's log has the reason";
+        return new(cause, told, error.Message.TrimEnd('.'));
+    }
+}
