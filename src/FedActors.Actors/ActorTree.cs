@@ -5,9 +5,9 @@ namespace FedActors.Actors;
 /// <summary>
 /// The actor hierarchy of one process. Each run has an actor, which is recreated if the actor system restarts.
 /// <code>
-/// /user/aggregator        the supervisor of all aggregators, on the leader
+/// /user/aggregator        the leader's life cycle, which supervises the aggregators (SchedulerActor)
 /// /user/aggregator/RUN    one AggregatorActor per run
-/// /user/client            the supervisor of all clients, on a node
+/// /user/client            a site's life cycle, which supervises the clients (SiteActor)
 /// /user/client/RUN        one ClientActor per run
 /// </code>
 /// </summary>
@@ -20,9 +20,9 @@ internal sealed class ActorTree
     /// <summary>The actor tree of a process that is not a cluster member. It is hosted in a local actor system.</summary>
     public static ActorTree Local => s_local.Value;
 
-    public SupervisedRuns Aggregators { get; } = new(AggregatorActor.Supervision);
+    public SupervisedRuns Aggregators { get; } = new();
 
-    public SupervisedRuns Clients { get; } = new(ClientActor.Supervision);
+    public SupervisedRuns Clients { get; } = new();
 
     /// <summary>Starts the aggregator of a run, which resumes from the journal.</summary>
     /// <param name="run">
@@ -62,23 +62,8 @@ internal sealed class ActorTree
     /// </summary>
     public ActorTree HostIn(ActorSystem system)
     {
-        system.ActorOf(ActorProps.Of(() => new LocalSupervisor(Aggregators)), AggregatorName);
-        system.ActorOf(ActorProps.Of(() => new LocalSupervisor(Clients)), ClientName);
+        system.ActorOf(ActorProps.Of(() => new SchedulerActor(Aggregators)), AggregatorName);
+        system.ActorOf(ActorProps.Of(() => new SiteActor(Clients)), ClientName);
         return this;
-    }
-
-    private sealed class LocalSupervisor(SupervisedRuns runs) : UntypedActor
-    {
-        private readonly RunSupervision _children = new(runs, Context);
-
-        protected override SupervisorStrategy SupervisorStrategy() => runs.Strategy;
-
-        protected override void OnReceive(object message)
-        {
-            if (!_children.Receive(message))
-            {
-                Unhandled(message);
-            }
-        }
     }
 }

@@ -7,6 +7,26 @@ namespace FedActors.Actors;
 /// makes the decisions and <see cref="RoundExecutor"/> carries them out. The actor's path is <c>/user/aggregator/RUN</c> on the
 /// seed node that holds the lease.
 /// </summary>
+/// <remarks>
+/// <para>Messages (<see cref="RunInput"/>):</para>
+/// <list type="bullet">
+/// <item><see cref="RunInput.Start"/> begins the round after the journal's last record.</item>
+/// <item><see cref="RunInput.FromClient"/> carries a heartbeat, an accepted or declined task, or a finished update.</item>
+/// <item><see cref="RunInput.SessionLost"/> starts a site's grace period.</item>
+/// <item><see cref="RunInput.ForRound"/> returns background work: an update was added, or a round was committed.</item>
+/// <item><see cref="RunInput.SetWish"/> pauses or resumes the run, and <see cref="RunInput.StopRequested"/> ends it.</item>
+/// <item><see cref="RunInput.StepDown"/> leaves the run to the next leader.</item>
+/// </list>
+/// <para>Time-outs for stragglers (<see cref="RunInput.TimerDue"/>):</para>
+/// <list type="bullet">
+/// <item><see cref="RunTimer.Resend"/> repeats the tasks that are not acknowledged.</item>
+/// <item><see cref="RunTimer.Deadline"/> (<c>run.deadline</c>) closes the round with its quorum, or fails the attempt.</item>
+/// <item><see cref="RunTimer.Silence"/> and <see cref="RunTimer.Reconnect"/> give up on a silent or disconnected site.</item>
+/// <item><see cref="RunTimer.Masking"/> ends a stage of secure aggregation without the missing replies.</item>
+/// <item><see cref="RunTimer.Retry"/> begins the next attempt.</item>
+/// </list>
+/// <para>Supervision: the parent stops a failed aggregator; see <see cref="SchedulerActor.Supervision"/>.</para>
+/// </remarks>
 public sealed class AggregatorActor : ExecutorActor<RunInput>
 {
     private readonly RoundExecutor _executor;
@@ -17,11 +37,6 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
 
     internal AggregatorActor(RoundExecutor executor, RunMailbox<RunInput> mailbox)
         : base(mailbox) => _executor = executor;
-
-    /// <summary>
-    /// Stops a failed aggregator, because its state may be inconsistent. The next aggregator resumes from the journal.
-    /// </summary>
-    internal static SupervisorStrategy Supervision => new OneForOneStrategy(_ => Directive.Stop);
 
     /// <summary>The props of a stand-alone aggregator.</summary>
     public static Props Props(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat) =>

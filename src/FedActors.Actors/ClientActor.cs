@@ -7,6 +7,25 @@ namespace FedActors.Actors;
 /// the decisions and <see cref="ClientExecutor"/> carries them out; both objects survive an actor restart. The actor's path is
 /// <c>/user/client/RUN</c> on a node.
 /// </summary>
+/// <remarks>
+/// <para>Messages (<see cref="ClientInput"/>):</para>
+/// <list type="bullet">
+/// <item><see cref="ClientInput.Connected"/> starts a session, possibly with a new leader.</item>
+/// <item><see cref="ClientInput.FromAggregator"/> carries a task, the answer to an update, or the end of the run.</item>
+/// <item>
+/// <see cref="ClientInput.Fetched"/>, <see cref="ClientInput.Trained"/>, <see cref="ClientInput.Masked"/> and
+/// <see cref="ClientInput.Uploaded"/> return a task's background work. Each has a counterpart for a failure.
+/// </item>
+/// <item><see cref="ClientInput.Leave"/> says goodbye and stops the actor.</item>
+/// </list>
+/// <para>Time-outs (<see cref="ClientInput.TimerDue"/>):</para>
+/// <list type="bullet">
+/// <item><see cref="ClientTimer.Heartbeat"/> tells the aggregator that the site is alive.</item>
+/// <item><see cref="ClientTimer.Retry"/> repeats a download, an upload or an unanswered offer.</item>
+/// <item><see cref="ClientTimer.TrainingEnd"/> makes a straggler stop training and send its partial result.</item>
+/// </list>
+/// <para>Supervision: the parent restarts a failed client; see <see cref="SiteActor.Supervision"/>.</para>
+/// </remarks>
 public sealed class ClientActor : ExecutorActor<ClientInput>
 {
     private readonly ClientExecutor _executor;
@@ -17,10 +36,6 @@ public sealed class ClientActor : ExecutorActor<ClientInput>
 
     internal ClientActor(ClientExecutor executor, RunMailbox<ClientInput> mailbox)
         : base(mailbox) => _executor = executor;
-
-    /// <summary>A failed client is restarted, up to ten times a minute.</summary>
-    internal static SupervisorStrategy Supervision =>
-        new OneForOneStrategy(ActorLimits.RestartsMax, ActorLimits.RestartsWithin, _ => Directive.Restart);
 
     /// <summary>The props of a stand-alone client.</summary>
     public static Props Props(ClientExecutor executor, ActorLimits seat) =>

@@ -38,6 +38,9 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     /// </summary>
     public SupervisedRuns? Registry { get; init; }
 
+    /// <summary>Whether a failure ends the executor at once, without failing the actor and its children.</summary>
+    public bool EndsOnFailure { get; init; }
+
     public ActorLimits Limits => limits;
 
     public bool HasEnded => _ended.Task.IsCompleted;
@@ -57,6 +60,14 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
 
     /// <summary>Runs the callback on the actor, after the inputs that are already queued.</summary>
     public void Post(Action callback) => Enqueue((null, callback));
+
+    /// <summary>Blocks until the queued inputs are processed or the executor has stopped. The actor must not call it.</summary>
+    public void Flush()
+    {
+        var reached = new TaskCompletionSource();
+        Post(reached.SetResult);
+        Task.WaitAny(reached.Task, _ended.Task);
+    }
 
     /// <summary>
     /// Stops the executor once it has processed the queued inputs. Returns false if the timeout expires first; the executor
@@ -227,6 +238,10 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
                     Deliver(entry.Input, entry.Callback);
                 }
             }
+            catch (Exception error) when (EndsOnFailure)
+            {
+                Fail(error);
+            }
             catch (Exception error) when (Registry is not null)
             {
                 Suspend(error);
@@ -268,11 +283,12 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         lock (_turn)
         {
             CancelTimers();
-            Registry?.Remove(this);
             if (!_ended.TrySetResult())
             {
                 return false;
             }
+
+            Registry?.Remove(this);
         }
 
         // The actor stops itself the next time it is scheduled.
@@ -293,6 +309,14 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
 /// <summary>The mailbox operations that a supervisor needs.</summary>
 internal interface IRunMailbox
 {
+    bool HasEnded { get; }
+
+    void Attach(IActorRef actor);
+
+    void Detach(IActorRef actor);
+
+    void TakeTurn();
+
     /// <summary>
     /// Called when the actor has stopped. If the actor stopped because of a failure, the executor stops with the same failure.
     /// </summary>

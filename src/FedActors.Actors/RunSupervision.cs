@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// A helper for a supervising actor. It maintains one child actor for each run in a <see cref="SupervisedRuns"/>.
+/// The behaviour of a supervising actor: it processes its life cycle's inputs and maintains one child actor for each run.
 /// </summary>
 internal sealed class RunSupervision
 {
@@ -20,12 +20,19 @@ internal sealed class RunSupervision
     public bool IsChild(IActorRef actor) => _children.TryGetValue(actor.Path.Name, out var child) && child.Actor.Equals(actor);
 
     /// <summary>
-    /// Handles a message sent to the supervising actor. Returns false if the message is not about the child actors.
+    /// Handles a message sent to the supervising actor. Returns false if the message has another purpose.
     /// </summary>
     public bool Receive(object message)
     {
         switch (message)
         {
+            case Turn:
+                foreach (IRunMailbox lifecycle in _runs.Lifecycles)
+                {
+                    lifecycle.TakeTurn();
+                }
+
+                return true;
             case SupervisedRuns.Changed changed when _children.TryGetValue(changed.Name, out var child):
                 // The replacement actor starts once this child has stopped and its name is free.
                 if (child.Mailbox == changed.Renamed)

@@ -4,18 +4,38 @@ using Akka.Event;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The set of runs for which a supervisor must maintain child actors. The set outlives the actor system. Thread-safe.
+/// A supervisor's life cycles, and the runs for which it maintains child actors. They outlive the actor system. Thread-safe.
 /// </summary>
-internal sealed class SupervisedRuns(SupervisorStrategy strategy)
+internal sealed class SupervisedRuns
 {
     private readonly Dictionary<string, Entry> _byName = [];
     private readonly Dictionary<IRunMailbox, Entry> _byMailbox = [];
     private readonly Lock _lock = new();
     private IActorRef? _supervisor;
     private volatile Listener? _listener;
+    private volatile IRunMailbox[] _lifecycles = [];
     private int _duplicates;
 
-    public SupervisorStrategy Strategy => strategy;
+    /// <summary>The mailboxes whose turns the supervisor takes itself. A process can host several nodes.</summary>
+    public IReadOnlyList<IRunMailbox> Lifecycles => _lifecycles;
+
+    /// <summary>Makes the supervisor process a life cycle's inputs, until the returned mailbox is stopped or fails.</summary>
+    public RunMailbox<TInput> Host<TInput>(ActorLimits limits, Action<TInput, RunMailbox<TInput>> take)
+        where TInput : class
+    {
+        var mailbox = new RunMailbox<TInput>(limits) { Registry = this, EndsOnFailure = true };
+        mailbox.Take = input => take(input, mailbox);
+        lock (_lock)
+        {
+            _lifecycles = [.. _lifecycles, mailbox];
+            if (_supervisor is not null)
+            {
+                mailbox.Attach(_supervisor);
+            }
+        }
+
+        return mailbox;
+    }
 
     /// <summary>
     /// Sends each event that matches the predicate to the given actor, wrapped in <see cref="Published"/>. Without a listener,
@@ -40,6 +60,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
     {
         lock (_lock)
         {
+            _lifecycles = [.. _lifecycles.Where(lifecycle => !lifecycle.HasEnded)];
             if (_byMailbox.Remove(mailbox, out Entry? entry))
             {
                 _byName.Remove(entry.Name);
@@ -74,10 +95,21 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
         lock (_lock)
         {
             (_supervisor, _listener) = (supervisor, null);
+            Array.ForEach(_lifecycles, lifecycle => lifecycle.Attach(supervisor));
             foreach (string name in _byName.Keys)
             {
                 supervisor.Tell(new Changed(name), ActorRefs.NoSender);
             }
+        }
+    }
+
+    /// <summary>Called when a supervisor has stopped. The life cycles run on the thread pool until the next one starts.</summary>
+    public void Detach(IActorRef supervisor)
+    {
+        lock (_lock)
+        {
+            _supervisor = supervisor.Equals(_supervisor) ? null : _supervisor;
+            Array.ForEach(_lifecycles, lifecycle => lifecycle.Detach(supervisor));
         }
     }
 

@@ -123,6 +123,51 @@ public sealed class NodeLanesTests
     }
 
     [Fact]
+    public void A_node_declines_a_first_run_whose_model_does_not_fit_and_serves_the_next()
+    {
+        using var cluster = new Cluster(Drawn);
+        Site seed = cluster.Seed(), node = cluster.Node(0, "model.parameters=9");
+        Assert.Contains("its model does not fit the run", seed.Await("decision").Sentence, StringComparison.Ordinal);
+
+        StartNow(cluster, "fitting", $"{Drawn}, model.parameters = 9");
+        node.Until("run-ended", Of("fitting"));
+        Assert.Equal((0, 3), (Updates(cluster, "first"), Updates(cluster, "fitting")));
+    }
+
+    [Fact]
+    public void A_withdrawal_reaches_the_seed_while_the_site_is_training()
+    {
+        using var cluster = new Cluster($"{Drawn}, run.deadline = 10 min");
+        using var slow = new HeldTrainer();
+        string[] site = ["first", "--kit", cluster.KitOf("node-0"), "--set", "node.policy.approval=manual"];
+        Site seed = cluster.Seed();
+        cluster.NodeWith(slow, 0, "node.policy.approval=manual").Await("decision");
+        OperatorCommand.Run(["site", "approve", .. site]);
+        slow.AwaitCall();
+
+        OperatorCommand.Run(["site", "withdraw", .. site]);
+        seed.Until("decision", line => line.GetProperty("text").GetString()!.Contains("has withdrawn", StringComparison.Ordinal));
+        Assert.Equal(0, Updates(cluster, "first"));
+    }
+
+    [Fact]
+    public void A_rejected_run_can_be_approved_by_name_after_it_has_ended()
+    {
+        using var cluster = new Cluster(OnTables);
+        string[] site = ["second", "--kit", cluster.KitOf("node-0"), "--set", "node.policy.approval=manual"];
+        cluster.Seed();
+        Site node = cluster.Node(0, [.. PatientTables.Data(Table(cluster)), "node.policy.approval=manual"]);
+        StartNow(cluster, "second", OnTables);
+        node.Until("decision", Of("second"));
+        string digest = node.Said("decision").First(line => line.Text("run") == "second").Text("digest")!;
+        OperatorCommand.Run("stop", "--yes", "--run", "second", "--kit", cluster.Operator());
+        node.Until("run-ended", Of("second"));
+        OperatorCommand.Run(["site", "reject", digest, .. site[1..]]);
+
+        Assert.Contains("approved", OperatorCommand.Run(["site", "approve", .. site]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Files_of_a_run_that_ended_while_the_node_was_down_are_removed_at_its_start()
     {
         using var cluster = new Cluster(Drawn);

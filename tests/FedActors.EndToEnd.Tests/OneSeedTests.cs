@@ -115,7 +115,7 @@ public sealed class OneSeedTests
     {
         using var cluster = new Cluster(Long(members: 1));
         cluster.Seed();
-        Site node = cluster.Node(0, "data.blobs.features=9");
+        Site node = cluster.Node(0, "data.blobs.features=9", "node.exit-when-run-ends=true");
         (int code, string errors) = node.End();
         Assert.Equal((3, ""), (code, errors));
         Assert.Contains("the same model section", node.Until("stopping").GetProperty("text").GetString(), StringComparison.Ordinal);

@@ -107,10 +107,11 @@ public sealed class ScriptClusterTests
         Site seed = cluster.Seed();
 
         Site odd = cluster.Node(0, "model.from=null", "data.source=none", $"model.script=\"{other}\"");
-        Assert.Equal(3, odd.End().Code);
+        odd.Await("run-trouble");
         cluster.Node(1, "model.from=null", "data.source=none", $"model.script=\"{script}\"");
 
-        Assert.Contains("trains a model with the tensors w[2]; this node is set up for w[3]", odd.Await("stopping").Sentence, StringComparison.Ordinal);
+        Assert.Contains("trains a model with the tensors w[2]; this node is set up for w[3]", odd.Await("run-trouble").Sentence,
+            StringComparison.Ordinal);
         seed.UntilRound(2);
         Assert.Contains("last refusal of node-0: bad-tensors: the node's model has different tensors: w[3]", OperatorCommand.Run("members", "--kit", cluster.Operator()), StringComparison.Ordinal);
     }

@@ -137,8 +137,9 @@ public sealed class TableClusterTests
         second[1].Terminate();
         second[1].End();
         Site[] third = Start(Before);
-        Assert.Contains("has no column \"marker\"", seed.Await("columns", line => line.TryGetProperty("node", out _)).Sentence, StringComparison.Ordinal);
-        Assert.Equal(3, third[1].End().Code);
+        Assert.Contains("has no column \"marker\"", seed.Await("decision").Sentence, StringComparison.Ordinal);
+        third[1].Await("passed-over");
+        Assert.True(third[1].IsRunning);
     }
 
     [Fact]

@@ -62,7 +62,10 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     private bool NeedsTicks => _state.IsOpen || _list.IsOpen || _subscribers.Any || _feed?.IsActive == true;
 
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => _runs.Strategy;
+    protected override SupervisorStrategy SupervisorStrategy() => SchedulerActor.Supervision;
+
+    /// <inheritdoc/>
+    protected override void PostStop() => _runs.Detach(Self);
 
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)

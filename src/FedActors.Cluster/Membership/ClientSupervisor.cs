@@ -26,7 +26,10 @@ public sealed class ClientSupervisor : ReceiveActor
     }
 
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => _runs.Strategy;
+    protected override SupervisorStrategy SupervisorStrategy() => SiteActor.Supervision;
+
+    /// <inheritdoc/>
+    protected override void PostStop() => _runs.Detach(Self);
 
     private static RunNotification Notification(string run, object effect) => effect switch
     {

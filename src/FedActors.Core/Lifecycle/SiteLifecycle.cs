@@ -10,7 +10,9 @@ internal sealed class SiteLifecycle(int runsMax)
     /// <summary>The number of addresses that a node follows at once. Declined and waiting runs count too.</summary>
     public const int AddressesMax = 512;
 
-    /// <summary>The time until a declined run is reviewed again, and until an address is followed again after a failure.</summary>
+    /// <summary>
+    /// The time until a declined run is reviewed again, and until an address is followed again after a failure.
+    /// </summary>
     public static readonly TimeSpan Retry = TimeSpan.FromSeconds(10);
 
     /// <summary>The time that a run gets to claim its place before later runs may take it.</summary>
@@ -83,7 +85,8 @@ internal sealed class SiteLifecycle(int runsMax)
                     Acceptance.Declined => SiteStage.Declined,
                     _ => entry.Stage == SiteStage.TakingPart ? SiteStage.TakingPart : SiteStage.Accepted,
                 };
-                Move(now, entry, stage, decided is { Decision: Acceptance.Accepted } or { Cause: DeclineCause.Busy }, decided.Cause);
+                Move(now, entry, stage, decided is { Decision: Acceptance.Accepted } or { Cause: DeclineCause.Busy },
+                    decided.Cause);
                 break;
             case SiteInput.Joined when entry.Stage == SiteStage.Accepted:
                 entry.Stage = SiteStage.TakingPart;
@@ -92,7 +95,8 @@ internal sealed class SiteLifecycle(int runsMax)
                 (entry.Stage, entry.Offer, entry.IsInLine) = (SiteStage.Ended, null, false);
                 break;
             case SiteInput.Left left:
-                _entries[_entries.IndexOf(entry)] = new Entry(entry.Address) { Since = now, Rest = left.HasFailed ? Retry : Rejoin };
+                _entries[_entries.IndexOf(entry)] =
+                    new Entry(entry.Address) { Since = now, Rest = left.HasFailed ? Retry : Rejoin };
                 break;
         }
     }

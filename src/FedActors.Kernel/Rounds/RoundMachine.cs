@@ -557,7 +557,8 @@ public sealed class RoundMachine
             Report(new RunEvent.RoundFailed(Plan.Round, Plan.Attempt, reason)
             {
                 Refusal = Slots.Where(outcome => outcome == SlotOutcome.Declined)
-                    .Select(slot => TaskRefusal.Decode(Slots.DetailOf(slot) ?? "")).FirstOrDefault(refusal => refusal is not null),
+                    .Select(slot => TaskRefusal.Decode(Slots.DetailOf(slot) ?? ""))
+                        .FirstOrDefault(refusal => refusal is not null),
             });
         }
     }

@@ -62,6 +62,8 @@ internal sealed class TrainerException(string message, bool isOver, string? told
     /// </summary>
     public bool NeedsSettings { get; init; }
 
-    /// <summary>Whether a client's adapter reported a missing Python module, which can be installed while the node runs.</summary>
+    /// <summary>
+    /// Whether a client's adapter reported a missing Python module, which can be installed while the node runs.
+    /// </summary>
     public bool LacksModule { get; init; }
 }

@@ -83,7 +83,7 @@ internal sealed class LinkWords(TimeProvider time)
     }
 
     private static string Advice(Refusal refusal) =>
-        refusal.Reason == Reasons.BadTensors ? "This node is skipping the run and will retry every 30 seconds."
+        refusal.Reason == Reasons.BadTensors ? "This node is skipping the run and will retry later."
         : refusal.Retryable ? TryingAgain
         : refusal.Reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid
             ? "If this machine's clock is right and the certificate is within its validity period, correct that seed node's "

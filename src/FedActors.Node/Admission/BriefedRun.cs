@@ -17,6 +17,14 @@ internal static class BriefedRun
     public static string NameOf(RunBrief brief) => DescriptionOf(brief)?.Run ?? FromStepName(brief) ?? brief.Run;
 
     /// <summary>
+    /// Returns the held-out fold (null while scoring) and the tag of a cross-validation step. The protocol sends them only as
+    /// part of the step's name. Returns null if the name does not suit the stage.
+    /// </summary>
+    public static (int? Fold, string Tag)? FoldOf(RunBrief brief) =>
+        ValidationRuns.Of(brief.Run) is var (_, fold, tag) && fold.HasValue == (brief.Stage == RunStage.TrainFold)
+            ? (fold, tag) : null;
+
+    /// <summary>
     /// Derives the run's name from the step's name, because seed nodes of earlier releases send only the step's name.
     /// </summary>
     private static string? FromStepName(RunBrief brief) => brief.Stage switch

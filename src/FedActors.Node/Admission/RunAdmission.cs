@@ -1,76 +1,90 @@
+using FedActors.Actors;
+
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Holds the site's decision on a concurrent run, or on the current run of the run queue. Reviews the run again when necessary,
-/// and logs each change of the decision. Not thread-safe.
+/// Connects one address to the site's life cycle. It performs the reviews that <see cref="SiteLifecycle"/> orders, holds the
+/// reviewed run's data, and logs each change of the decision. Calls that review or end a run must not overlap.
 /// </summary>
-/// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
-internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, TimeProvider time) : IDisposable
+/// <param name="lane">The run's name if it has a named address; empty for the default address.</param>
+internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifecycle, string lane, ILogger log, TimeProvider time)
+    : IDisposable
 {
-    private static readonly TimeSpan ReadAgain = TimeSpan.FromSeconds(10);
-
-    private SiteRun? _present;
-    private long _examinedAt;
+    private volatile SiteRun? _present;
+    private SiteEffect.Review? _ordered;
     private (string Run, Sha256Digest? Digest)? _requested;
     private (SiteDecision Decision, string? Why)? _decided;
+
+    public bool HasReviewed => _requested is not null;
 
     /// <summary>Returns the site's decision on a run. For a new run, this method reads the site's data and can be slow.</summary>
     public SiteRun Consider(string run, RunDescription? description)
     {
-        if (_present is not null && _present.Run != run)
+        if (_present is { } known && known.Run != run)
         {
-            // Release this run's slot in node.runs-max, so that waiting concurrent runs start before the next queued run.
-            site.Limit.Leave(lane);
+            End(outcome: null);
         }
 
-        if (_present is not { } present || present.Run != run || present.DescriptionDigest != description?.Digest()
-            || IsDue(present))
+        Report();
+        lifecycle.Tell(new SiteInput.Offered(lane, run, description?.Digest()));
+        lifecycle.Flush();
+        if (Interlocked.Exchange(ref _ordered, null) is { } review)
         {
             ForgetData();
-            present = new RunReview(site, lane, log).Examine(run, description);
-            (_present, _examinedAt) = (present, time.GetTimestamp());
-            if (present.Approval is null)
+            _present = new RunReview(site, lane, log).Examine(run, description, review.HasPlace);
+            Report();
+            if (_present.Approval is null)
             {
                 site.Approvals.ClearCurrent(lane);
             }
         }
 
-        if (!present.IsAccepted && present.Refusal is not { Cause: DeclineCause.Busy })
-        {
-            site.Limit.Leave(lane);
-        }
-
+        SiteRun present = _present!;
         Record(present);
         return present;
     }
 
-    /// <summary>Releases the data of a finished run and clears its approval request.</summary>
-    public void End()
-    {
-        Dispose();
-        site.Approvals.ClearCurrent(lane);
-    }
+    public void Order(SiteEffect.Review review) => _ordered = review;
 
-    /// <summary>Discards the loaded data, so that the next call of <see cref="Consider"/> reads the site's data again.</summary>
-    public void ForgetData()
+    public void Yield() => _present?.Setback ??= RunRefusal.Busy(site.Options.RunsMax);
+
+    public void Join() => lifecycle.Tell(new SiteInput.Joined(lane));
+
+    /// <summary>Frees the run's place. If the run is offered again, it is reviewed afresh.</summary>
+    public void Release() => lifecycle.Tell(new SiteInput.RunEnded(lane));
+
+    /// <summary>Releases the data of an ended run and clears its approval request.</summary>
+    /// <param name="outcome">Null if the node has not learned how the run ended.</param>
+    public void End(RunOutcome? outcome)
     {
-        _present?.Dispose();
-        _present = null;
+        if (_present is { } ended && outcome is null or RunOutcome.Finished or RunOutcome.Stopped)
+        {
+            site.Ledgers.Strategies(ended.Options).Retire(ended.Run);
+        }
+
+        Dispose();
+        _decided = null;
+        site.Approvals.ClearCurrent(lane);
     }
 
     public void Dispose()
     {
         ForgetData();
-        site.Limit.Leave(lane);
+        Release();
     }
 
-    private bool IsDue(SiteRun present) => present switch
+    private void ForgetData()
     {
-        { Refusal.Cause: DeclineCause.Busy } => site.Limit.TryEnter(lane),
-        { Refusal: not null } => time.GetElapsedTime(_examinedAt) >= ReadAgain,
-        { IsReady: false } => present.Approval!() == Verdict.Approved,
-        _ => present.IsAccepted && !site.Limit.TryEnter(lane),
-    };
+        _present?.Dispose();
+        _present = null;
+    }
+
+    /// <summary>Reports the current decision. Without one, the life cycle orders a review.</summary>
+    private void Report()
+    {
+        SiteDecision? decision = _present?.Decision();
+        lifecycle.Tell(new SiteInput.Decided(lane, decision?.Decision ?? Acceptance.Considering, decision?.Cause));
+    }
 
     private void Record(SiteRun part)
     {
@@ -91,8 +105,10 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
                     .Select(line => $"{line.Heading}: {line.Text}."))));
         }
 
+        // A step logs its own failure, which may repeat at every retry.
         SiteDecision decision = part.Decision();
-        if (_decided == (decision, part.Refusal?.ForSite) || decision.Decision == Acceptance.Considering)
+        if (_decided == (decision, part.Refusal?.ForSite) || decision.Decision == Acceptance.Considering
+            || part.Setback is { Cause: not DeclineCause.Busy })
         {
             return;
         }
@@ -104,7 +120,7 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
             Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} is waiting for approval at this site: `fedactors site "
                 + $"pending --kit {Path.GetFullPath(site.Options.Kit)}` shows the request"),
             _ => (LogLevel.Warning, $"run {part.Run} is declined: "
-                + $"{part.Refusal?.ForSite ?? decision.Flaw!.Replace("there", "here", StringComparison.Ordinal)}"),
+                + $"{part.Refusal?.ForSite ?? decision.Flaw}"),
         };
         string state = SettingType.Kebab(decision.Decision!.Value);
         log.Event(level, "decision", text, ("run", part.Run), ("decision", state), ("digest", digest?.ToString()));

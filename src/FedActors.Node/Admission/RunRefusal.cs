@@ -12,7 +12,13 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
         return new(DeclineCause.Busy, $"it {full}", $"this node {full}");
     }
 
-    /// <summary>Classifies a failure to read the data. A site that withholds its column names never reports a missing one.</summary>
+    /// <summary>A fault of the node. Its text may quote data, so it stays at the site.</summary>
+    public static RunRefusal Fault(string text) =>
+        new(DeclineCause.Unavailable, "its node could not take part in this run; the site's log has the reason", text);
+
+    /// <summary>
+    /// Classifies a failure to read the data. A site that withholds its column names never reports a missing one.
+    /// </summary>
     public static RunRefusal OfData(Exception error, DataSetRules rules)
     {
         bool namesColumns = rules.Metrics.Allows(SiteMetrics.Columns);

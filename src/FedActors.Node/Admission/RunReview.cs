@@ -15,7 +15,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
     private StudyReview? _study;
 
-    public SiteRun Examine(string run, RunDescription? description)
+    public SiteRun Examine(string run, RunDescription? description, bool hasPlace = true)
     {
         string? name = description?.Data.Set;
         if (site.Options.WithDataSet(name) is not { } options)
@@ -45,7 +45,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             return new(run, description, options) { Refusal = new(DeclineCause.Misfit, Needs, Needs) };
         }
 
-        if (!site.Limit.TryEnter(lane))
+        if (!hasPlace)
         {
             return new(run, description, options) { Refusal = RunRefusal.Busy(options.RunsMax) };
         }

@@ -6,8 +6,6 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 {
     public Approvals Approvals { get; } = new(Options.State);
 
-    public RunLimit Limit { get; } = new(Options.RunsMax);
-
     /// <summary>
     /// Stores and logs a result that must not leave the site. A failure to store the result does not affect the run.
     /// </summary>

@@ -24,6 +24,10 @@ internal sealed class SiteLedgers(ILogger log)
     public StudyHistory Studies(NodeOptions options) =>
         Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
 
+    /// <summary>Opens the state that strategies keep between rounds. Each run needs its own instance.</summary>
+    public FileCentreMemory Strategies(NodeOptions options) =>
+        FileCentreMemory.In(options.State, why => log.Event(LogLevel.Warning, "memory", why));
+
     /// <summary>Returns the receipt store, or null if the node keeps no receipts.</summary>
     public SiteReceipts? Receipts(NodeOptions options) => options.ReceiptsMax == 0 ? null
         : Open(options, () => new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax));

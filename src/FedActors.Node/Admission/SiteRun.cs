@@ -47,7 +47,10 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>
     /// The reason why the site does not take part; null if the run is accepted or is only awaiting manual approval.
     /// </summary>
-    public RunRefusal? Refusal { get; init; }
+    public RunRefusal? Refusal { get => Setback ?? field; init; }
+
+    /// <summary>The reason why the site has left the run after accepting it. Any thread may set it.</summary>
+    public RunRefusal? Setback { get; set; }
 
     /// <summary>Returns the approver's current decision; null if the site does not require manual approval.</summary>
     public Func<Verdict?>? Approval { get; init; }

@@ -65,19 +65,19 @@ internal sealed class EveryRunGate(
             return;
         }
 
-        for (bool isAccepted = false; !isAccepted; await Task.Delay(AskAgain, cancellation))
+        for (; ; await Task.Delay(AskAgain, cancellation))
         {
             part = _examined = admission.Consider(part.Run, description);
             SiteDecision decision = part.Decision();
-            isAccepted = decision.Decision == Acceptance.Accepted;
             RunBrief? brief = await exit.TellAsync(decision, part, cancellation);
             if (brief is { Stage: RunStage.Ended })
             {
-                admission.End();
+                admission.End(brief.Outcome);
                 ended(brief);
             }
 
-            if (brief is null or { Stage: RunStage.Ended } || brief.Description?.Digest() != part.DescriptionDigest)
+            if (brief is null or { Stage: RunStage.Ended } || brief.Description?.Digest() != part.DescriptionDigest
+                || decision.Decision == Acceptance.Accepted)
             {
                 return;
             }

@@ -102,7 +102,7 @@ internal sealed class ExitSession(
     }
 
     /// <summary>Returns the session's run if the site still accepts it. Otherwise ends the session and returns null.</summary>
-    private SiteRun? Admitted()
+    public SiteRun? Admitted()
     {
         if (gate.Part is { IsAccepted: true } part)
         {
@@ -111,8 +111,8 @@ internal sealed class ExitSession(
 
         if (link.Interrupt())
         {
-            exit.Record(exit.Release(gate.Part!, "message", "notified the seed node that the site is leaving, because the "
-                + "approval was withdrawn"));
+            exit.Record(exit.Release(gate.Part!, "message", "notified the seed node that the site is leaving, because "
+                + (gate.Part!.Setback?.ForOperator ?? "the approval was withdrawn")));
             Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("this site has withdrawn from the run")));
         }
 

@@ -83,8 +83,7 @@ internal sealed class SiteExit(
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
     {
-        bool hasOwnData = part.HasOwnData || (IsConcurrent && part.Data is { IsDescribed: false });
-        if (hasOwnData && part is { IsAccepted: true, Description: not null })
+        if (part is { IsAccepted: true, Description: not null, Data.IsDescribed: false })
         {
             return SendAsync(new SiteDecision { HasOwnData = true }, AgreementJson.Default.SiteDecision, cancellation);
         }

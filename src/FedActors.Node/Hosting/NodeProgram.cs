@@ -28,7 +28,7 @@ internal static class NodeProgram
         """;
 
     // Each run can hold a connection while it long-polls the seed node, and transfers must not queue behind those connections.
-    private const int ConnectionsMax = 4 * ConcurrentLanes.LanesMax;
+    private const int ConnectionsMax = 4 * SiteLifecycle.AddressesMax;
 
     // The shutdown timeout. Leaving the cluster can take up to half of this time.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
@@ -122,12 +122,13 @@ internal static class NodeProgram
         {
             link?.Begin(transport);
             var exit = new SiteExit(transport, options.Seeds, record, log, TimeProvider.System);
-            return new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
+            using var lanes = new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
             {
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
                 Site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null),
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
-            }).Run(prepared);
+            });
+            return lanes.Run(prepared);
         }
         finally
         {

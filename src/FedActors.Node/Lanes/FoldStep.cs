@@ -15,7 +15,7 @@ internal static class FoldStep
         SitePolicy? policy = own.Rules.Policy is { } stated ? stated with { Runs = [brief.Run] } : null;
         own = own with { ExitWhenRunEnds = false, Rules = own.Rules with { Policy = policy } };
         NodeTask task = node.TaskFor(own);
-        (_, int? fold, string tag) = ValidationRuns.Of(brief.Run)!.Value;
+        (int? fold, string tag) = BriefedRun.FoldOf(brief)!.Value;
         TrainedFolds folds =
             task.Table!.FoldsOf(0, description.Validation!, heldOutMin: description.Protection.IsMasked ? 1 : own.Rules.CellMin);
         bool hasSameRows = HasSameRows(own, $"{part.Run} {tag}", part);
@@ -30,8 +30,10 @@ internal static class FoldStep
         {
             Trainer = new ManagedTrainer(task.Table.Spec, folds.Without(heldOut)), ExamplesPerClass = null, DataLines = [],
         };
-        return NodeHost.RunOnce(
-            node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Over = over }).Exit;
+        var run = new HostedRun(brief.Run) { Over = over, IsOfFolds = true };
+        HostExit? exit = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), run).Exit;
+        node.Site.Ledgers.Strategies(own).Retire(brief.Run);
+        return exit;
     }
 
     private static HostExit? Score(
@@ -63,7 +65,7 @@ internal static class FoldStep
         var approved = new QuerySite(isMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(brief.Run)));
         var run = new HostedRun(brief.Run)
         {
-            Sum = release, Over = over, Queries = (approved, new QuietAnswerer(answerer, node.Log)),
+            Sum = release, Over = over, IsOfFolds = true, Queries = (approved, new QuietAnswerer(answerer, node.Log)),
         };
         NodeOptions own = node.Options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
         return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;

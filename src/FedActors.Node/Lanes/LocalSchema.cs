@@ -88,7 +88,7 @@ internal static class LocalSchema
         if (error is not MalformedInputException || error.Data.Contains(typeof(SiteLedgers))
             || (!isOfScript && part.Data is not { IsDescribed: true } && error is not DataRequestException))
         {
-            return new(DeclineCause.Unavailable, "its node could not take part in this run; the site's log has the reason", own);
+            return RunRefusal.Fault(own);
         }
 
         if (isOfScript)

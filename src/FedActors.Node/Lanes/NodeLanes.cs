@@ -1,97 +1,149 @@
+using System.Collections.Concurrent;
+using FedActors.Actors;
+
 namespace FedActors.Node.Lanes;
 
-/// <summary>
-/// Drives a node's participation in the run queue and in all concurrent runs, and decides when the node exits. The run queue is
-/// processed on the caller's thread.
-/// </summary>
-internal sealed class NodeLanes(NodeContext node)
+/// <summary>Performs the effects of the site's life cycle, with one thread per followed address, until the node exits.</summary>
+internal sealed class NodeLanes(NodeContext node) : IDisposable
 {
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(1);
 
-    /// <param name="prepared">The task for the first queued run, if it could be prepared without knowing the run.</param>
+    private readonly ConcurrentDictionary<string, (RunAdmission Admission, Task Work)> _lanes = [];
+    private readonly CancellationTokenSource _closing = new();
+    private readonly TaskCompletionSource _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private RunMailbox<SiteInput> _site = null!;
+    private RunListWatch _list = null!;
+    private NodeTask? _prepared;
+    private volatile bool _hasRetried;
+
+    /// <param name="prepared">The task for the first run, if it could be prepared without knowing the run.</param>
     public HostExit Run(NodeTask? prepared)
     {
-        Task announced;
-        using (var concurrent = new ConcurrentLanes(node))
+        long began = TimeProvider.System.GetTimestamp();
+        using var work = new WorkPool(1);
+        _prepared = prepared;
+        _site = SiteActor.Start(
+            node.Tree, new SiteLifecycle(node.Options.RunsMax), () =>
+                default(Instant) + TimeProvider.System.GetElapsedTime(began),
+            Perform, new ActorLimits(work, int.MaxValue, error => _fatal.TrySetException(error)));
+        _list = new RunListWatch(node, _site, _closing.Token);
+        _site.Tell(new SiteInput.TimerFired());
+        Task watching = Task.Run(_list.WatchAsync);
+        Task end = Task.WhenAny(node.Process.Requested, _fatal.Task).GetAwaiter().GetResult();
+        if (!end.IsFaulted)
         {
-            announced = node.Process.Requested.ContinueWith(_ => Announce(concurrent), TaskScheduler.Default);
-            concurrent.Begin();
-            (string reason, HostExit exit) = FollowQueue(prepared, concurrent);
-            if (exit == HostExit.Done && !node.Process.IsRequested)
-            {
-                concurrent.WaitForAll();
-            }
-
-            node.Process.Ask(reason, exit);
-            announced.Wait();
+            (string reason, HostExit exit) = node.Process.Wait();
+            LogLevel level = exit == HostExit.Done ? LogLevel.Information : LogLevel.Error;
+            node.Log.Event(level, "stopping", $"stopping: {reason}", ("reason", reason));
         }
 
+        _closing.Cancel();
+        _site.Flush();
+        Task.WaitAll([watching, .. _lanes.Values.Select(lane => lane.Work)]);
+        _site.Stop();
+        end.GetAwaiter().GetResult();
         node.Exit.LeaveCluster(LeaveMax);
         node.Log.Event(LogLevel.Information, "stopped", "stopped");
         return node.Process.Wait().Exit;
     }
 
-    private void Announce(ConcurrentLanes concurrent)
+    public void Dispose()
     {
-        (string reason, HostExit exit) = node.Process.Wait();
-        LogLevel level = exit == HostExit.Done ? LogLevel.Information : LogLevel.Error;
-        node.Log.Event(level, "stopping", $"stopping: {reason}", ("reason", reason));
-        concurrent.Stop();
+        _prepared?.Processes?.Dispose();
+        _closing.Dispose();
     }
 
-    /// <summary>
-    /// Takes part in the queued runs. A failure stops the node if it has no concurrent runs; otherwise the node retries.
-    /// </summary>
-    private (string Reason, HostExit Exit) FollowQueue(NodeTask? prepared, ConcurrentLanes concurrent)
+    private void Perform(SiteEffect effect)
     {
-        for (bool isFirst = true; ; isFirst = false)
+        switch (effect)
         {
-            string reason;
-            try
-            {
-                (reason, HostExit exit) = FollowQueueOnce(isFirst ? prepared : null, hasServed: !isFirst);
-                if (exit == HostExit.Done || !ServesOthers(concurrent))
-                {
-                    return (reason, exit);
-                }
-            }
-            catch (Exception error) when (error is not ProblemException)
-            {
-                if (!ServesOthers(concurrent))
-                {
-                    throw;
-                }
-
-                reason = HostFailure.MessageOf(error);
-            }
-
-            LaneFailure.LogAndRest(node, reason, node.Process.Token);
-            if (node.Process.IsRequested)
-            {
-                return node.Process.Wait();
-            }
+            case SiteEffect.Follow { Address: var address } when !_closing.IsCancellationRequested:
+                NodeContext lane = node.At(address, _site);
+                var work = new Task(() => Follow(lane), TaskCreationOptions.LongRunning);
+                _lanes[address] = (lane.Admission, work);
+                work.Start(TaskScheduler.Default);
+                break;
+            case SiteEffect.Review review: _lanes[review.Address].Admission.Order(review); break;
+            case SiteEffect.Yield yielded: _lanes[yielded.Address].Admission.Yield(); break;
         }
     }
 
-    private (string Reason, HostExit Exit) FollowQueueOnce(NodeTask? prepared, bool hasServed)
+    private void Follow(NodeContext lane)
     {
-        using var stop = new StopRequest();
-        using CancellationTokenRegistration link = node.Process.Token.Register(() => stop.Ask(
-            "the node is stopping", HostExit.Done));
-        using var admission = new RunAdmission(node.Site, node.Lane.Name, node.Log, TimeProvider.System);
-        NodeContext queue = node with { Stop = stop };
-        _ = prepared is null ? new RunFollower(queue, admission, hasServed).Run()
-            : SessionFollower.Run(queue, admission, prepared);
-        return stop.Wait();
+        (string reason, HostExit exit, Exception? error) = TakePart(lane);
+
+        // A refused request at the default address concerns the node or its certificate, not a run.
+        bool exits = (lane.Lane.IsQueue && error is ProblemException)
+            || (lane.EndsNode && (exit == HostExit.Done || !_list.HasFoundRuns()));
+        if (exits && error is not null)
+        {
+            _fatal.TrySetException(error);
+        }
+        else if (exits)
+        {
+            WaitForOthers(exit);
+            node.Process.Ask(reason, exit);
+        }
+        else
+        {
+            Leave(lane, exit == HostExit.Done ? null : reason);
+        }
     }
 
-    private bool ServesOthers(ConcurrentLanes concurrent)
+    private (string Reason, HostExit Exit, Exception? Error) TakePart(NodeContext lane)
     {
-        if (!concurrent.HasFoundRuns)
+        using CancellationTokenRegistration link =
+            _closing.Token.Register(() => lane.Stop.Ask("the node is stopping", HostExit.Done));
+        using RunAdmission admission = lane.Admission;
+        try
         {
-            concurrent.Refresh();
+            bool isNew = !lane.Lane.IsQueue && lane.Lane.CreateDirectory();
+            _ = lane.Lane.IsQueue && Interlocked.Exchange(ref _prepared, null) is { } task ? SessionFollower.Run(lane, task)
+                : new RunFollower(lane, hasServed: _hasRetried).Run();
+            (string reason, HostExit exit) = lane.Stop.Wait();
+            if (!lane.Lane.IsQueue && exit == HostExit.Done && !_closing.IsCancellationRequested)
+            {
+                admission.End(outcome: null);
+                lane.Lane.DeleteDirectory(lane.Log);
+
+                // An address can stay listed for a moment after its run has ended.
+                if (!isNew || admission.HasReviewed)
+                {
+                    lane.Log.Event(LogLevel.Information, "run-ended", reason, ("detail", reason));
+                }
+            }
+
+            return (reason, exit, null);
+        }
+        catch (Exception error)
+        {
+            return (HostFailure.MessageOf(error), HostExit.Failed, error);
+        }
+    }
+
+    private void Leave(NodeContext lane, string? failure)
+    {
+        if (failure is not null)
+        {
+            _hasRetried = true;
+            lane.LogTrouble(failure);
         }
 
-        return concurrent.HasFoundRuns && !node.Process.IsRequested;
+        node.Training.Forget(lane.Lane.Name);
+        _site.Post(() => _lanes.TryRemove(lane.Lane.Name, out _));
+        _site.Tell(new SiteInput.Left(lane.Lane.Name, HasFailed: failure is not null));
+    }
+
+    /// <summary>Blocks until the runs at named addresses have ended, unless the node has failed or is stopping.</summary>
+    private void WaitForOthers(HostExit exit)
+    {
+        while (exit == HostExit.Done && !_closing.IsCancellationRequested
+            && Math.Max(_list.Refresh(), _lanes.Count - 1) is > 0 and var left)
+        {
+            node.Log.Event(
+                LogLevel.Information, "runs-left", $"the node will exit after finishing {Figures.Count(left, "concurrent run")}");
+            Task.WaitAll(
+                [Task.Delay(SiteLifecycle.Rejoin), .. _lanes.Where(lane => lane.Key != "").Select(lane => lane.Value.Work)]);
+        }
     }
 }

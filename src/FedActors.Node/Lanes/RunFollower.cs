@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Node.Lanes;
@@ -8,10 +9,9 @@ namespace FedActors.Node.Lanes;
 /// no steps, in which case columns are matched by position.
 /// </summary>
 internal sealed class RunFollower(
-    NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) evaluated = default)
+    NodeContext node, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) evaluated = default)
 {
-    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10),
-        MisfitPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), MisfitPatience = TimeSpan.FromSeconds(3);
 
     // If reading the data takes longer than this, the site notifies the seed node. Otherwise, a run that has enough other sites
     // would start without this site.
@@ -23,7 +23,6 @@ internal sealed class RunFollower(
     private SiteRun? _described, _withoutSums;
     private Rehearsal? _rehearsal;
     private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
-    private (SiteRun Part, RunRefusal Reason, long At)? _misfit;
     private (SiteRun? Part, SiteScores? Scores) _evaluated = evaluated;
     private int _evaluationReportedIn;
     private string? _bystanderOf;
@@ -48,7 +47,7 @@ internal sealed class RunFollower(
             _log.Event(LogLevel.Warning, "columns",
                 "the seed nodes run an earlier release of FedActors, so this node matches columns by position and scales them "
                 + "using only its own rows");
-            return SessionFollower.Run(node, admission, node.TaskFor(node.Options));
+            return SessionFollower.Run(node, node.TaskFor(node.Options));
         }
         finally
         {
@@ -81,14 +80,9 @@ internal sealed class RunFollower(
         }
 
         SiteRun part = Consider(brief);
-        if (Objection(part) is { } objection)
+        if (part.Decision() is { Decision: not Acceptance.Accepted } objection)
         {
-            // Send the decision only if the run has a description. Seed nodes of earlier releases send none, and would misread
-            // a decision as a table description.
-            (_described, _hasDeclined) = (null, part.Description is not null);
-            RunBrief? next = _hasDeclined ? Await(token => _exit.TellAsync(objection, part, token)) : Next(brief);
-            _stop.Wait(next?.Version == brief.Version ? AskAgain : TimeSpan.Zero);
-            return next;
+            return Object(brief, part, objection);
         }
 
         if (_hasDeclined)
@@ -101,7 +95,7 @@ internal sealed class RunFollower(
         {
             return TakePart(brief, part);
         }
-        catch (MalformedInputException error)
+        catch (Exception error) when (error is not ProblemException { Problem.Status: not (400 or 413) })
         {
             Misfit(brief, part, error);
             return brief;
@@ -111,7 +105,7 @@ internal sealed class RunFollower(
     private SiteRun Consider(RunBrief brief)
     {
         RunDescription? description = BriefedRun.DescriptionOf(brief);
-        Task<SiteRun> reading = Task.Run(() => admission.Consider(BriefedRun.NameOf(brief), description));
+        Task<SiteRun> reading = Task.Run(() => node.Admission.Consider(BriefedRun.NameOf(brief), description));
         for (TimeSpan wait = ReadQuietly;
             description is not null && Task.WaitAny([reading, _stop.Requested], wait) < 0;
             wait = AskAgain)
@@ -123,22 +117,26 @@ internal sealed class RunFollower(
         return reading.GetAwaiter().GetResult();
     }
 
-    /// <summary>Returns the reason why the site is not currently taking part in the run, or null if it is taking part.</summary>
-    private SiteDecision? Objection(SiteRun part)
+    /// <summary>Tells the seed node why the site is not taking part, and waits until the decision may have changed.</summary>
+    private RunBrief? Object(RunBrief brief, SiteRun part, SiteDecision objection)
     {
-        if (_misfit is var (failed, reason, at) && failed == part)
+        // Send the decision only if the run has a description. Seed nodes of earlier releases send none, and would misread a
+        // decision as a table description.
+        (_described, _hasDeclined) = (null, part.Description is not null);
+        RunBrief? next = _hasDeclined ? Await(token => _exit.TellAsync(objection, part, token)) : Next(brief);
+        if (next?.Version != brief.Version)
         {
-            if (TimeProvider.System.GetElapsedTime(at) >= TryAgain)
-            {
-                // Read the data again, because the data file may have been corrected.
-                admission.ForgetData();
-            }
-
-            node.Site.Limit.Leave(node.Lane.Name);
-            return new SiteDecision { Decision = Acceptance.Declined, Flaw = reason.ForOperator, Cause = reason.Cause };
+            return next;
         }
 
-        return part.Decision() is { Decision: not Acceptance.Accepted } decision ? decision : null;
+        // A refusal can end the run. The node must see that end, so that it reviews the run afresh if it is resumed.
+        if (objection.Cause is not (null or DeclineCause.Busy))
+        {
+            return Next(brief);
+        }
+
+        _stop.Wait(AskAgain);
+        return next;
     }
 
     private RunBrief? TakePart(RunBrief brief, SiteRun part)
@@ -163,7 +161,7 @@ internal sealed class RunFollower(
 
                 return Now();
             case RunStage.TrainFold or RunStage.ScoreFolds when part.Description?.Validation is not null
-                && ValidationRuns.Of(brief.Run) is not null && brief.Sites?.Contains(node.Kit.Identity.Name) != false:
+                && BriefedRun.FoldOf(brief) is not null && brief.Sites?.Contains(node.Kit.Identity.Name) != false:
                 _end = While(brief, over => FoldStep.Run(node, brief, part, over));
                 return Now();
             case RunStage.Train:
@@ -196,7 +194,8 @@ internal sealed class RunFollower(
                 + "add \"column-sums\" to contribute to the pooled means and standard deviations.");
         }
 
-        _described = part;
+        // If the seed node asks again, it may still hold an objection from this node's previous process.
+        (_hasDeclined, _described) = (_described == part && part.Description is not null, part);
         return Await(token => _exit.DescribeAsync(part, withSums: _withoutSums != part, token));
     }
 
@@ -218,7 +217,7 @@ internal sealed class RunFollower(
                     new HostedRun(brief.Run) { Sum = release }).Exit;
                 break;
             case RunStage.Ended:
-                admission.End();
+                node.Admission.End(brief.Outcome);
                 node.StopIfWanted(brief);
                 break;
         }
@@ -303,31 +302,35 @@ internal sealed class RunFollower(
     }
 
     /// <summary>
-    /// Handles data that are incompatible with a run. The node exits if no run can match its configuration. It waits for the
-    /// next run instead if it has already taken part in a run, or if this run selected the data.
+    /// Declines a run whose step has failed. With <c>node.exit-when-run-ends</c>, the node exits instead if the failure is
+    /// internal or no run can match its configuration.
     /// </summary>
-    private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
+    private void Misfit(RunBrief brief, SiteRun part, Exception error)
     {
+        if (node.EndsNode && error is not MalformedInputException)
+        {
+            ExceptionDispatchInfo.Throw(error);
+        }
+
         FederationOptions own = node.Options.Federation;
         bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
         bool isOfScript = part.HasOwnData || (own.Model.IsOfScript && error.Data.Contains(typeof(TrainerProcesses)));
         RunRefusal reason = LocalSchema.RefusalOf(brief.Schema, part, error);
         bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
             || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.Approval is not null;
-        if (!nextRunMayFit)
+        if (node.EndsNode && !nextRunMayFit)
         {
             using var patience = new CancellationTokenSource(MisfitPatience);
             string fix = part.Data?.Pictures is null ? "the file or data.csv" : "the images or data.pictures";
-            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason.ForOperator}. Correct {fix} at that site, and start the node "
-                + "again" },
-                part, patience.Token);
+            string flaw = $"{reason.ForOperator}. Correct {fix} at that site, and start the node again";
+            Task told = _exit.TellAsync(new SiteDecision { Flaw = flaw, Cause = reason.Cause }, part, patience.Token);
 
             // Ignore a failure to send the report: the error is also in the node's log.
             told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
             throw error;
         }
 
-        _misfit = (part, reason, TimeProvider.System.GetTimestamp());
+        part.Setback = reason;
         _exit.Warn("passed-over", $"run {part.Run} is skipped: {error.Message}");
     }
 

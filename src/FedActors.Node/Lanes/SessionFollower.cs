@@ -6,16 +6,16 @@ namespace FedActors.Node.Lanes;
 internal static class SessionFollower
 {
     /// <param name="first">The task for the first run.</param>
-    public static HostExit Run(NodeContext node, RunAdmission admission, NodeTask first)
+    public static HostExit Run(NodeContext node, NodeTask first)
     {
         // Generated data never change, and a host program's trainer controls when its data are read.
         FederationOptions own = node.Options.Federation;
         bool hasScript = node.Trainer is null && own.Model.IsOfScript;
         bool rereads = node.Trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
-        for (NodeTask task = first; ; task = node.TaskFor(node.Options))
+        for (NodeTask task = first; ;)
         {
             var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = hasScript };
-            var gate = new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted, hasScript ? own.Model : null);
+            var gate = new EveryRunGate(node.Admission, node.Exit, rereads, node.StopIfWanted, hasScript ? own.Model : null);
             (HostExit? end, SiteScores? scores) = NodeHost.RunOnce(node, task, gate, run);
             if (end is { } exit)
             {
@@ -28,7 +28,17 @@ internal static class SessionFollower
             {
                 // From now on the script is started only after the site has accepted a run.
                 bool hasServed = run.HasServed || gate.Part is not null;
-                return new RunFollower(node, admission, hasServed, (gate.Part, scores)).Run();
+                return new RunFollower(node, hasServed, (gate.Part, scores)).Run();
+            }
+
+            try
+            {
+                task = node.TaskFor(node.Options);
+            }
+            catch (MalformedInputException) when (!node.EndsNode)
+            {
+                // RunFollower prepares the task for each run, and declines the run if that fails.
+                return new RunFollower(node).Run();
             }
         }
     }

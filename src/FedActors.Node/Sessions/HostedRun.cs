@@ -35,7 +35,7 @@ internal sealed record HostedRun(string? Name)
     /// Whether this is a cross-validation step. Its models are not evaluated on the test rows, and its updates are not
     /// persisted.
     /// </summary>
-    public bool IsOfFolds => Name is not null && ValidationRuns.Of(Name) is not null;
+    public bool IsOfFolds { get; init; }
 
     /// <summary>Whether this is the training run itself, and not a sum of statistics or a warm-up.</summary>
     public bool Trains => Sum is null && Over is null;

@@ -29,10 +29,32 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     public ClientId Number => Kit.Identity.Client!.Value;
 
-    /// <summary>Stops taking part in runs if the node is configured to exit when a run ends.</summary>
+    /// <summary>The site's decision at this address. Set by <see cref="At"/>.</summary>
+    public RunAdmission Admission { get; private init; } = null!;
+
+    /// <summary>Whether <c>node.exit-when-run-ends</c> lets the end or failure of this lane's run end the node.</summary>
+    public bool EndsNode => Lane.IsQueue && Site.Options.ExitWhenRunEnds;
+
+    /// <summary>Creates the context for following an address.</summary>
+    public NodeContext At(string address, RunMailbox<SiteInput> lifecycle)
+    {
+        ILogger log = address.Length == 0 ? Log : Log.ForRun(address);
+        return this with
+        {
+            Lane = Lane with { Name = address }, Log = log, Stop = new StopRequest(),
+            Exit = address.Length == 0 ? Exit : Exit.ForLane(address, log),
+            Admission = new RunAdmission(Site, lifecycle, address, log, TimeProvider.System),
+        };
+    }
+
+    public void LogTrouble(string reason) => Log.Event(LogLevel.Error, "run-trouble",
+        $"this node has left {(Lane.IsQueue ? "the run queue's current" : "the")} run: {reason.TrimEnd('.')}. The node will try "
+        + $"again in {SiteLifecycle.Retry.TotalSeconds} s; its other runs are not affected", ("reason", reason));
+
+    /// <summary>Stops following the address if it was the ended run's own, or if the node exits when a run ends.</summary>
     public void StopIfWanted(RunBrief ended)
     {
-        if (Options.ExitWhenRunEnds)
+        if (!Lane.IsQueue || (EndsNode && !ended.IsIdle))
         {
             Stop.Ask(ended.Detail ?? "the run has ended", HostExit.Done);
         }

@@ -8,7 +8,7 @@ namespace FedActors.Node.Sessions;
 internal sealed class NodeHost : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
-    private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1), CheckAgain = TimeSpan.FromMilliseconds(250);
 
     private readonly NodeContext _node;
     private readonly RunGate _gate;
@@ -41,7 +41,8 @@ internal sealed class NodeHost : IAsyncDisposable
         var link = new NodeLinkOptions
         {
             Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name,
-            HasServed = run.HasServed, Shape = task?.Shape, Rest = task?.Rest?.FrozenDigest, Fit = _fit, Design = task?.Design,
+            HasServed = run.HasServed || !node.EndsNode,
+            Shape = task?.Shape, Rest = task?.Rest?.FrozenDigest, Fit = _fit, Design = task?.Design,
             Downloads = node.Lane.PathOf("downloads", node.Options),
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
@@ -66,9 +67,19 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         NodeHost host = Start(node, task, gate, run);
         Task ended = host._stepEnded.Task;
-        bool stops = Task.WaitAny(node.Stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended) == 0;
+        Task[] ends = [node.Stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended];
+        int first;
+        while ((first = Task.WaitAny(ends, CheckAgain)) < 0)
+        {
+            // An approval can be withdrawn while no message passes. The gate of a host without a run name reports that itself.
+            if (gate.Part is not null && host._link.Admitted() is null && run.Name is not null)
+            {
+                break;
+            }
+        }
+
         host.Leave();
-        if (stops)
+        if (first == 0)
         {
             return (node.Stop.Wait().Exit, null);
         }
@@ -160,15 +171,16 @@ internal sealed class NodeHost : IAsyncDisposable
     private void OnLink(LinkEvent happened)
     {
         _lines.Log(happened);
-        if (_run.Trains && happened is LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded or Reasons.BadTensors })
+        if (_run.Over is null && happened is LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded })
         {
-            _node.Site.Limit.Leave(_node.Lane.Name);
+            _node.Admission.Release();
         }
 
         bool exits = _node.Options.ExitWhenRunEnds, isOfOneRun = _run.Name is not null;
         switch (happened)
         {
             case LinkEvent.Connected { Terms.RunId: var step }:
+                _node.Admission.Join();
                 _training?.Enter(step);
                 _client.Rename(_gate.Part?.Run ?? step);
                 break;
@@ -184,6 +196,10 @@ internal sealed class NodeHost : IAsyncDisposable
                 // The seed node has restarted and no longer has this site's table description.
                 _stepEnded.TrySetResult();
                 break;
+            case LinkEvent.Refused { Refusal: { Reason: Reasons.BadTensors } misfit }:
+                Decline(new RunRefusal(DeclineCause.Misfit, "its model does not fit the run; the site's log has the reason",
+                    $"refused ({misfit.Reason}): {misfit.Detail}"));
+                break;
             case LinkEvent.GaveUp { Refusal: { Reason: Reasons.RunEnded or Reasons.UnknownRun } over }:
                 _ = EndRunAsync(over.Detail, exits || !isOfOneRun);
                 break;
@@ -194,6 +210,14 @@ internal sealed class NodeHost : IAsyncDisposable
                 stop.Ask($"refused ({refusal.Reason}): {refusal.Detail}", HostExit.Refused);
                 break;
         }
+    }
+
+    /// <summary>Ends the step. The site declines the run until its life cycle orders another review.</summary>
+    private void Decline(RunRefusal refusal)
+    {
+        _gate.Part?.Setback = refusal;
+        _node.LogTrouble(refusal.ForSite);
+        _stepEnded.TrySetResult();
     }
 
     private Task EndReviewAsync() => _review?.EndAsync() ?? Task.CompletedTask;
@@ -243,8 +267,14 @@ internal sealed class NodeHost : IAsyncDisposable
     private void OnBroken(Exception cause)
     {
         _node.Log.Event(LogLevel.Error, "broken", $"the node has failed: {cause.Message}");
-        _node.Stop.Ask(cause.Message, HostExit.Failed);
         _hasLeft.Set();
+        if (_node.EndsNode || _gate.Part is null)
+        {
+            _node.Stop.Ask(cause.Message, HostExit.Failed);
+            return;
+        }
+
+        Decline(RunRefusal.Fault(cause.Message));
     }
 
     private FinishedUpdate? LoadFinished()

@@ -1,15 +1,13 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// Either the run queue or one concurrent run; a node takes part in each independently. A concurrent run keeps its finished
-/// update, strategy state and downloads in a separate directory. The run queue keeps these files in the node's state directory.
+/// An address at which a node follows runs: the default address of the run queue, or one run's named address. The latter keeps
+/// its finished update and downloads in a separate directory. Files that outlast a run do not depend on the address.
 /// </summary>
 /// <param name="Name">The name of the concurrent run; empty for the run queue.</param>
 /// <param name="NodeState">The node's state directory.</param>
 internal sealed record NodeLane(string Name, string NodeState)
 {
-    public const string Memory = "memory";
-
     private const string Runs = "runs", NameFile = "name";
     private const int ReadableMax = 40, DigestDigits = 16;
 
@@ -21,38 +19,46 @@ internal sealed record NodeLane(string Name, string NodeState)
         $"{string.Concat(Name.Take(ReadableMax).Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '-'))}-"
         + Sha256Digest.Of(Encoding.UTF8.GetBytes(Name)).ToString()[..DigestDigits]);
 
-    /// <summary>Returns the concurrent runs that an earlier process joined but did not finish.</summary>
-    public static IReadOnlyList<NodeLane> Unfinished(string nodeState) =>
-        Path.Combine(nodeState, Runs) is var runs && Directory.Exists(runs)
-        ? [.. Directory.GetDirectories(runs).Select(root => Path.Combine(root, NameFile)).Where(File.Exists)
-            .Select(file => new NodeLane(File.ReadAllText(file), nodeState)).Where(lane => !lane.IsQueue)]
-        : [];
+    /// <summary>Returns the named addresses that an earlier process followed but did not finish.</summary>
+    public static IReadOnlyList<string> Recover(string nodeState, ILogger log)
+    {
+        string[] names = [];
+        Tidy(log, () =>
+        {
+            string[] roots =
+                Path.Combine(nodeState, Runs) is var runs && Directory.Exists(runs) ? Directory.GetDirectories(runs) : [];
+            Array.ForEach(roots, root => FileCentreMemory.Adopt(root, nodeState));
+            names = [.. roots.Select(root => Path.Combine(root, NameFile)).Where(File.Exists).Select(File.ReadAllText)];
+        });
+        return names;
+    }
 
     /// <summary>Returns the path of the working files of the given kind, for the run queue or for this concurrent run.</summary>
     /// <param name="options">The node's options for the run's data set, or for a step that sums statistics.</param>
     public string PathOf(string kind, NodeOptions options) => IsQueue ? Path.Combine(options.State, kind)
         : Path.GetFullPath(Path.Combine(Root, kind, Path.GetRelativePath(NodeState, options.State)));
 
-    public void CreateDirectory()
+    /// <returns>Whether the directory is new.</returns>
+    public bool CreateDirectory()
     {
+        bool isNew = !Directory.Exists(Root);
         Directory.CreateDirectory(Root);
         File.WriteAllText(Path.Combine(Root, NameFile), Name);
+        return isNew;
     }
 
-    /// <param name="keepsMemory">Whether to keep the strategy's state, so that the run can be resumed.</param>
-    public void DeleteDirectory(bool keepsMemory)
+    public void DeleteDirectory(ILogger log) => Tidy(log, () => Directory.Delete(Root, recursive: true));
+
+    private static void Tidy(ILogger log, Action tidy)
     {
-        if (!keepsMemory || !Directory.Exists(Path.Combine(Root, Memory)))
+        try
         {
-            Directory.Delete(Root, recursive: true);
-            return;
+            tidy();
         }
-
-        foreach (string directory in Directory.GetDirectories(Root).Where(directory => Path.GetFileName(directory) != Memory))
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Directory.Delete(directory, recursive: true);
+            log.Event(
+                LogLevel.Warning, "not-tidied", $"files of ended runs could not be removed from node.state: {error.Message}");
         }
-
-        File.Delete(Path.Combine(Root, NameFile));
     }
 }

@@ -28,7 +28,7 @@ internal sealed class RunTraining : IDisposable
         }
 
         Trainer = new TimedTrainer(Charged(node, task), log, TimeProvider.System, options.Rules.Metrics);
-        _memory = new FileCentreMemory(lane.PathOf(NodeLane.Memory, options), why => log.Event(LogLevel.Warning, "memory", why));
+        _memory = node.Site.Ledgers.Strategies(options);
         var site = new LocalCentre(needsSlot ? new QueuedTrainer(Trainer, node.Training, lane.Name, log) : Trainer)
         {
             ClipNorm = task.ClipNorm,

@@ -20,6 +20,10 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasTooClose { get; init; }
 
+    /// <summary>Whether the two records differ at most in the run's name.</summary>
+    public bool Repeats(AnsweredStudy other) => Rows == other.Rows && Columns.SequenceEqual(other.Columns)
+        && Sites.SequenceEqual(other.Sites) && this == other with { Run = Run, Columns = Columns, Sites = Sites };
+
     public bool SharesColumn(AnsweredStudy other) => Columns.Intersect(other.Columns).Any();
 
     /// <summary>

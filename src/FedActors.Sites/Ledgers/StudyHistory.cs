@@ -10,17 +10,26 @@ namespace FedActors.Sites.Ledgers;
 /// those sets differ only slightly at this site. That is unnecessary if the seed node sees only sums over all sites and those
 /// sums differ by enough rows, so such studies are compared by their total row counts instead.
 /// </remarks>
-internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
+/// <param name="repeatsMax">
+/// The number of runs for which the same record is kept in memory. Two suffice, because each check asks for any match or for the
+/// latest one, and skips at most one run. The file keeps every record.
+/// </param>
+internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, int repeatsMax = 2)
 {
     // Secure aggregation guarantees that every disclosed sum covers at least three sites.
     private const int HiddenSitesMin = 3;
 
     private readonly Lock _gate = new();
     private readonly string _path = Path.Combine(state, "answered-studies.jsonl");
+    private readonly Dictionary<string, string> _rowsByRun = [];
+
+    /// <summary>The number of records that each check reads.</summary>
+    public int Count => _gate.Read(() => All.Count);
 
     // A line truncated by a crash can be skipped, because nothing is disclosed until the line is fully written.
     private List<AnsweredStudy> All =>
-        field ??= [.. JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()];
+        field ??= JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()
+            .Aggregate(new List<AnsweredStudy>(), Remember);
 
     /// <summary>Reserves the complete rows that a study may use, or returns null if its filter must be refused.</summary>
     public RowHistory.RowClaim? Claim(AnsweredStudy study, ulong[] complete, string? filter)
@@ -59,7 +68,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
     /// <summary>
     /// Returns the digest of the rows that a run last used, or null if the site has answered no query of that run.
     /// </summary>
-    public string? RowsOf(string run) => _gate.Read(() => All.LastOrDefault(earlier => earlier.Run == run)?.Rows);
+    public string? RowsOf(string run) => _gate.Read(() => All.Count == 0 ? null : _rowsByRun.GetValueOrDefault(run));
 
     /// <summary>Durably records that the study's row counts are about to be disclosed.</summary>
     public void Begin(AnsweredStudy study)
@@ -131,6 +140,19 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         using FileStream file = JsonLines.OpenForAppend(_path);
         file.Write([.. JsonSerializer.SerializeToUtf8Bytes(study, RowHistoryJson.Default.AnsweredStudy), (byte)'\n']);
         file.Flush(flushToDisk: true);
+        Remember(all, study);
+    }
+
+    private List<AnsweredStudy> Remember(List<AnsweredStudy> all, AnsweredStudy study)
+    {
+        List<AnsweredStudy> repeats = all.FindAll(study.Repeats);
+        if (repeats.Count >= repeatsMax)
+        {
+            all.Remove(repeats.Find(repeat => repeat.Run == study.Run) ?? repeats[0]);
+        }
+
         all.Add(study);
+        _rowsByRun[study.Run] = study.Rows;
+        return all;
     }
 }

@@ -11,7 +11,10 @@ internal sealed class Approvals(string state)
     private readonly Lock _gate = new();
     private readonly string _directory = Path.Combine(state, "approvals");
     private readonly FileInfo _decisions = new(Path.Combine(state, "approvals", "decisions.jsonl"));
-    private (long Length, IReadOnlyList<Approval> All) _read = (0, []);
+    private readonly Dictionary<string, Approval> _latest = [];
+
+    // The length of the file when it was last read, and the end of its last complete line.
+    private (long Length, long Complete) _read;
 
     private string ConcurrentPath => Path.Combine(_directory, "concurrent");
 
@@ -43,25 +46,28 @@ internal sealed class Approvals(string state)
     /// <summary>Returns the latest decision on a request, or null if there is none.</summary>
     public Approval? DecisionOn(Sha256Digest request)
     {
-        string digest = request.ToString();
-        return Decisions().LastOrDefault(decision => decision.Request == digest);
-    }
-
-    /// <summary>All decisions, oldest first. The file is read again only if it has grown.</summary>
-    public IReadOnlyList<Approval> Decisions()
-    {
         lock (_gate)
         {
             _decisions.Refresh();
             long length = _decisions.Exists ? _decisions.Length : 0;
-            if (length != _read.Length)
+            if (length < _read.Length)
             {
-                _read = (length, [.. JsonLines.Read(_decisions.FullName, SiteJson.Default.Approval).OfType<Approval>()]);
+                _latest.Clear();
+                _read = default;
             }
 
-            return _read.All;
+            if (length > _read.Length)
+            {
+                ReadUpTo(length);
+            }
+
+            return _latest.GetValueOrDefault(request.ToString());
         }
     }
+
+    /// <summary>All decisions, oldest first.</summary>
+    public IReadOnlyList<Approval> Decisions() =>
+        [.. JsonLines.Read(_decisions.FullName, SiteJson.Default.Approval).OfType<Approval>()];
 
     /// <summary>
     /// Durably records a decision. It supersedes earlier decisions on the same request, which remain in the file.
@@ -84,6 +90,24 @@ internal sealed class Approvals(string state)
         file.Write(LineOf(decision));
         file.Flush(flushToDisk: true);
         return decision;
+    }
+
+    /// <summary>Reads only the new decisions, so that a decision costs the same however many came before.</summary>
+    private void ReadUpTo(long length)
+    {
+        using var file = new FileStream(_decisions.FullName, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        byte[] added = new byte[length - _read.Complete];
+        file.Position = _read.Complete;
+        file.ReadExactly(added);
+        foreach (string line in Encoding.UTF8.GetString(added).Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (JsonLines.Parse(line, SiteJson.Default.Approval) is { Request: not null } decision)
+            {
+                _latest[decision.Request] = decision;
+            }
+        }
+
+        _read = (length, _read.Complete + Array.LastIndexOf(added, (byte)'\n') + 1);
     }
 
     private string CurrentPath(string lane) => lane.Length == 0 ? Path.Combine(_directory, "current.json")

@@ -65,7 +65,7 @@ internal static class JsonLines
         }
     }
 
-    private static T? Parse<T>(string line, JsonTypeInfo<T> type)
+    public static T? Parse<T>(string line, JsonTypeInfo<T> type)
         where T : class
     {
         try

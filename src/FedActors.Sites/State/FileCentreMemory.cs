@@ -6,7 +6,10 @@ namespace FedActors.Sites.State;
 /// </summary>
 internal sealed class FileCentreMemory : ICentreMemory
 {
-    private const string Holds = ".safetensors", Provisional = ".provisional";
+    /// <summary>The number of retired runs whose state is kept, because a raised limit can reopen a finished run.</summary>
+    public const int RetiredMax = 64;
+
+    private const string Holds = ".safetensors", Provisional = ".provisional", Retired = ".retired", Folder = "memory";
 
     private readonly string _directory;
     private readonly Action<string> _report;
@@ -16,6 +19,49 @@ internal sealed class FileCentreMemory : ICentreMemory
     /// <param name="directory">A dedicated directory, created on first write.</param>
     public FileCentreMemory(string directory, Action<string> report) => (_directory, _place, _report) = (directory, directory, report);
 
+    /// <summary>Opens the strategy state in a data set's state directory.</summary>
+    public static FileCentreMemory In(string state, Action<string> report) => new(Path.Combine(state, Folder), report);
+
+    /// <summary>
+    /// Moves the state that an earlier release kept in a concurrent run's directory to its data set's directory.
+    /// </summary>
+    public static void Adopt(string runDirectory, string nodeState)
+    {
+        string old = Path.Combine(runDirectory, Folder);
+        foreach (FileInfo file in Directory.Exists(old) ? new DirectoryInfo(old).GetFiles("*", SearchOption.AllDirectories) : [])
+        {
+            string dataSet = Path.GetRelativePath(old, file.Directory!.Parent!.FullName);
+            DirectoryInfo place = Directory.CreateDirectory(Path.Combine(nodeState, dataSet, Folder, file.Directory.Name));
+            file.MoveTo(Path.Combine(place.FullName, file.Name), overwrite: true);
+        }
+    }
+
+    /// <summary>
+    /// Allows an ended run's state to be deleted, and deletes the oldest such state. <see cref="Enter"/> undoes it.
+    /// </summary>
+    public void Retire(string run)
+    {
+        if (!Directory.Exists(PlaceOf(run)))
+        {
+            return;
+        }
+
+        try
+        {
+            File.WriteAllText(PlaceOf(run) + Retired, run);
+            foreach (string mark in Directory.GetFiles(_directory, $"*{Retired}").OrderBy(File.GetLastWriteTimeUtc)
+                .SkipLast(RetiredMax))
+            {
+                File.Delete(mark);
+                Directory.Delete(mark[..^Retired.Length], recursive: true);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            _report($"the saved state of ended runs could not be removed: {error.Message}");
+        }
+    }
+
     /// <summary>
     /// Switches to the given run's subdirectory. Runs need separate directories because their round numbers overlap.
     /// </summary>
@@ -23,7 +69,11 @@ internal sealed class FileCentreMemory : ICentreMemory
     {
         lock (_lock)
         {
-            _place = Path.Combine(_directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(run))}");
+            _place = PlaceOf(run);
+            if (File.Exists(_place + Retired))
+            {
+                DurableFile.Discard(_place + Retired);
+            }
         }
     }
 
@@ -80,6 +130,8 @@ internal sealed class FileCentreMemory : ICentreMemory
             }
         }
     }
+
+    private string PlaceOf(string run) => Path.Combine(_directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(run))}");
 
     private IEnumerable<(int Round, string Path)> Kept(string name)
     {

@@ -1,6 +1,8 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>Translates the refusals of nodes that send no <see cref="SiteDecision.Cause"/>. Their texts are released and fixed.</summary>
+/// <summary>
+/// Translates the refusals of nodes that send no <see cref="SiteDecision.Cause"/>. Their texts are released and fixed.
+/// </summary>
 internal static class LegacyDecisions
 {
     private static readonly (DeclineCause Cause, string[] Phrases)[] Known =
@@ -13,7 +15,8 @@ internal static class LegacyDecisions
         (DeclineCause.NoColumn, ["the site offers no such column", "its file has no column", "the column to predict. Set"]),
         (DeclineCause.Misfit,
         [
-            "not fit the run", "its own table", "has not installed the analysis method", "rejects the settings", "the run predicts ",
+            "not fit the run", "its own table", "has not installed the analysis method", "rejects the settings",
+                "the run predicts ",
             "data.ignored names", "data.where", "looks like an identifier", "has a value that",
         ]),
     ];

@@ -1,0 +1,70 @@
+using FedActors.Core.Lifecycle;
+
+namespace FedActors.Actors.Tests;
+
+/// <summary>Tests the life cycles that <c>/user/aggregator</c> and <c>/user/client</c> host.</summary>
+public sealed class LifecycleActorTests : FederationKit
+{
+    private readonly long _began = TimeProvider.System.GetTimestamp();
+
+    private ActorLimits Limits => new(new WorkPool(1), 100, error => TestActor.Tell(error));
+
+    [Fact]
+    public void The_parent_of_the_aggregators_runs_the_scheduler()
+    {
+        TestSeed seed = LeadingSeed();
+        Run(seed, "heart", sites: 1);
+        ActorPath parent = ActorAt(seed, "/user/aggregator/heart").Path.Parent;
+
+        RunMailbox<LifecycleInput> scheduler = SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Now, Report, Limits);
+        scheduler.Tell(Submission());
+
+        Assert.Equal("lungs", Next<LifecycleEffect.Open>().Record.Name);
+        Assert.Equal(parent, LastSender.Path);
+        scheduler.Stop();
+    }
+
+    [Fact]
+    public void A_failed_scheduler_is_reported_and_does_not_stop_an_aggregator()
+    {
+        TestSeed seed = LeadingSeed();
+        TestClient anna = Run(seed, "heart", sites: 1).Join(Node("anna"));
+        IActorRef aggregator = ActorAt(seed, "/user/aggregator/heart");
+
+        SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Now, _ => throw new IOException(), Limits).Tell(Submission());
+
+        ExpectMsg<IOException>();
+        Assert.Empty(seed.Member.Tree.Aggregators.Lifecycles);
+        anna.Train(update: 1);
+        Assert.Equal((2, 1f), anna.ExpectTask().Task);
+        Assert.Equal(aggregator, ActorAt(seed, "/user/aggregator/heart"));
+    }
+
+    [Fact]
+    public void A_sites_life_cycle_and_its_timer_outlive_the_actor()
+    {
+        RunMailbox<SiteInput> site = SiteActor.Start(new ActorTree().HostIn(Sys), new SiteLifecycle(2), Now, Report, Limits);
+        Sys.ActorSelection("/user/client").Tell(new Identify(0), TestActor);
+        IActorRef host = Watch(ExpectMsg<ActorIdentity>().Subject);
+
+        // Other cluster members can reach the path, so inputs that are sent to it are ignored.
+        host.Tell(new SiteInput.Listed(["stray"], []));
+        site.Tell(new SiteInput.Listed(["heart"], []));
+        ExpectMsg(new SiteEffect.Follow(""));
+        ExpectMsg(new SiteEffect.Follow("heart"));
+        Assert.Equal(host, LastSender);
+
+        Sys.Stop(host);
+        ExpectTerminated(host);
+        site.Tell(new SiteInput.Left("heart", HasFailed: false));
+        ExpectMsg(new SiteEffect.Follow("heart"));
+    }
+
+    private static LifecycleInput.Submitted Submission() =>
+        new([new SubmittedRun(1, new RunRecord("lungs", RunKind.Training), new RunPlan([RunStep.Train]))]);
+
+    private Instant Now() => default(Instant) + TimeProvider.System.GetElapsedTime(_began);
+
+    /// <summary>The sender is the actor that performs the effect.</summary>
+    private void Report(object effect) => TestActor.Tell(effect);
+}

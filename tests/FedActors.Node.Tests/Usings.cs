@@ -1,0 +1,11 @@
+global using FedActors.Configuration;
+global using FedActors.Core.Identity;
+global using FedActors.Core.Lifecycle;
+global using FedActors.Core.Rounds;
+global using FedActors.Data.Requests;
+global using FedActors.Node.Admission;
+global using FedActors.Node.Hosting;
+global using FedActors.Sites.Ledgers;
+global using FedActors.Sites.Records;
+global using FedActors.Sites.State;
+global using FedActors.Sites.Terms;
