@@ -24,6 +24,10 @@ internal sealed class SiteLedgers(ILogger log)
     public StudyHistory Studies(NodeOptions options) =>
         Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
 
+    /// <summary>Opens the state that strategies keep between rounds. Each run needs its own instance.</summary>
+    public FileCentreMemory Strategies(NodeOptions options) =>
+        FileCentreMemory.In(options.State, why => log.Event(LogLevel.Warning, "memory", why));
+
     /// <summary>Returns the receipt store, or null if the node keeps no receipts.</summary>
     public SiteReceipts? Receipts(NodeOptions options) => options.ReceiptsMax == 0 ? null
         : Open(options, () => new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax));
@@ -33,7 +37,17 @@ internal sealed class SiteLedgers(ILogger log)
     {
         lock (_opened)
         {
-            return (T)(_opened.GetValueOrDefault((typeof(T), options.State)) ?? (_opened[(typeof(T), options.State)] = open()));
+            try
+            {
+                (Type, string) key = (typeof(T), options.State);
+                return (T)(_opened.GetValueOrDefault(key) ?? (_opened[key] = open()));
+            }
+            catch (MalformedInputException error)
+            {
+                // A damaged ledger is the site's fault, and must not be reported as a misfit of the run.
+                error.Data[typeof(SiteLedgers)] = true;
+                throw;
+            }
         }
     }
 

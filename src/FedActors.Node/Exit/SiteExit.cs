@@ -63,7 +63,10 @@ internal sealed class SiteExit(
     /// <summary>Sends the site's decision on a run that it has not joined yet, and returns the run's next step.</summary>
     public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
     {
-        var told = new SiteDecision { Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw };
+        var told = new SiteDecision
+        {
+            Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw, Cause = decision.Cause,
+        };
         if (part is not null && told.Flaw is not null && _told != (part.Run, told))
         {
             _told = (part.Run, told);
@@ -80,8 +83,7 @@ internal sealed class SiteExit(
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
     {
-        bool hasOwnData = part.HasOwnData || (IsConcurrent && part.Data is { IsDescribed: false });
-        if (hasOwnData && part is { IsAccepted: true, Description: not null })
+        if (part is { IsAccepted: true, Description: not null, Data.IsDescribed: false })
         {
             return SendAsync(new SiteDecision { HasOwnData = true }, AgreementJson.Default.SiteDecision, cancellation);
         }
