@@ -99,11 +99,15 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     public BoostOutcome Outcome(BoostState state)
     {
         (TrainingState training, SeedBooster booster) = (state.Training!, BoosterOf(state));
-        int kept = training.BestValue is null ? training.Iteration : training.BestIteration;
+        double[][] history = booster.History(training);
+
+        // If there are test rows, an iteration is complete once they have been scored, one round after its last split.
+        int trained = history.Length == 0 ? training.Iteration : history.Length - 1;
+        int kept = training.BestValue is null ? trained : training.BestIteration;
         Tree[] trees = [.. booster.Ensemble(training, kept).Select((tree, index) =>
             Earlier is { } earlier && index >= earlier.Trees.Count ? EarlierModel.Extend(tree, earlier, problem) : tree)];
         var model = new TreeModel(problem.Objective, problem.Label, Earlier?.Features ?? problem.Features, booster.Setup.BaseMargins, trees);
-        return new BoostOutcome(model, state.Labels!, training.Iteration, kept, _metrics.Names, booster.History(training));
+        return new BoostOutcome(model, state.Labels!, trained, kept, _metrics.Names, history);
     }
 
     /// <summary>Returns the test metrics of the most recent iteration that was evaluated.</summary>

@@ -38,6 +38,8 @@ public abstract class Computation
 
     internal abstract AnalysisResult Finish(JsonElement state);
 
+    internal abstract AnalysisResult? FinishEarly(JsonElement state);
+
     internal abstract string? Progress(JsonElement state);
 
     private sealed class Typed<TState, TQuery>(IComputation<TState, TQuery> inner, JsonSerializerOptions json) : Computation
@@ -56,6 +58,9 @@ public abstract class Computation
             Write(inner.Update(Read<TState>(state), total));
 
         internal override AnalysisResult Finish(JsonElement state) => inner.Finish(Read<TState>(state));
+
+        internal override AnalysisResult? FinishEarly(JsonElement state) =>
+            (inner as IFinishesEarly<TState>)?.FinishEarly(Read<TState>(state));
 
         internal override string? Progress(JsonElement state) => (inner as IReportsProgress<TState>)?.Progress(Read<TState>(state));
 

@@ -37,3 +37,10 @@ internal interface IReportsProgress<in TState>
     /// <summary>Returns a phrase such as "tree 12 of 100", or null if there is none.</summary>
     string? Progress(TState state);
 }
+
+/// <summary>A computation that has a usable result before its last round.</summary>
+internal interface IFinishesEarly<in TState>
+{
+    /// <summary>Returns the partial result, or null if there is none yet. It must disclose no more than the final one.</summary>
+    AnalysisResult? FinishEarly(TState state);
+}

@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Primitive;
 /// </summary>
 /// <param name="combine">Combines the results of the computations into one.</param>
 internal sealed class Lockstep(IReadOnlyList<Computation> parts, Func<AnalysisResult[], AnalysisResult> combine)
-    : IComputation<JsonElement[], JsonElement?[]>, IReportsProgress<JsonElement[]>
+    : IComputation<JsonElement[], JsonElement?[]>, IReportsProgress<JsonElement[]>, IFinishesEarly<JsonElement[]>
 {
     public JsonElement[] Start() => [.. parts.Select(part => part.Start())];
 
@@ -30,6 +30,8 @@ internal sealed class Lockstep(IReadOnlyList<Computation> parts, Func<AnalysisRe
         [.. parts.Select((part, at) => part.Ask(state[at]) is null ? state[at] : part.Update(state[at], total.Part($"{at}")))];
 
     public AnalysisResult Finish(JsonElement[] state) => combine(Results(state));
+
+    public AnalysisResult? FinishEarly(JsonElement[] state) => parts[0].FinishEarly(state[0]);
 
     public string? Progress(JsonElement[] state) => parts[0].Progress(state[0]);
 

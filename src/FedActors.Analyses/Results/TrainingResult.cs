@@ -19,6 +19,15 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
     /// test rows.
     /// </summary>
     public IReadOnlyDictionary<string, double[]>? Curves { get; init; }
+
+    /// <summary>How far the run got, or null if it finished.</summary>
+    public PartialTrees? Partial { get; init; }
+}
+
+/// <summary>The completed and the planned iterations of a run that ended without a final result.</summary>
+internal sealed record PartialTrees(int Trees, int TreesMax)
+{
+    public string Notice() => $"This model is partial: its run ended after {Trees} of {TreesMax} trees.";
 }
 
 /// <param name="Share">The feature's fraction of the total gain of all features.</param>

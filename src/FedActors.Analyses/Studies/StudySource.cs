@@ -70,10 +70,26 @@ internal sealed class StudySource : IQuerySource
     public byte[] Finish(ReadOnlyMemory<byte> state)
     {
         StudyState last = Read(state);
+        return ResultOf(last, Each(i => _computations[i].Finish(last.Analyses[i])));
+    }
+
+    /// <summary>Returns the partial result that a checkpoint holds, or null if an analysis has none.</summary>
+    public byte[]? FinishEarly(byte[] checkpoint)
+    {
+        StudyState last = Read(Restore(checkpoint).State);
+        AnalysisResult[] results = last.Participants is null ? []
+            : [.. Each(i => _computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
+        return results.Length == _computations.Length ? ResultOf(last, results) : null;
+    }
+
+    /// <summary>Returns the pages of a checkpoint, which include the study's binary inputs.</summary>
+    public static byte[][] PagesOf(byte[] checkpoint) => Read(checkpoint).Pages ?? [];
+
+    private byte[] ResultOf(StudyState last, AnalysisResult[] unnamed)
+    {
         AnalysisResult[] results = Each(i =>
         {
-            AnalysisResult result =
-                _computations[i].Finish(last.Analyses[i]) with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
+            AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
             return IsWritable(result) ? result
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });

@@ -13,7 +13,10 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <summary>The metadata key that identifies a file as boosted trees. The entry's value is the format version.</summary>
     public const string Note = "fedactors.trees";
 
-    private const string Version = "1";
+    private const string Version = "1", PartialNote = "fedactors.partial";
+
+    /// <summary>How far the model's run got, or null if it finished.</summary>
+    public PartialTrees? Partial { get; init; }
 
     public Schema Schema => new()
     {
@@ -33,7 +36,11 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <summary>Returns the ensemble from a run's result, or null if the run did not train trees.</summary>
     public static TreeModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null) =>
         result.Analyses.FirstOrDefault(analysis => analysis.Kind == StudyPlan.TreesKind)?.Model is { } json
-            ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? []) : null;
+            ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? [])
+            {
+                Partial = result.Partial,
+            }
+            : null;
 
     /// <summary>Reads the ensemble from a file, or returns null if the file holds another kind of model.</summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
@@ -65,7 +72,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
             var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null);
             return new TreeModelFile(
                 TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]),
-                schema.MissingWords);
+                schema.MissingWords) { Partial = PartialOf(notes.GetValueOrDefault(PartialNote)) };
         }
         catch (InvalidDataException error)
         {
@@ -73,8 +80,21 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         }
     }
 
-    public byte[] ToBytes() =>
-        SafetensorsWriter.ToArray(TreeTensors.Of(Model), new Dictionary<string, string>(Card.ToNotes()) { [Note] = Version });
+    public byte[] ToBytes()
+    {
+        var notes = new Dictionary<string, string>(Card.ToNotes()) { [Note] = Version };
+        if (Partial is not null)
+        {
+            notes[PartialNote] = $"{Partial.Trees}/{Partial.TreesMax}";
+        }
+
+        return SafetensorsWriter.ToArray(TreeTensors.Of(Model), notes);
+    }
+
+    private static PartialTrees? PartialOf(string? note) => note is null ? null
+        : note.Split('/') is [var grown, var planned] && int.TryParse(grown, out int trees) && int.TryParse(planned, out int max)
+            ? new PartialTrees(trees, max)
+        : throw new InvalidDataException($"{PartialNote} is \"{Cells.Shorten(note)}\"; expected two counts, such as 5/100");
 
     private static StudyColumn ColumnOf(SchemaColumn column) =>
         new(column.Name, column.HasCategories ? column.Categories : null) { Unit = column.Unit, IsDate = column.Kind == ColumnKind.Date };

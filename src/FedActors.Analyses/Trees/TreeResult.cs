@@ -17,17 +17,19 @@ internal static class TreeResult
     private const double OverfitRatio = 1.1;
 
     /// <param name="test">The scores of the final model, or null without test rows.</param>
-    public static AnalysisResult Of(TreeProblem problem, BoostOutcome outcome, ValidationResult? test)
+    /// <param name="partial">How far the run got, or null if it finished.</param>
+    public static AnalysisResult Of(
+        TreeProblem problem, BoostOutcome outcome, ValidationResult? test, PartialTrees? partial = null)
     {
         TreeModel model = outcome.Model;
         var training = new TrainingResult(outcome.Trained, outcome.Kept, ImportanceOf(model))
         {
-            BestBy = problem.Options.BestBy, TestRows = outcome.Labels.TestRows,
+            BestBy = problem.Options.BestBy, TestRows = outcome.Labels.TestRows, Partial = partial,
             Curves = outcome.History.Length == 0 ? null : outcome.Metrics.Index()
                 .ToDictionary(metric => metric.Item, metric => Array.ConvertAll(outcome.History, values => values[metric.Index])),
         };
         string[] warnings = [.. Warnings(problem, outcome, training, test?.All)];
-        return new AnalysisResult($"Boosted trees for {model.Label.Name}")
+        return new AnalysisResult($"Boosted trees for {model.Label.Name}{(partial is null ? "" : " (partial)")}")
         {
             Method = MethodOf(problem, outcome),
             Statistics = new Dictionary<string, double>
@@ -117,7 +119,7 @@ internal static class TreeResult
                 + $"{problem.LeafRowsMin}.";
         }
 
-        if (test is null && problem.Options.TestShare > 0)
+        if (outcome.Labels.TestRows == 0 && problem.Options.TestShare > 0)
         {
             yield return "There are no test scores: too few rows are held out, or too few sites list \"test-scores\" in "
                 + "node.policy.metrics.";

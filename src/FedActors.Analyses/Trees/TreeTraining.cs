@@ -16,7 +16,7 @@ internal sealed partial class TreeTrainingJson : JsonSerializerContext;
 
 /// <summary>Grows the trees, and then scores the final model on the sites' test rows.</summary>
 internal sealed class TreeTraining(TreeProblem problem)
-    : IComputation<TreeTrainingState, TreeTrainingQuery>, IReportsProgress<TreeTrainingState>
+    : IComputation<TreeTrainingState, TreeTrainingQuery>, IReportsProgress<TreeTrainingState>, IFinishesEarly<TreeTrainingState>
 {
     private readonly BoostComputation _boost = new(problem, outcome => TreeResult.Of(problem, outcome, test: null));
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Classes);
@@ -63,6 +63,10 @@ internal sealed class TreeTraining(TreeProblem problem)
 
     public AnalysisResult Finish(TreeTrainingState state) => state.Scores is not { } scores ? _boost.Finish(state.Boost)
         : TreeResult.Of(problem, _boost.Outcome(state.Boost), Scorer().Finish(scores).Validation![0]);
+
+    public AnalysisResult? FinishEarly(TreeTrainingState state) =>
+        state.Boost.Training is not null && _boost.Outcome(state.Boost) is { Trained: > 0 } outcome
+            ? TreeResult.Of(problem, outcome, test: null, new PartialTrees(outcome.Trained, problem.Options.Count)) : null;
 
     /// <summary>Reports an iteration once its test metrics are known, which is one round after its last split.</summary>
     private void Report(TrainingState? before, BoostState next)

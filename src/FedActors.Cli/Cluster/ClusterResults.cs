@@ -23,7 +23,8 @@ internal static class ClusterResults
             string state;
             try
             {
-                return connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
+                StoredStudy study = connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
+                return waits && study.Result.Partial is { } partial ? throw EndedEarly(study.Facts.Run, partial) : study;
             }
             catch (ProblemException error) when (waits && error.Problem.Reason == Reasons.NoResult)
             {
@@ -43,4 +44,9 @@ internal static class ClusterResults
             }
         }
     }
+
+    // Scripts rely on the exit code of --wait to learn whether the run finished.
+    private static ProblemException EndedEarly(string run, PartialTrees partial) => new(new Problem(410, Reasons.RunEnded,
+        $"Run {run} ended after {partial.Trees} of {partial.TreesMax} trees. {CommandText.Of("status", "--run", run)} shows "
+        + $"why, and {CommandText.Of("results", "--run", run)} shows the partial result.", Retryable: false));
 }

@@ -117,6 +117,7 @@ internal static class ModelExportCommand
 
     private static void Export(TreeModelFile trees, string run, string file, string format, bool wantsJson)
     {
+        EnsembleText.WarnIfPartial(trees);
         bool isXGBoost = format is XGBoost or "json";
         byte[] bytes = isXGBoost ? XGBoostJson.Write(trees) : format == Onnx ? TreeOnnx.Write(trees) : trees.ToBytes();
         DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);

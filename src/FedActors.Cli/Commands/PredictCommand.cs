@@ -75,6 +75,7 @@ internal static class PredictCommand
 
     private static int OfTable(TreeModelFile trees, TableOptions said, string[] kept, bool explains, Answers answers)
     {
+        EnsembleText.WarnIfPartial(trees);
         answers.RequirePlace();
         Table table = TablePredictor.OpenTable(answers.Data, trees.Schema, said);
         return answers.Write(new TreePredictor(trees, table, kept, explains), trees.Card, kept, "row");

@@ -12,6 +12,7 @@ internal static class EnsembleText
         ILookup<int, TreeNode> nodes = model.Trees.SelectMany(tree => tree.Nodes).ToLookup(node => node.Feature);
         int depth = model.Trees.Select(tree => DepthOf(tree.Nodes, 0)).DefaultIfEmpty().Max();
         string each = model.Outputs > 1 ? $" ({model.Trees.Count / model.Outputs} per class)" : "";
+        WarnIfPartial(file);
         Line($"model {file.Digest}");
         Line($"gradient-boosted trees: {Figures.Count(model.Trees.Count, "tree")}{each}, depth at most {depth}, "
             + $"{nodes[-1].Count()} leaves in total");
@@ -31,6 +32,15 @@ internal static class EnsembleText
         if (file.MissingWords.Count > 0)
         {
             Line($"markers for missing values: {CardText.Some(file.MissingWords)}");
+        }
+    }
+
+    /// <summary>Warns on standard error, because standard output may hold predictions or JSON.</summary>
+    public static void WarnIfPartial(TreeModelFile file)
+    {
+        if (file.Partial is { } partial)
+        {
+            Console.Error.WriteLine(partial.Notice());
         }
     }
 

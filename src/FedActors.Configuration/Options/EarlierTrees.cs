@@ -28,15 +28,16 @@ internal static class EarlierTrees
     /// <exception cref="MalformedInputException">
     /// The previously trained model cannot be read, or the settings do not match the columns.
     /// </exception>
-    public static StudySource SourceFor(this FederationOptions options, Study study)
+    /// <param name="checkpoint">A checkpoint of the run. It contains the earlier trees, so their file is not needed.</param>
+    public static StudySource SourceFor(this FederationOptions options, Study study, byte[]? checkpoint = null)
     {
         if (options.Model.From is not { } from)
         {
             return new StudySource(options.Study!, options.Methods, study);
         }
 
-        byte[] json = JsonOf(from);
-        return ModelFile.Digest(QueryBlob.Pack(json)) == from.Digest
+        byte[][] pages = checkpoint is null ? [JsonOf(from)] : StudySource.PagesOf(checkpoint);
+        return Array.Find(pages, page => ModelFile.Digest(QueryBlob.Pack(page)) == from.Digest) is { } json
             ? new StudySource(options.Study!.With("from", PageStore.KeyOf(json)), options.Methods, study, json)
             : throw new MalformedInputException(from.Path,
                 "the file has changed since the run was configured. Start the run again.");

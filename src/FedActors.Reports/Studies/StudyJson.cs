@@ -36,6 +36,7 @@ internal static class StudyJson
         (json["modelDigest"], json["accuracy"], json["loss"]) = ($"{trees.Model}", metrics?.Accuracy, metrics?.Loss);
         (string Name, JsonNode? Value)[] optional =
         [
+            ("partial", JsonSerializer.SerializeToNode(trees.Training.Partial, ResultJson.Default.PartialTrees)),
             ("measuredOn", metrics is null ? null : "test"),
             ("metrics", JsonSerializer.SerializeToNode(metrics, ReportJson.Default.ModelMetrics)),
             ("best", JsonSerializer.SerializeToNode(trees.Best, ReportJson.Default.BestRound)),

@@ -71,6 +71,7 @@ internal static class StudyPage
 
             """);
         page.Heading(1, facts.Run);
+        page.Warnings(result.Partial is { } partial ? [partial.Notice()] : []);
         if (!string.IsNullOrEmpty(facts.Purpose))
         {
             page.Paragraph(facts.Purpose, "lead");
@@ -80,7 +81,8 @@ internal static class StudyPage
             + StudyWarnings.Of(result.Study, result.Participants).Count();
         page.Paragraph(
             $"{Count(result.Participants.Analysed)} rows analysed at {Figures.Count(result.Study.Sites.Count, "site")}."
-            + (facts.Finished is { } finished ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}." : "")
+            + (facts.Finished is { } finished && result.Partial is null ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}."
+                : "")
             + (warnings > 0 ? $" The results include {Figures.Count(warnings, "warning")}." : ""), "soft");
     }
 

@@ -9,7 +9,7 @@ internal static class StudyText
     private const int Width = 110, SitesShownMax = 40;
 
     public static IEnumerable<string> Lines(StudyResult result) =>
-        [.. result.IsOfTraining ? [] : Lines(result.Participants, result.Study),
+        [.. Paragraph(result.Partial?.Notice()), .. result.IsOfTraining ? [] : Lines(result.Participants, result.Study),
             .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
 
     public static IEnumerable<string> Lines(AnalysisResult analysis)

@@ -12,14 +12,21 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     public StoredStudy? Find(string run)
     {
         RegisteredRun? scores = SubRuns.OfHeldOutRows(runs.Store.Runs.All(), run).FirstOrDefault();
-        if ((scores ?? runs.Find(run)) is not { } known || runs.Journal().Last(known.RunId) is not { } last || !QueryBlob.IsResult(last))
+        if ((scores ?? runs.Find(run)) is not { } known || runs.Journal().Last(known.RunId) is not { } last)
         {
             return null;
         }
 
-        byte[] json = QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
+        byte[]? json = QueryBlob.IsResult(last) ? QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
             ?? throw new IOException($"the result of run {run} is missing from the store; run `fedactors verify` to check the "
-                + "store."));
+                + "store."))
+            : (known.Wish == RunWish.Stop || runs.Store.Failures.Of(run) is not null || runs.EndOf(run) is not null)
+                && StoredColumns.OptionsOf(known) is { } options ? GrownTrees.ResultOf(runs.Store, options) : null;
+        if (json is null)
+        {
+            return null;
+        }
+
         StudyFacts facts = FactsOf(known, last, json) with { Run = run };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
