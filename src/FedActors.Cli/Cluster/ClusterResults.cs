@@ -17,7 +17,8 @@ internal static class ClusterResults
     public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits, CancellationToken stop = default)
     {
         StoredStudy Ask() => connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
-        return waits ? Poll(() => (Ask(), null), stop) : Ask();
+        StoredStudy study = waits ? Poll(() => (Ask(), null), stop) : Ask();
+        return waits && study.Result.Partial is { } partial ? throw EndedEarly(study.Facts.Run, partial) : study;
     }
 
     /// <summary>Waits until a run has ended, and prints whom it waits for.</summary>
@@ -69,4 +70,9 @@ internal static class ClusterResults
             }
         }
     }
+
+    // Scripts rely on the exit code of --wait to learn whether the run finished.
+    private static ProblemException EndedEarly(string run, PartialTrees partial) => new(new Problem(410, Reasons.RunEnded,
+        $"Run {run} ended after {partial.Trees} of {partial.TreesMax} trees. {CommandText.Of("status", "--run", run)} shows "
+        + $"why, and {CommandText.Of("results", "--run", run)} shows the partial result.", Retryable: false));
 }
