@@ -57,6 +57,33 @@ internal enum PlantedBug
 
     /// <summary>A run ignores other runs' entries in the population's privacy ledger.</summary>
     LedgerForgetsOtherRuns,
+
+    /// <summary>The scheduler forgets its other time-outs when one has passed.</summary>
+    TimerNotRestarted,
+
+    /// <summary>A run keeps waiting although the sites that it needs have declined.</summary>
+    LostSitesAwaited,
+
+    /// <summary>A run counts disconnected sites as lost.</summary>
+    OutageCountsAsLoss,
+
+    /// <summary>A waiting run keeps the place of the queued runs.</summary>
+    WaitingRunBlocksQueue,
+
+    /// <summary>A new leader starts a failed run again.</summary>
+    FailedRunRestarts,
+
+    /// <summary>The scheduler gives out one more place than it has.</summary>
+    OnePlaceTooMany,
+
+    /// <summary>The scheduler prefers the run that was submitted last.</summary>
+    NewestRunFirst,
+
+    /// <summary>A run gets the default address although another run has it.</summary>
+    DefaultAddressShared,
+
+    /// <summary>A new leader counts the sites that declined a run under the previous leader.</summary>
+    ExclusionsForgotten,
 }
 
 internal static class PlantedBugs

@@ -22,7 +22,7 @@ internal abstract record LifecycleState
     {
         public bool Equals(Waiting? other) => For == other?.For && Parties.SequenceEqual(other.Parties);
 
-        public override int GetHashCode() => HashCode.Combine(For, Parties.Count);
+        public override int GetHashCode() => (int)For;
     }
 
     public sealed record Running(RunStep Step) : LifecycleState;
@@ -53,7 +53,7 @@ internal abstract record LifecycleState
         public static Ended Of(RunEndReason reason, string? detail = null) => new(
             reason switch
             {
-                RunEndReason.Failed => RunOutcome.Failed,
+                RunEndReason.Failed or RunEndReason.SteppedDown => RunOutcome.Failed,
                 RunEndReason.Stopped => RunOutcome.Stopped,
                 _ => RunOutcome.Finished,
             },

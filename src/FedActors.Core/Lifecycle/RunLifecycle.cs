@@ -6,7 +6,7 @@ namespace FedActors.Core.Lifecycle;
 /// </summary>
 internal sealed class RunLifecycle
 {
-    /// <summary>How long a run keeps its place for disconnected sites. Nodes reconnect within this time after a failover.</summary>
+    /// <summary>How long a run keeps its place for disconnected sites. Nodes find a new leader within this time.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
     /// <summary>How long a run keeps its place for sites that are connected but not ready.</summary>
@@ -22,10 +22,13 @@ internal sealed class RunLifecycle
     private static readonly TimeSpan AnswersMax = TimeSpan.FromSeconds(1);
 
     private readonly RunSites _sites;
+
+    // When this leader took over a run that had been offered before. The run's sites may still be reconnecting.
+    private readonly Instant? _takenOverAt;
     private RunRecord _stored;
     private RunWish _wish;
     private int _step;
-    private bool _isInterrupted, _isAnnounced, _isClosing, _isStepUnderWay;
+    private bool _isInterrupted, _isAnnounced, _isStepUnderWay;
     private Instant _stepBegan;
     private Instant? _stalledAt, _enoughAt, _lostAt;
     private (int Count, int Committed, Instant At) _crashes;
@@ -35,8 +38,13 @@ internal sealed class RunLifecycle
     public RunLifecycle(SubmittedRun run, Instant now)
     {
         (Order, Record, Plan, _wish) = run;
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.FailedRunRestarts && Record.End is { IsResumable: true })
+            Record = Record with { State = new LifecycleState.Queued() };
+#endif
         (_stored, _sites, _end, HasRounds) = (Record, new RunSites(Plan), Record.End, Plan.HasRounds);
         _stalledAt = Record.State is LifecycleState.Waiting ? Record.Since : now;
+        _takenOverAt = Record.Address == RunAddress.None ? null : now;
     }
 
     public long Order { get; }
@@ -60,10 +68,25 @@ internal sealed class RunLifecycle
 
     public bool IsEnding => _end is not null;
 
+    public bool IsClosing { get; private set; }
+
     public bool IsPaused => _wish == RunWish.Pause;
 
     /// <summary>Whether the run would compute if it had a place. An ending run keeps its place until it is closed.</summary>
     public bool WantsPlace => IsEnding ? _steered is { HoldsPlace: true } : Wait is null && !IsPaused;
+
+    public BudgetClaim Claim => IsEnding && !IsInStep ? BudgetClaim.None
+        : HasRounds && Record.Address != RunAddress.None ? BudgetClaim.Spending
+        : IsEnding || IsPaused ? BudgetClaim.None
+        : Wait is null ? BudgetClaim.Ready
+        : _sites.AreEnough ? BudgetClaim.Preparing
+        : BudgetClaim.Waiting;
+
+    /// <summary>Whether it is this run's turn to spend its privacy budget. The scheduler sets it.</summary>
+    public bool HasTurn { get; set; }
+
+    /// <summary>The other run that keeps this run from spending its privacy budget, or null. The scheduler sets it.</summary>
+    public string? BudgetHolder { get; set; }
 
     private RunStep Step => Plan.Steps[_step];
 
@@ -72,9 +95,12 @@ internal sealed class RunLifecycle
         switch (input)
         {
             case LifecycleInput.CommandGiven command:
+                _sites.Need = IsInStep || command.SitesMin == _sites.Quorum ? _sites.Need : null;
                 (_wish, _sites.Quorum) = (_wish == RunWish.Stop ? _wish : command.Wish, command.SitesMin);
                 break;
-            case LifecycleInput.SiteDecided { Verdict: var verdict } when !_isClosing:
+            case LifecycleInput.SiteDecided { Verdict: var verdict } when !IsClosing:
+                // Only a step can tell whether an obstacle remains, so an interrupted run tries again.
+                _sites.Need = IsInStep || verdict.Decision != Acceptance.Accepted ? _sites.Need : null;
                 _sites.Hear(verdict);
                 NoteExclusion(verdict);
                 break;
@@ -85,7 +111,7 @@ internal sealed class RunLifecycle
                 (_sites.Need, _stalledAt) = (stalled.Need, _stalledAt ?? now);
                 break;
             case LifecycleInput.Progressed when IsInStep:
-                (_sites.Need, _stalledAt, _enoughAt, _isStepUnderWay) = (null, null, null, true);
+                (_sites.Need, _stalledAt, _enoughAt, _lostAt, _isStepUnderWay) = (null, null, null, null, true);
                 HasRounds |= Step is RunStep.Train or RunStep.Compute;
                 break;
             case LifecycleInput.StepEnded ended when IsInStep:
@@ -94,7 +120,8 @@ internal sealed class RunLifecycle
             case LifecycleInput.StepCrashed crashed when IsInStep:
                 _crashes = (crashed.Committed == _crashes.Committed ? _crashes.Count + 1 : 1, crashed.Committed, now);
                 _isInterrupted = true;
-                OnStepEnded(now, _crashes.Count > RestartsMax ? LifecycleState.Ended.Of(RunEndReason.Failed, crashed.Detail) : null);
+                OnStepEnded(
+                    now, _crashes.Count > RestartsMax ? LifecycleState.Ended.Of(RunEndReason.Failed, crashed.Detail) : null);
                 break;
         }
     }
@@ -102,7 +129,10 @@ internal sealed class RunLifecycle
     /// <summary>Determines whether the run must end or wait, whatever the other runs do.</summary>
     public void Review(LifecycleClock clock, SiteRoster roster)
     {
-        (_sites.Roster, Wait) = (roster, null);
+        (_sites.Roster, _sites.Excluded, Wait) = (roster, Record.Excluded, null);
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.ExclusionsForgotten) _sites.Excluded = [];
+#endif
         _end ??= _wish == RunWish.Stop ? LifecycleState.Ended.Of(RunEndReason.Stopped) : null;
         if (IsEnding || IsPaused || _stalledAt is not { } stalledAt)
         {
@@ -114,7 +144,12 @@ internal sealed class RunLifecycle
 
         // A step that has not stalled may need no site, because its work is already stored.
         LifecycleState.Ended? loss = Plan.FollowsParent || (HasRounds && _sites.Need is null) ? null
-            : _sites.Loss(expectsNewcomers: !HasRounds && Record.SitesAtSubmission < _sites.Min);
+            : _sites.Loss(
+                expectsNewcomers: !HasRounds && Record.SitesAtSubmission < _sites.Min,
+                isUntried: !HasRounds && !IsReconnecting(clock));
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.LostSitesAwaited) loss = null;
+#endif
         _lostAt = loss is null ? null : _lostAt ?? clock.Now;
         if (_lostAt is { } lostAt)
         {
@@ -136,7 +171,7 @@ internal sealed class RunLifecycle
             (_stalledAt, _enoughAt) = (clock.Now, _enoughAt is null ? null : clock.Now);
         }
 
-        bool opens = !IsOpen && !_isClosing && grant.Address != RunAddress.None;
+        bool opens = !IsOpen && !IsClosing && grant.Address != RunAddress.None;
         Record = opens ? Record with { Address = grant.Address } : Record;
         IsOpen |= opens;
         Enter(clock.Now, StateUnder(grant), effects);
@@ -147,7 +182,7 @@ internal sealed class RunLifecycle
 
         if (Record.End is { } end)
         {
-            Finish(clock.Now, end, effects);
+            Finish(end, effects);
         }
         else if (IsOpen)
         {
@@ -158,9 +193,10 @@ internal sealed class RunLifecycle
     private void OnStepEnded(Instant now, LifecycleState.Ended? end)
     {
         // A run that has completed its work is finished, even if it was about to be ended for another reason.
-        _end = Record.End ?? (end?.Outcome == RunOutcome.Finished ? end : _end ?? end);
-        _step += Step == RunStep.Score || !(_isInterrupted || IsEnding) ? 1 : 0;
-        Invariant.Require(IsEnding || _step < Plan.Steps.Count, "A run's last step must determine its outcome.");
+        bool prevails = (end?.Outcome, _end?.Outcome) is (RunOutcome.Finished, _) or (RunOutcome.Stopped, RunOutcome.Stopped);
+        _end = Record.End ?? (prevails ? end : _end ?? end);
+        _step += _isInterrupted || IsEnding ? 0 : 1;
+        Invariant.Require(_step < Plan.Steps.Count, "A run's last step must determine its outcome.");
         (_sites.Need, _enoughAt) = _isInterrupted ? (_sites.Need, _enoughAt) : (null, null);
         (IsInStep, _isInterrupted, _stalledAt) = (false, false, _stalledAt ?? now);
     }
@@ -170,9 +206,12 @@ internal sealed class RunLifecycle
         bool was = Record.Excluded.Contains(verdict.Site);
         if (was ? verdict.Decision == Acceptance.Accepted && !IsEnding : verdict.Objects && verdict.Cause != DeclineCause.Busy)
         {
-            Record = Record with { Excluded = [.. was ? Record.Excluded.Except([verdict.Site]) : Record.Excluded.Append(verdict.Site)] };
+            IEnumerable<string> excluded = was ? Record.Excluded.Except([verdict.Site]) : Record.Excluded.Append(verdict.Site);
+            Record = Record with { Excluded = [.. excluded] };
         }
     }
+
+    private bool IsReconnecting(LifecycleClock clock) => _takenOverAt is { } at && !clock.HasPassed(at, Grace);
 
     private LifecycleState.Waiting? WaitOf(LifecycleClock clock, Instant stalledAt)
     {
@@ -182,7 +221,8 @@ internal sealed class RunLifecycle
         {
             LifecycleState.Waiting wait = _sites.Wait();
             bool mayReconnect = wait.For is WaitReason.Sites or WaitReason.Newcomers;
-            return isRunning && mayReconnect && !clock.HasPassed(stalledAt, Grace) ? null : wait;
+            return mayReconnect && (isRunning ? !clock.HasPassed(stalledAt, Grace) : earlier is null && IsReconnecting(clock))
+                ? null : wait;
         }
 
         // Sites return one by one after an outage, and a run should not begin with the first of them.
@@ -196,7 +236,7 @@ internal sealed class RunLifecycle
         : IsPaused ? new LifecycleState.Paused()
         : grant.HasPlace ? new LifecycleState.Running(Step)
         : grant.IsBehind && !IsOpen && Record.State is LifecycleState.Queued ? Record.State
-        : Wait ?? (grant.BudgetHolder is { } holder ? new LifecycleState.Waiting(WaitReason.PrivacyBudget, [holder])
+        : Wait ?? (BudgetHolder is { } holder ? new LifecycleState.Waiting(WaitReason.PrivacyBudget, [holder])
             : (LifecycleState)new LifecycleState.Queued());
 
     private void Enter(Instant now, LifecycleState state, List<LifecycleEffect> effects)
@@ -214,10 +254,13 @@ internal sealed class RunLifecycle
 
     private void Drive(LifecycleClock clock, Grant grant, List<LifecycleEffect> effects)
     {
-        bool mayWork = !IsEnding && grant.BudgetHolder is null;
+        bool mayWork = !IsEnding && BudgetHolder is null;
         bool begins = mayWork && !IsInStep
             && (_crashes.Count == 0 || clock.HasPassed(_crashes.At, TimeSpan.FromSeconds(1 << (_crashes.Count - 1))));
         (_stepBegan, _isStepUnderWay) = begins ? (clock.Now, false) : (_stepBegan, _isStepUnderWay);
+
+        // Sites cannot get ready for a step before it begins.
+        _enoughAt = begins && _sites.Need is null && _enoughAt is not null ? clock.Now : _enoughAt;
 
         // A waiting run's aggregator is not paused, because only the aggregator can tell when the wait is over.
         RunWish wish = _wish == RunWish.Run && Record.State is LifecycleState.Queued ? RunWish.Pause : _wish;
@@ -239,28 +282,32 @@ internal sealed class RunLifecycle
     }
 
     /// <summary>Training begins with the connected sites, so that the model does not depend on which site is fastest.</summary>
-    private int Expected(LifecycleClock clock) =>
-        HasRounds || _isStepUnderWay || Plan.FollowsParent || Step is not (RunStep.Describe or RunStep.Validate or RunStep.Train)
-        || clock.HasPassed(_stepBegan, PreparationMax)
-            ? 0
-            : _sites.Expected(countsSilent: _sites.Min == 1 && !clock.HasPassed(_stepBegan, Patience));
+    private int Expected(LifecycleClock clock)
+    {
+        bool HasWaited(TimeSpan span) => _enoughAt is { } at && clock.HasPassed(at > _stepBegan ? at : _stepBegan, span);
+        bool gathers = Step is RunStep.Describe or RunStep.Validate or RunStep.Train;
+        return !gathers || HasRounds || _isStepUnderWay || Plan.FollowsParent || HasWaited(PreparationMax) ? 0
+            : _sites.Expected(countsSilent: _sites.Min == 1 && !HasWaited(Patience));
+    }
 
-    private void Finish(Instant now, LifecycleState.Ended end, List<LifecycleEffect> effects)
+    private void Finish(LifecycleState.Ended end, List<LifecycleEffect> effects)
     {
         if (!_isAnnounced)
         {
             _isAnnounced = true;
             effects.Add(new LifecycleEffect.Announce(Record));
-            if (IsOpen && !end.IsResumable && Plan.Steps[^1] == RunStep.Score)
+            if (IsOpen && (!end.IsResumable || Plan.ScoresAfterFailure) && Plan.Steps[^1] == RunStep.Score)
             {
-                (_step, IsInStep, _stepBegan) = (Plan.Steps.Count - 1, true, now);
+                // The stop that ended the run must not end the scoring too.
+                (_step, IsInStep) = (Plan.Steps.Count - 1, true);
+                effects.Add(_steered = new LifecycleEffect.Steer(Name, RunWish.Run, WantsPlace, 0));
                 effects.Add(new LifecycleEffect.BeginStep(Name, RunStep.Score));
             }
         }
 
-        if (!IsInStep && !_isClosing)
+        if (!IsInStep && !IsClosing)
         {
-            _isClosing = true;
+            IsClosing = true;
             effects.Add(new LifecycleEffect.Close(Record));
         }
     }
@@ -269,5 +316,18 @@ internal sealed class RunLifecycle
 /// <summary>What the scheduler allows a run to do.</summary>
 /// <param name="IsBehind">Whether other runs use the place that this run would need.</param>
 /// <param name="Address">The address at which the run may be offered to sites, if it may.</param>
-/// <param name="BudgetHolder">The other run whose turn it is to spend this run's privacy budget, or null.</param>
-internal readonly record struct Grant(bool HasPlace, bool IsBehind, RunAddress Address, string? BudgetHolder);
+internal readonly record struct Grant(bool HasPlace, bool IsBehind, RunAddress Address);
+
+/// <summary>The strength of a run's claim to its privacy budget. A run gives up its turn only to a stronger claim.</summary>
+internal enum BudgetClaim
+{
+    None,
+    Waiting,
+
+    /// <summary>The run's sites are connected but not ready. Only a step can tell when they are.</summary>
+    Preparing,
+    Ready,
+
+    /// <summary>The run has begun to spend, and keeps its turn until it ends.</summary>
+    Spending,
+}

@@ -20,6 +20,9 @@ internal sealed record RunPlan(IReadOnlyList<RunStep> Steps)
     /// <summary>Whether a parent federation decides when the run ends.</summary>
     public bool FollowsParent { get; init; }
 
+    /// <summary>Whether the last model is scored even if the run fails. This needs a host that has the sites' data.</summary>
+    public bool ScoresAfterFailure { get; init; }
+
     public static IReadOnlyList<RunStep> OfAnalysis { get; } = [RunStep.FixCohort, RunStep.Compute];
 
     public static IReadOnlyList<RunStep> OfTraining(bool agreesOnColumns, bool validates, bool scores) =>

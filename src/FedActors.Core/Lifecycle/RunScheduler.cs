@@ -7,13 +7,10 @@ namespace FedActors.Core.Lifecycle;
 /// <param name="placesMax">The number of runs that may compute at once.</param>
 internal sealed class RunScheduler(int placesMax)
 {
-    /// <summary>The number of runs that may be offered to sites at once. Each costs every node a thread and a connection.</summary>
+    /// <summary>The number of runs that may be offered at once. Each costs every node a thread and a connection.</summary>
     public const int OpenMax = 256;
 
     private readonly List<RunLifecycle> _runs = [];
-
-    // A run reads its population's ledger only when a step begins, so one run at a time may spend each privacy budget.
-    private readonly Dictionary<string, RunLifecycle> _budgetHolders = new(StringComparer.Ordinal);
     private SiteRoster _roster = SiteRoster.Empty;
 
     /// <summary>The runs that are not closed yet, in the order of submission.</summary>
@@ -25,14 +22,19 @@ internal sealed class RunScheduler(int placesMax)
         switch (input)
         {
             case LifecycleInput.Submitted submitted:
+                // A run can be reopened as soon as it is archived, which is before the host reports that it is closed.
+                _runs.RemoveAll(run => run.IsClosing && submitted.Runs.Any(again => again.Record.Name == run.Name));
                 _runs.AddRange(submitted.Runs.Select(run => new RunLifecycle(run, now)));
                 _runs.Sort((first, second) => first.Order.CompareTo(second.Order));
+#if FEDACTORS_PLANTED_BUG
+                if (PlantedBugs.Selected == PlantedBug.NewestRunFirst) _runs.Reverse();
+#endif
                 break;
             case LifecycleInput.RosterChanged changed:
                 _roster = changed.Roster;
                 break;
             case LifecycleInput.Closed closed:
-                _runs.RemoveAll(run => run.Name == closed.Run);
+                _runs.RemoveAll(run => run.IsClosing && run.Name == closed.Run);
                 break;
             case LifecycleInput.OfRun addressed:
                 _runs.Find(run => run.Name == addressed.Run)?.Take(now, addressed);
@@ -41,13 +43,17 @@ internal sealed class RunScheduler(int placesMax)
 
         // A new state can start a time-out or free a place, so repeat until nothing changes.
         LifecycleClock clock;
-        int before;
+        int before, passes = 0;
         do
         {
+            Invariant.Require(++passes < 100 + _runs.Count, "The states of the runs must settle.");
             (clock, before) = (new LifecycleClock(now), effects.Count);
             Schedule(clock, effects);
         }
         while (effects.Count > before);
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.TimerNotRestarted && input is LifecycleInput.TimerFired) return;
+#endif
 
         if (clock.NextDue is { } due)
         {
@@ -58,24 +64,31 @@ internal sealed class RunScheduler(int placesMax)
     private void Schedule(LifecycleClock clock, List<LifecycleEffect> effects)
     {
         _runs.ForEach(run => run.Review(clock, _roster));
+        foreach (IGrouping<string?, RunLifecycle> sharing in _runs
+            .Where(run => run is { Plan.Population: not null, Record.End: null }).GroupBy(run => run.Plan.Population))
+        {
+            AssignTurn([.. sharing]);
+        }
+
         (int places, bool isQueueBusy) = (placesMax, false);
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.OnePlaceTooMany) places++;
+#endif
         foreach (RunLifecycle run in _runs)
         {
             bool isBehind = places == 0 || (isQueueBusy && !run.Record.IsConcurrent);
-            RunLifecycle? holder = OtherBudgetHolder(run, isBehind);
-            RunAddress address = run.IsOpen ? run.Record.Address : AddressFor(run, mayBegin: !isBehind && holder is null);
+            bool mayBegin = !isBehind && run.BudgetHolder is null;
+            RunAddress address = run.IsOpen ? run.Record.Address : AddressFor(run, mayBegin);
 
-            // A run that is offered for the first time gets the place for a moment even without its sites, which may be starting.
-            bool wants = run.WantsPlace || (!run.IsOpen && !run.IsEnding && !run.IsPaused && run.Record.State is LifecycleState.Queued);
-            bool hasPlace = wants && !isBehind && holder is null && address != RunAddress.None;
+            // A new run gets the place for a moment even without its sites, which may be starting.
+            bool isNew = run is { IsOpen: false, IsEnding: false, IsPaused: false, Record.State: LifecycleState.Queued };
+            bool hasPlace = (run.WantsPlace || isNew) && mayBegin && address != RunAddress.None;
             places -= hasPlace ? 1 : 0;
             isQueueBusy |= hasPlace && !run.Record.IsConcurrent;
-            if (holder is null && address != RunAddress.None && run.Plan.Population is { } population)
-            {
-                _budgetHolders[population] = run;
-            }
-
-            run.Proceed(clock, new Grant(hasPlace, isBehind, address, holder?.Name), effects);
+#if FEDACTORS_PLANTED_BUG
+            if (PlantedBugs.Selected == PlantedBug.WaitingRunBlocksQueue) isQueueBusy |= run.Wait is not null;
+#endif
+            run.Proceed(clock, new Grant(hasPlace, isBehind, address), effects);
         }
     }
 
@@ -83,8 +96,11 @@ internal sealed class RunScheduler(int placesMax)
     private RunAddress AddressFor(RunLifecycle run, bool mayBegin)
     {
         RunRecord record = run.Record;
-        bool IsDefaultFree() =>
-            !_runs.Exists(other => other != run && other.Record.Address == RunAddress.Default && (other.IsOpen || other.Order > run.Order));
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.DefaultAddressShared && mayBegin) return RunAddress.Default;
+#endif
+        bool IsDefaultFree() => !_runs.Exists(other =>
+            other != run && other.Record.Address == RunAddress.Default && (other.IsOpen || other.Order > run.Order));
 
         // A run that has been offered before is offered again at once, because nodes discard the files of an unknown run.
         if (record.Address != RunAddress.None)
@@ -100,22 +116,19 @@ internal sealed class RunScheduler(int placesMax)
     }
 
     /// <summary>
-    /// Returns the other run whose turn it is to spend this run's privacy budget. A run that has begun to spend keeps its turn
-    /// until it ends. Before that, a run that cannot proceed gives way to one that can.
+    /// Decides which run may spend a privacy budget. A run reads the ledger only when a step begins, so the turn passes on only
+    /// after the previous run's step has ended.
     /// </summary>
-    private RunLifecycle? OtherBudgetHolder(RunLifecycle run, bool isBehind)
+    private static void AssignTurn(RunLifecycle[] sharing)
     {
-        if (run.Plan.Population is not { } population)
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.PrivacyTurnsIgnored) return;
+#endif
+        RunLifecycle next = sharing.MaxBy(run => (run.Claim, run.HasTurn))!;
+        RunLifecycle? previous = Array.Find(sharing, run => run != next && run.IsInStep);
+        foreach (RunLifecycle run in sharing)
         {
-            return null;
+            (run.HasTurn, run.BudgetHolder) = (run == next, run == next ? previous?.Name : next.Name);
         }
-
-        RunLifecycle[] sharing = [.. _runs.Where(other => other.Plan.Population == population)];
-        RunLifecycle? holder = sharing.FirstOrDefault(other => other == _budgetHolders.GetValueOrDefault(population))
-            ?? sharing.FirstOrDefault(other => other is { HasRounds: true, Record.Address: not RunAddress.None });
-        bool givesWay = holder is { HasRounds: false, WantsPlace: false, IsEnding: false };
-        return holder == run ? (givesWay ? sharing.FirstOrDefault(other => other is { WantsPlace: true, IsEnding: false }) : null)
-            : givesWay && !holder!.IsInStep && run.WantsPlace && !isBehind ? null
-            : holder;
     }
 }

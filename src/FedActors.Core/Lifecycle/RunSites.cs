@@ -9,6 +9,9 @@ internal sealed class RunSites(RunPlan plan)
 
     public SiteRoster Roster { get; set; } = SiteRoster.Empty;
 
+    /// <summary>The stored objections. Unlike the verdicts, they outlast a failover and a new description.</summary>
+    public IReadOnlyList<string> Excluded { get; set; } = [];
+
     /// <summary>The plan's minimum, as changed by operators.</summary>
     public int Quorum { get; set; } = plan.SitesMin;
 
@@ -40,18 +43,21 @@ internal sealed class RunSites(RunPlan plan)
 
     /// <summary>Returns the number of connected sites that are about to join.</summary>
     /// <param name="countsSilent">Whether to include sites that have not responded to the run.</param>
-    public int Expected(bool countsSilent) => Eligible.Count(site => IsAvailable(site) && (countsSilent || _verdicts.ContainsKey(site)));
+    public int Expected(bool countsSilent) =>
+        Eligible.Count(site => IsAvailable(site) && (countsSilent || _verdicts.ContainsKey(site)));
 
     /// <summary>Returns whom a stalled run waits for.</summary>
     public LifecycleState.Waiting Wait()
     {
         string[] left = [.. Eligible.Where(site => !IsLost(site)).Order(StringComparer.Ordinal)];
-        string[] approving = [.. left.Where(site => VerdictOf(site)?.Decision == Acceptance.Waiting && Roster.Connected.Contains(site))];
+        string[] approving =
+            [.. left.Where(site => VerdictOf(site)?.Decision == Acceptance.Waiting && Roster.Connected.Contains(site))];
         string[] missing = [.. AreEnough ? left.Except(Ready) : left.Where(site => !IsAvailable(site))];
         (WaitReason reason, IEnumerable<string> parties) = Need?.Obstacle switch
         {
             WaitReason.Operator => (WaitReason.Operator, []),
             { } obstacle => (obstacle, Ready.Order(StringComparer.Ordinal)),
+            _ when Required.Count > 0 && Required.Count < Min => (WaitReason.Operator, []),
             _ when approving.Length > 0 => (WaitReason.Approval, approving),
             _ => (missing.Length > 0 ? WaitReason.Sites : WaitReason.Newcomers, missing.AsEnumerable()),
         };
@@ -60,14 +66,19 @@ internal sealed class RunSites(RunPlan plan)
 
     /// <summary>Returns the end of a run that can no longer get its sites, or null if it still can.</summary>
     /// <param name="expectsNewcomers">Whether the run was submitted for sites that the seed node does not know yet.</param>
-    public LifecycleState.Ended? Loss(bool expectsNewcomers)
+    /// <param name="isUntried">Whether the run has no rounds, and the sites have had time to connect.</param>
+    public LifecycleState.Ended? Loss(bool expectsNewcomers, bool isUntried)
     {
         SiteVerdict[] lost = [.. Eligible.Where(IsLost).Order(StringComparer.Ordinal).Select(site => VerdictOf(site)!)];
         int left = Eligible.Count() - lost.Length;
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.OutageCountsAsLoss) left = Available;
+#endif
 
         // A column that all answering sites lack is a mistake in the run file, which absent sites would not fix.
-        bool isMistyped = lost.Count(site => site.Cause == DeclineCause.NoColumn) >= Math.Max(2, Min)
-            && Eligible.Where(Roster.Connected.Contains).All(IsLost);
+        bool isMistyped = isUntried && lost.Count(site => site.Cause == DeclineCause.NoColumn) >= Math.Max(2, Min)
+            && Eligible.Where(Roster.Connected.Contains).All(IsLost)
+            && !_verdicts.Values.Any(verdict => verdict.Decision == Acceptance.Accepted);
         if (lost.Length == 0 || !(Required.Count > 0 || isMistyped || (left < Min && !expectsNewcomers)))
         {
             return null;
@@ -87,5 +98,6 @@ internal sealed class RunSites(RunPlan plan)
 
     private bool IsLost(string site) => VerdictOf(site) is { IsFinal: true };
 
-    private bool IsAvailable(string site) => Roster.Connected.Contains(site) && VerdictOf(site) is not { Objects: true };
+    private bool IsAvailable(string site) =>
+        Roster.Connected.Contains(site) && !Excluded.Contains(site) && VerdictOf(site) is not { Objects: true };
 }
