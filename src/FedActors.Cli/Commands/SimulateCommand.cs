@@ -65,10 +65,10 @@ internal static class SimulateCommand
             IsVirtualTime = true,
             PartitionSvg = scenario.PartitionSvg,
             DataLines = scenario.DataLines,
-            Run = (log, stop) => ScenarioRun.Run(scenario, log, stop, wantsContributions).Summary,
+            Train = (log, stop) => ScenarioRun.Train(scenario, [log], wantsContributions, stop)[0],
             Validate = (report, stop) => FoldValidation.Run(scenario.Options with { Run = scenario.Run }, scenario.Federated, (task, log) =>
             {
-                SimulationResult fold = ScenarioRun.Run(scenario.With(task), log, stop, surveysCentres: false);
+                UnscoredRun fold = ScenarioRun.Train(scenario.With(task), [log], wantsContributions: false, stop)[0];
                 return (fold.End, fold.Model);
             }, report, stop),
             RepeatCommand = summary => Repeat(summary?.Seed),

@@ -50,7 +50,7 @@ internal sealed class ConcurrentSession(ParseResult parsed)
             return ExitCode.Interrupted;
         }
 
-        RunSummary[] failed = Array.FindAll(summaries, summary => summary.EndReason == "failed");
+        RunSummary[] failed = Array.FindAll(summaries, summary => summary.Outcome == RunOutcome.Failed);
         foreach (RunSummary summary in failed)
         {
             string rounds = Figures.Count(summary.CommittedRounds, "committed round");

@@ -35,7 +35,9 @@ internal static class FederationJob
             PartitionSvg = task.Picture?.ToSvg(),
             DataLines = task.DataLines,
             ModelPath = directory.ModelPath,
-            Run = (log, stop) => Run(options, task, directory, stored, log, request.WantsContributions, stop),
+            Store = stored,
+            Trainers = task.Processes,
+            Train = (log, stop) => Train(options, task, directory, stored, log, request.WantsContributions, stop),
             Validate = (report, stop) => FoldValidation.Run(options, task, (fold, log) =>
             {
                 var models = new MemoryModelStore();
@@ -61,26 +63,21 @@ internal static class FederationJob
         };
     }
 
-    private static RunSummary Run(
+    private static UnscoredRun Train(
         FederationOptions options, FederatedTask task, RunDirectory directory, StoredRun stored, RunLog log, bool wantsContributions, CancellationToken stop)
     {
-        using (task.Processes)
-        using (stored)
+        task.Rest?.Fetch();
+        ContributionMeter? contributions = wantsContributions ? ContributionMeter.For(options, task, stored.Models.Find) : null;
+        RunEnd end = InProcessFederation.Run(options, task, stored, stored.Models, log, stop, contributions);
+        (Sha256Digest left, int round) = log.Best is { } best ? (best.Model, best.Round.Value) : (end.Model, end.CommittedRounds);
+        directory.PublishModel(stored, left, task.Card with { Round = round }, task.Rest);
+        RunSummary summary = log.Summarise(options.Name, options.Run, end, events: 0, options.ThreadCount);
+        return new UnscoredRun(task, log, end, summary, stop.IsCancellationRequested ? null : stored.Models.Find(left))
         {
-            task.Rest?.Fetch();
-            ContributionMeter? contributions = wantsContributions ? ContributionMeter.For(options, task, stored.Models.Find) : null;
-            RunEnd end = InProcessFederation.Run(options, task, stored, stored.Models, log, stop, contributions);
-            (Sha256Digest left, int round) = log.Best is { } best ? (best.Model, best.Round.Value) : (end.Model, end.CommittedRounds);
-            directory.PublishModel(stored, left, task.Card with { Round = round }, task.Rest);
-            RunSummary summary = log.Summarise(options.Name, options.Run, end, events: 0, options.ThreadCount);
-
-            summary = FinalMetrics.AddTo(log, summary, task, stop.IsCancellationRequested ? null : stored.Models.Find(left));
-
-            // Skip the per-site scores if the run withholds losses, because secure aggregation does not protect these scores.
-            ModelVector? model = stop.IsCancellationRequested || options.Run.WithholdsLosses ? null : stored.Models.Find(left);
-            return summary.With(CentreSurvey.Take(task, log.Participation, model, contributions, options.ThreadCount, new PersonalModels(options.Run, end.CommittedRounds, stored.MemoryOf)))
-                .WithNotesOn(task.Card, stop.IsCancellationRequested ? null : stored.Models.Find(left));
-        }
+            Contributions = contributions,
+            Personal = new PersonalModels(options.Run, end.CommittedRounds, stored.MemoryOf),
+            WithholdsSiteScores = options.Run.WithholdsLosses,
+        };
     }
 
     public static void SayWhatIsIgnored(FederationRequest request, ConfigSection root)

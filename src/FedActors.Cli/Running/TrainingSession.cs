@@ -21,15 +21,17 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
             (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(line));
         }
 
-        Func<RunSummary, RunSummary> validated = job.Validate((WantsJson ? Console.Error : Console.Out).WriteLine, stop.Token);
-        long began = Stopwatch.GetTimestamp();
-        var log = new RunLog(() => Stopwatch.GetElapsedTime(began).TotalSeconds);
+        var watch = new Stopwatch();
+        var log = new RunLog(() => watch.Elapsed.TotalSeconds);
+        var steps = new TrainingSteps(job, log, (WantsJson ? Console.Error : Console.Out).WriteLine, stop.Token);
+        steps.Prepare();
+        watch.Start();
         int Last() => log.Rows.Count == 0 ? job.CommittedBefore : log.Rows[^1].Round;
         stop.SayGoodbye = () => screen.SayAfterAll($"stopped; {Committed(Last(), job)}\n{job.HowToGoOn(Last())}");
         RunSummary summary = Exported(screen, job, log, () =>
         {
             follower?.Follow(log, job.Rounds);
-            return Run(screen, job, log, () => validated(job.Run(log, stop.Token)));
+            return Run(screen, job, log, steps.Complete);
         });
         string? page = WriteReport(job, log, summary, out string? trouble);
         int code = Finish(screen, job, log, summary, page, stop.IsRequested);
@@ -75,13 +77,13 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
             RunEnding.Print(screen.Out, job, log, summary, page);
         }
 
-        if (isInterrupted && summary.EndReason == "stopped")
+        if (isInterrupted && summary.Outcome == RunOutcome.Stopped)
         {
             screen.SayAfterAll($"stopped; {Committed(summary.CommittedRounds, job)}\n{job.HowToGoOn(summary.CommittedRounds)}");
             return ExitCode.Interrupted;
         }
 
-        if (summary.EndReason is "failed" or "stepped-down")
+        if (summary.Outcome == RunOutcome.Failed)
         {
             ErrorLine.Print($"{job.Name}: the run {(summary.EndReason == "failed" ? "failed" : "stepped down")} after " +
                 $"{summary.CommittedRounds} committed round{(summary.CommittedRounds == 1 ? "" : "s")}: {summary.EndDetail}");

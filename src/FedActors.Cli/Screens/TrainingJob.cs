@@ -22,9 +22,15 @@ internal sealed record TrainingJob
 
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
-    public required Func<RunLog, CancellationToken, RunSummary> Run { get; init; }
+    public required Func<RunLog, CancellationToken, UnscoredRun> Train { get; init; }
 
-    /// <summary>Cross-validates the model if the run requests it, and reports progress as lines of text.</summary>
+    /// <summary>The store that the steps use, or null. It is closed after the last step.</summary>
+    public IDisposable? Store { get; init; }
+
+    /// <summary>The trainer processes that the steps use, or null. They are ended after the last step.</summary>
+    public IDisposable? Trainers { get; init; }
+
+    /// <summary>Cross-validates the model, and reports progress as lines of text.</summary>
     /// <returns>A function that adds the scores to the run's summary.</returns>
     public Func<Action<string>, CancellationToken, Func<RunSummary, RunSummary>> Validate { get; init; } = (_, _) => summary => summary;
 

@@ -14,13 +14,13 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         stop.SayGoodbye = () => ErrorLine.Print("stopped without a result.");
         StudyFile file = Load(root, SettingPlace.Run, request.Changes);
         FederationJob.SayWhatIsIgnored(request, root);
-        LocalStudy study = file.Agree();
         FederationOptions options = file.Options;
         request = request is { OutputDirectory: null, Store: null, IsResumed: false }
             ? request with { OutputDirectory = Unused(options.Name) } : request;
-        RunDirectory directory = RunDirectory.Prepare(request, options.Name);
-        bool isNew = !Directory.Exists(directory.Path) || !Directory.EnumerateFileSystemEntries(directory.Path).Any();
-        (QueryOutcome outcome, RoundRecord? last) = Run(options, study, directory, stop.Token);
+        Computed? computed = null;
+        (LocalStudy study, RunOutcome ended) = StudySteps.Perform(
+            file, regions: 0, agreed => (computed = Compute(options, agreed, request, stop.Token)).Outcome.End);
+        (QueryOutcome outcome, RoundRecord? last, RunDirectory directory, bool isNew) = computed!;
         string[] store = request.Store is { } shared ? ["--store", shared] : [];
         string[] budget = outcome.End.Reason == RunEndReason.TimeSpent ? ["--set", "run.time-budget=null"] : [];
         string command = CommandText.Of(
@@ -33,7 +33,7 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
                 Directory.Delete(directory.Path, recursive: true);
             }
 
-            return Fail(file, SummaryOf(options, outcome.End), outcome.End, stop, $"to resume: {command}");
+            return Fail(file, SummaryOf(options, outcome.End, ended), outcome.End, stop, $"to resume: {command}");
         }
 
         if (directory.CommittedRounds == outcome.End.CommittedRounds)
@@ -46,7 +46,7 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         {
             RecordDigest = $"{last!.Hash}", Finished = DateTimeOffset.UtcNow,
         };
-        return Show(SummaryOf(options, outcome.End).And("directory", directory.Path), study, bytes, result =>
+        return Show(SummaryOf(options, outcome.End, ended).And("directory", directory.Path), study, bytes, result =>
         [
             .. StudyFiles.Write(directory.Path, result, facts, ReportDirectory, options.Data.Csv.Table.MissingWords)
                 .Select(path => $"wrote {path}"),
@@ -66,9 +66,10 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         Enumerable.Range(1, int.MaxValue).Select(number => RunFolder.Of(number == 1 ? name : $"{name}-{number}"))
         .First(path => !Path.Exists(path));
 
-    private (QueryOutcome Outcome, RoundRecord? Last) Run(
-        FederationOptions options, LocalStudy study, RunDirectory directory, CancellationToken stop)
+    private Computed Compute(FederationOptions options, LocalStudy study, FederationRequest request, CancellationToken stop)
     {
+        RunDirectory directory = RunDirectory.Prepare(request, options.Name);
+        bool isNew = !Directory.Exists(directory.Path) || !Directory.EnumerateFileSystemEntries(directory.Path).Any();
         var queries =
             new QueryOptions([.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))], study.Study.IsMasked)
         {
@@ -82,6 +83,9 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
             options.Run.ForQueries(queries), options.Configuration, study.Source, study.AnswererOf, options.ThreadCount, stored,
             stored.Models, progress is null ? null : progress.Observe, stop);
         progress?.End(outcome);
-        return (outcome, stored.Last(options.Run.RunId));
+        return new Computed(outcome, stored.Last(options.Run.RunId), directory, isNew);
     }
+
+    /// <param name="IsNew">Whether the directory was empty before the run.</param>
+    private sealed record Computed(QueryOutcome Outcome, RoundRecord? Last, RunDirectory Directory, bool IsNew);
 }

@@ -17,10 +17,10 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
 
         StudyFile file = Load(root, SettingPlace.Simulate, overrides);
         FederationOptions options = file.Options;
-        (LocalStudy study, SimulatedOutcome simulated) = SimulatedStudy.Run(file, path, Say, stop.Token);
+        (LocalStudy study, SimulatedOutcome simulated, RunOutcome ended) = SimulatedStudy.Run(file, path, Say, stop.Token);
         QueryOutcome outcome = simulated.Outcome;
         string command = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
-        var summary = SummaryOf(options, outcome.End).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
+        var summary = SummaryOf(options, outcome.End, ended).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
         return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}")
             : Show(summary, study, bytes, result =>

@@ -44,12 +44,13 @@ internal abstract class StudySession : Session
     };
 
     /// <summary>Returns the JSON fields that this summary shares with the summary of a training run.</summary>
-    protected static JsonObject SummaryOf(FederationOptions options, RunEnd end) => new()
+    protected static JsonObject SummaryOf(FederationOptions options, RunEnd end, RunOutcome outcome) => new()
     {
         ["scenario"] = options.Name,
         ["seed"] = options.Seed,
         ["committedRounds"] = end.CommittedRounds,
         ["endReason"] = end.Reason == RunEndReason.TargetReached ? "finished" : SettingType.Kebab(end.Reason),
+        ["outcome"] = SettingType.Kebab(outcome),
         ["endDetail"] = end.Detail,
     };
 

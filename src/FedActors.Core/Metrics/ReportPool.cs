@@ -18,10 +18,13 @@ internal sealed class ReportPool
     /// <returns>
     /// False if the report has no scores, or if they belong to a different kind of model than the earlier reports.
     /// </returns>
-    public bool Add(CentreReport report) => Add(report, 1);
+    public bool Add(CentreReport report) => Add(report.Scores?.Open(), report.Accuracy, 1);
+
+    /// <summary>Adds the scores of a site in this process.</summary>
+    public void Add(ScoreCounts counts) => Add(counts, null, 1);
 
     /// <summary>Subtracts a report that was added earlier.</summary>
-    public void Remove(CentreReport report) => Add(report, -1);
+    public void Remove(CentreReport report) => Add(report.Scores?.Open(), report.Accuracy, -1);
 
     /// <summary>Returns the metrics over the rows of all reports, or null if there are no rows.</summary>
     public ModelMetrics? Metrics(IReadOnlyList<string>? classNames = null)
@@ -37,15 +40,15 @@ internal sealed class ReportPool
             : metrics with { Accuracy = Math.Clamp(_right / _sum.Examples, 0, 1) };
     }
 
-    private bool Add(CentreReport report, int sign)
+    private bool Add(ScoreCounts? counts, double? accuracy, int sign)
     {
-        if (report.Scores?.Open() is not { } counts || (_sum is not null && (_sum.Classes, _sum.Outputs) != (counts.Classes, counts.Outputs)))
+        if (counts is null || (_sum is not null && (_sum.Classes, _sum.Outputs) != (counts.Classes, counts.Outputs)))
         {
             return false;
         }
 
         double? right = counts.HasConfusion
-            ? Enumerable.Range(0, counts.Classes).Sum(truth => counts.ConfusionRow(truth)[truth]) : report.Accuracy * counts.Examples;
+            ? Enumerable.Range(0, counts.Classes).Sum(truth => counts.ConfusionRow(truth)[truth]) : accuracy * counts.Examples;
         _right += sign * (right ?? 0);
         _withoutAccuracy += right is null ? sign : 0;
         _merged += counts.IsMerged ? sign : 0;

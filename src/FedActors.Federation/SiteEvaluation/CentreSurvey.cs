@@ -27,20 +27,25 @@ internal static class CentreSurvey
         bool isKept = Enumerable.Range(0, task.Centres).All(centre => task.EvaluatorOf(new ClientId(centre)) is not null);
         Evaluation?[] measured = new Evaluation?[task.Centres], adapted = new Evaluation?[task.Centres];
         var scored = new ModelMetrics?[task.Centres];
-        var all = new PooledScores();
+        var all = new ReportPool();
         if (model is not null)
         {
             new PoolRangeRunner(threads).Run(measured.Length, centre =>
             {
                 var client = new ClientId(centre);
                 IEvaluator? evaluator = isKept ? task.EvaluatorOf(client) : task.FitOf(client);
-                if (task.Strategy.HasGlobalModel && evaluator is not null)
+                float[]? own =
+                    task.Strategy.HasPersonalModels && evaluator is not null ? personal?.Of(task, client, model) : null;
+                var scores = ModelScores.Of(task.Strategy, evaluator, model, own);
+                (measured[centre], adapted[centre]) = (scores.Global, scores.Personal);
+                if (scores.Counts is { } counts)
                 {
-                    (measured[centre], ScoreCounts? counts) = evaluator.EvaluateAndScore(model.Memory);
-                    scored[centre] = counts is null ? null : all.Add(counts, measured[centre]!);
+                    scored[centre] = scores.Metrics()!.Whole;
+                    lock (all)
+                    {
+                        all.Add(counts);
+                    }
                 }
-
-                adapted[centre] = personal is not null && task.Strategy.HasPersonalModels ? evaluator?.Evaluate(personal.Of(task, client, model)) : null;
             });
         }
 
@@ -50,7 +55,12 @@ internal static class CentreSurvey
             PersonalAccuracy = adapted[centre]?.Accuracy,
             PersonalLoss = adapted[centre]?.MeasuredLoss,
         })];
-        return summary.With(rows, isKept ? "test" : "train") with { Metrics = all.Metrics(task.ClassNames) };
+        double loss = measured.Where((_, centre) => scored[centre] is not null)
+            .Select(site => (site!.Examples, site.Loss)).Order().Sum(site => site.Examples * site.Loss);
+        return summary.With(rows, isKept ? "test" : "train") with
+        {
+            Metrics = all.Metrics(task.ClassNames) is { } pooled ? pooled with { Loss = loss / pooled.Examples } : null,
+        };
     }
 
     private static CentreRow Row(FederatedTask task, ParticipationBook known, ContributionMeter? contributions, int centre, Evaluation? evaluation)
@@ -66,63 +76,5 @@ internal static class CentreSurvey
             LossGain = worth?.LossGain,
             AccuracyGain = worth?.AccuracyGain,
         };
-    }
-}
-
-/// <summary>Pools a model's scores from several sites. Thread-safe, and independent of the order of calls.</summary>
-internal sealed class PooledScores
-{
-    private readonly Lock _gate = new();
-    private readonly List<(long Examples, double Loss)> _losses = [];
-    private ScoreCounts? _counts;
-
-    /// <returns>The model's overall metrics at the site that was added.</returns>
-    public ModelMetrics Add(ScoreCounts counts, Evaluation evaluation)
-    {
-        ModelMetrics own = ModelMetrics.Of(counts).Whole with { Loss = evaluation.Loss };
-        lock (_gate)
-        {
-            _losses.Add((evaluation.Examples, evaluation.Loss));
-            if (_counts is null)
-            {
-                _counts = counts;
-            }
-            else
-            {
-                _counts.Add(counts.Sums);
-            }
-        }
-
-        return own;
-    }
-
-    /// <summary>Returns the pooled metrics, or null if no sites have been added.</summary>
-    public ModelMetrics? Metrics(IReadOnlyList<string>? classNames) => _counts is null ? null : ModelMetrics.Of(_counts, classNames) with
-    {
-        // Sort first, so that the sum does not depend on the order of arrival.
-        Loss = _losses.Order().Sum(centre => centre.Examples * centre.Loss) / _counts.Examples,
-    };
-}
-
-/// <summary>Evaluates a run's final model on the pooled test examples.</summary>
-internal static class FinalMetrics
-{
-    /// <summary>
-    /// Returns the summary with the final metrics added; unchanged if there are no test examples or no global model.
-    /// </summary>
-    /// <param name="model">The run's final model; null skips the evaluation.</param>
-    public static RunSummary AddTo(RunLog log, RunSummary summary, FederatedTask task, ModelVector? model)
-    {
-        if (model is not null && task.Processes is not null)
-        {
-            log.Noted?.Invoke($"training is complete; evaluating the model on the test examples and at {task.Centres} sites");
-        }
-
-        if (model is null || !task.Strategy.HasGlobalModel || task.Evaluator?.EvaluateAndScore(model.Memory) is not (var measured, { } counts))
-        {
-            return summary;
-        }
-
-        return summary.Measured(ModelMetrics.Of(counts, task.ClassNames) with { Loss = measured.Loss }, "test");
     }
 }

@@ -14,11 +14,7 @@ internal static class FoldValidation
         FederationOptions options, FederatedTask task, Func<FederatedTask, RunLog, (RunEnd End, ModelVector? Model)> train,
         Action<string> report, CancellationToken stop)
     {
-        if (options.Validation is not { Folds: var count })
-        {
-            return summary => summary;
-        }
-
+        int count = options.Validation!.Folds;
         TableExamples table = task.Table!;
         TrainedFolds[] folds =
             [.. Enumerable.Range(0, task.Centres).Select(site => table.FoldsOf(site, new FoldTerms(count, options.Seed)))];

@@ -16,6 +16,8 @@ internal sealed class PersonalModels(RunOptions run, int rounds, Func<ClientId, 
     /// </param>
     public static float[] Of(LocalCentre centre, Strategy strategy, TrainingTask adapting, ModelVector model, CancellationToken cancellation)
     {
+        // A personal model needs no privacy noise, because it never leaves the site.
+        adapting = adapting with { Local = adapting.Local with { ExamplePrivacy = null } };
         var own = new float[model.Dimension];
         if (LocalRound.Personalise(centre, strategy, adapting, model, own, cancellation) is TrainingOutcome.Failed failed)
         {

@@ -2,8 +2,7 @@ namespace FedActors.Federation.SiteEvaluation;
 
 /// <summary>
 /// Evaluates a run's models at one site. If the strategy has personal models, the site's personal model is derived from the
-/// global model and saved to a file. Both models are evaluated on the site's held-out examples. The personal model is trained
-/// without privacy noise, because it never leaves the site.
+/// global model and saved to a file. Both models are evaluated on the site's held-out examples.
 /// </summary>
 /// <param name="evaluator">Evaluates models on the site's held-out examples; null if the site has no held-out examples.</param>
 /// <param name="directory">The directory for personal models, one file per run. It is created on first use.</param>
@@ -35,17 +34,14 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
     public CentreReport Judge(string runId, RoundNumber round, Sha256Digest digest, ModelVector model, TrainingTask task, CancellationToken cancellation)
     {
         Strategy strategy = StrategyOf(task.Local);
-        (Evaluation? global, ScoreCounts? scores) = strategy.HasGlobalModel && evaluator is not null ? evaluator.EvaluateAndScore(model.Memory) : default((Evaluation?, ScoreCounts?));
-        Evaluation? personal = null;
-        if (strategy.HasPersonalModels)
+        float[]? own = strategy.HasPersonalModels
+            ? PersonalModels.Of(centre, strategy, task with { Round = round.Next }, model, cancellation) : null;
+        (Evaluation? global, ScoreCounts? scores, Evaluation? personal) = ModelScores.Of(strategy, evaluator, model, own);
+        if (own is not null)
         {
-            TrainingTask adapting = task with { Round = round.Next, Local = task.Local with { ExamplePrivacy = null } };
-            float[] own = PersonalModels.Of(centre, strategy, adapting, model, cancellation);
-            personal = evaluator?.Evaluate(own);
             Keep(runId, round, digest, strategy, SharedLayout.ModelOf(model.Shape), own);
         }
 
-        GC.KeepAlive(model);
         return new CentreReport(round.Value, global?.Accuracy, Finite(global?.Loss), personal?.Accuracy, Finite(personal?.Loss))
         {
             Scores = scores is null ? null : PackedScores.Of(scores),

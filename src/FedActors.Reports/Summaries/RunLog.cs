@@ -200,6 +200,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             RunEndReason.SteppedDown => "stepped-down",
             _ => "failed",
         },
+        Outcome = LifecycleState.Ended.Of(end.Reason).Outcome,
         EndDetail = end.Detail,
         Events = events,
         Threads = threads,

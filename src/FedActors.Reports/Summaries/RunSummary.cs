@@ -143,6 +143,9 @@ internal sealed record RunSummary
     /// <summary>Why the run ended: rounds-done, target-reached, no-improvement, time-spent, budget-spent, stopped, failed or stepped-down.</summary>
     public required string EndReason { get; init; }
 
+    [JsonConverter(typeof(OutcomeConverter))]
+    public RunOutcome Outcome { get; init; }
+
     public required string EndDetail { get; init; }
 
     /// <summary>The number of simulated events; 0 outside the simulator.</summary>

@@ -10,6 +10,8 @@ internal static class RunSummaryJson
     internal static string Write(ReportedRound row) => JsonSerializer.Serialize(row, ReportJson.Default.ReportedRound);
 }
 
+internal sealed class OutcomeConverter() : JsonStringEnumConverter<RunOutcome>(JsonNamingPolicy.CamelCase);
+
 /// <summary>JSON has no NaN and no infinity: both become null.</summary>
 internal sealed class FiniteNumberConverter : JsonConverter<double>
 {

@@ -11,13 +11,16 @@ internal sealed class SharedBudgetChecker : WorldChecker
     public SharedBudgetChecker(SimulatedCluster cluster, Action<Violation> report)
         : base(cluster.FirstRun, report)
     {
+        HashSet<SimulatedRun> started = [];
         foreach (SimulatedRun run in cluster.Runs.Where(run => run.Options.Privacy is not null))
         {
             run.Observed += (_, _, happened) =>
             {
                 if (happened is RunEvent.RoundStarted)
                 {
-                    SimulatedRun? holder = EarlierRunsOfPopulation(run).FirstOrDefault(other => other.End is null);
+                    started.Add(run);
+                    SimulatedRun? holder = EarlierRunsOfPopulation(run).FirstOrDefault(other =>
+                        other.End is null && (started.Contains(other) || other.DesiredState != RunWish.Stop));
                     Require("population-takes-turns", holder is null, $"run {run.Name} started a round before run "
                         + $"{holder!.Name} had ended, although they share a privacy population");
                 }

@@ -36,8 +36,6 @@ internal sealed class SeedLane
     {
 #if FEDACTORS_PLANTED_BUG
         if (PlantedState() is { } planted && Aggregator is not null && !Run.IsClosed) { Aggregator.Request(planted); return; }
-        if (PlantedBugs.Selected == PlantedBug.PrivacyTurnsIgnored
-            && Aggregator is null && Run is { IsSubmitted: true, IsClosed: false }) Start(epoch);
 #endif
         if (Aggregator is null && Run.NeedsAggregator)
         {

@@ -12,6 +12,7 @@ internal sealed record RunSetup(ClusterTask Task, RunOptions Run, ClientOptions 
 internal sealed class SimulatedRun
 {
     private readonly Dictionary<int, SiteDisk> _disks = [];
+    private LocalLifecycle? _lifecycle;
     private int _aggregators;
 
     public SimulatedRun(SimulatedCluster cluster, int index, RunSetup setup)
@@ -25,7 +26,8 @@ internal sealed class SimulatedRun
         Models = new MemoryModelStore(ModelsKept * Task.BlobsPerRound);
         AttackOptions attack = cluster.Options.Attack;
         Malicious = attack.Kind == AttackKind.None ? null : new MaliciousCentres(attack, Task, Options.Seed);
-        IsSubmitted = HasBegun = index == 0;
+        HasBegun = index == 0;
+        _lifecycle = HasBegun ? Schedule(beside: null) : null;
     }
 
     public SimulatedCluster Cluster { get; }
@@ -65,7 +67,7 @@ internal sealed class SimulatedRun
     public MaliciousCentres? Malicious { get; }
 
     /// <summary>Whether the operator has started the run.</summary>
-    public bool IsSubmitted { get; private set; }
+    public bool IsSubmitted => _lifecycle is not null;
 
     /// <summary>Whether a leader has opened the run, so that the sites know about it.</summary>
     public bool HasBegun { get; private set; }
@@ -90,10 +92,10 @@ internal sealed class SimulatedRun
     /// <summary>
     /// An earlier run that shares this run's privacy budget and must end before this run can begin; null if there is none.
     /// </summary>
-    public RunOptions? WaitsFor => PrivacyTurns.WaitsFor(Options, Cluster.RunsUnderWay.Select(run => run.Options));
+    public string? WaitsFor => (_lifecycle?.Record.State as LifecycleState.Waiting)?.Parties[0];
 
-    /// <summary>Whether the leader should have an aggregator for this run.</summary>
-    public bool NeedsAggregator => IsSubmitted && !IsClosed && (HasBegun || DesiredState == RunWish.Stop || WaitsFor is null);
+    /// <summary>Whether the leader should have an aggregator for this run, to perform its step or to report its end.</summary>
+    public bool NeedsAggregator => !IsClosed && _lifecycle is { Step: not null } or { Record.End: not null };
 
     /// <summary>The newest aggregator, alive or dead.</summary>
     public AggregatorProcess? Leader { get; private set; }
@@ -129,14 +131,19 @@ internal sealed class SimulatedRun
     /// <summary>Starts the run alongside the others, as an operator would.</summary>
     public void Submit()
     {
-        IsSubmitted = true;
-        Cluster.NotifySeeds();
+        _lifecycle = Schedule(Cluster.FirstRun._lifecycle);
+        Request(DesiredState);
     }
 
     /// <summary>Pauses, resumes or stops the run, as an operator would. A stop is final.</summary>
     public void Request(RunWish state)
     {
         DesiredState = DesiredState == RunWish.Stop ? RunWish.Stop : state;
+        if (DesiredState == RunWish.Stop)
+        {
+            _lifecycle?.Stop();
+        }
+
         Cluster.NotifySeeds();
     }
 
@@ -168,8 +175,16 @@ internal sealed class SimulatedRun
         }
 
         End = end;
+        _lifecycle!.EndStep(end);
         Ended?.Invoke(end);
         Cluster.OnRunEnded(this, end);
+    }
+
+    private LocalLifecycle Schedule(LocalLifecycle? beside)
+    {
+        (RunKind kind, RunStep step) =
+            Task.Computation is null ? (RunKind.Training, RunStep.Train) : (RunKind.Analysis, RunStep.Compute);
+        return new LocalLifecycle(Name, kind, new RunPlan([step]) { Population = Options.Privacy?.Population }, beside);
     }
 
     private QueryOptions QueriesOf(SimulatedComputation computation)

@@ -43,28 +43,19 @@ internal sealed class RunRecorder
         };
     }
 
-    public SimulationResult Result(bool isInterrupted, bool surveysCentres)
+    public UnscoredRun Result(bool isInterrupted)
     {
         SimulatedCluster cluster = _run.Cluster;
-        FederatedTask task = _scenario.Federated;
         RunEnd end = _run.End ?? EndEarly(isInterrupted);
         RunSummary summary = _log.Summarise(_scenario.Name, _scenario.Run, end, cluster.Loop.Events, _scenario.Threads);
         ModelVector? model = isInterrupted ? null : _run.Models.Find(_log.Best?.Model ?? end.Model);
-        summary = FinalMetrics.AddTo(_log, summary, task, surveysCentres ? model : null) with
+        summary = summary with { UploadedBytes = _run.UploadedBytes, DownloadedBytes = _run.DownloadedBytes };
+        return new UnscoredRun(_scenario.Federated, _log, end, summary, model)
         {
-            UploadedBytes = _run.UploadedBytes,
-            DownloadedBytes = _run.DownloadedBytes,
+            Participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions(),
+            Contributions = _meter,
+            Personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf),
         };
-
-        // Without a global model, the per-site evaluation is the only measure of the run's quality.
-        if (surveysCentres || !task.Strategy.HasGlobalModel)
-        {
-            ParticipationBook participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions();
-            var personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf);
-            summary = summary.With(CentreSurvey.Take(task, participation, model, _meter, _scenario.Threads, personal));
-        }
-
-        return new SimulationResult(end, summary.WithNotesOn(task.Card, model)) { Model = model };
     }
 
     /// <summary>
@@ -96,7 +87,7 @@ internal sealed class RunRecorder
 
         int members = _run.Leader?.Machine.Roster.Count ?? 0, needed = Math.Max(_run.Options.MembersMin, _run.Options.UploadsMin);
         string cause = _run.DesiredState == RunWish.Pause ? "the run is still paused"
-            : _run.WaitsFor is { } holder ? $"waiting for run {holder.RunId}, which has the same privacy population"
+            : _run.WaitsFor is { } holder ? $"waiting for run {holder}, which has the same privacy population"
             : $"the run has {members} members but needs {needed} to start a round";
         return new RunEnd(
             RunEndReason.Failed, committed.Count,

@@ -25,7 +25,20 @@ internal static class ScenarioRun
     /// </param>
     public static SimulationResult[] RunAll(
         Scenario scenario, IReadOnlyList<RunLog> logs, CancellationToken stop, bool wantsContributions =
-            false, bool surveysCentres = true)
+            false, bool surveysCentres = true) =>
+    [
+        // Without a global model, the per-site evaluation is the only measure of the run's quality.
+        .. Train(scenario, logs, wantsContributions, stop).Select(run => new SimulationResult(
+            run.End,
+            surveysCentres || !run.Task.Strategy.HasGlobalModel ? run.Score() : run.Summary.WithNotesOn(run.Task.Card, run.Model))
+        {
+            Model = run.Model,
+        }),
+    ];
+
+    /// <summary>Like <see cref="RunAll"/>, but does not score the final models.</summary>
+    public static UnscoredRun[] Train(
+        Scenario scenario, IReadOnlyList<RunLog> logs, bool wantsContributions, CancellationToken stop)
     {
         if (wantsContributions && scenario.Cluster.Regions > 0)
         {
@@ -55,7 +68,7 @@ internal static class ScenarioRun
         cluster.Start();
         cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > stall
             || (cluster.HasConcurrentRuns && ended == recorders.Length));
-        return [.. recorders.Select(recorder => recorder.Result(stop.IsCancellationRequested, surveysCentres))];
+        return [.. recorders.Select(recorder => recorder.Result(stop.IsCancellationRequested))];
     }
 }
 

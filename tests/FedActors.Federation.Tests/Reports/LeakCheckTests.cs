@@ -54,10 +54,9 @@ public sealed class LeakCheckTests : IDisposable
         (MemoryJournal journal, MemoryModelStore models, RunLog log) = (new(), new(), new(() => 0));
         RunEnd end = InProcessFederation.Run(options, task, journal, models, log, TestContext.Current.CancellationToken);
         ModelVector model = models.Find(end.Model)!;
-        RunSummary summary = FinalMetrics.AddTo(log, log.Summarise("t", options.Run, end, 0, 1), task, model)
-            .With(CentreSurvey.Take(task, log.Participation, model, null, threads: 1));
+        RunSummary summary = new UnscoredRun(task, log, end, log.Summarise("t", options.Run, end, 0, 1), model).Score();
         RoundRecord last = journal.Last(options.Run.RunId)!;
-        return (summary.WithNotesOn(task.Card, model).Leak,
+        return (summary.Leak,
             LeakCheck.Of(last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) }, task.Card, () => model));
 
         string Row(int row)

@@ -1,0 +1,31 @@
+namespace FedActors.Federation.SiteEvaluation;
+
+/// <summary>What the training step of <c>run</c> or <c>simulate</c> leaves for the scoring step.</summary>
+/// <param name="Summary">The run's summary without the final scores.</param>
+/// <param name="Model">The run's final model; null if the run was interrupted.</param>
+internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, RunSummary Summary, ModelVector? Model)
+{
+    public ParticipationBook Participation { get; init; } = Log.Participation;
+
+    public ContributionMeter? Contributions { get; init; }
+
+    public PersonalModels? Personal { get; init; }
+
+    /// <summary>Whether to omit the scores of each site, which secure aggregation does not protect.</summary>
+    public bool WithholdsSiteScores { get; init; }
+
+    /// <summary>Returns the summary with the model's scores on the pooled test examples and at each site.</summary>
+    public RunSummary Score()
+    {
+        if (Model is not null && Task.Processes is not null)
+        {
+            Log.Noted?.Invoke($"training is complete; evaluating the model on the test examples and at {Task.Centres} sites");
+        }
+
+        ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
+        return (test?.Metrics(Task.ClassNames) is { } metrics ? Summary.Measured(metrics, "test") : Summary)
+            .With(CentreSurvey.Take(
+                Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal))
+            .WithNotesOn(Task.Card, Model);
+    }
+}
