@@ -263,7 +263,8 @@ internal sealed class RunLifecycle
         _enoughAt = begins && _sites.Need is null && _enoughAt is not null ? clock.Now : _enoughAt;
 
         // A waiting run's aggregator is not paused, because only the aggregator can tell when the wait is over.
-        RunWish wish = _wish == RunWish.Run && Record.State is LifecycleState.Queued ? RunWish.Pause : _wish;
+        RunWish wish =
+            _wish == RunWish.Run && Record.State is LifecycleState.Queued or LifecycleState.Paused ? RunWish.Pause : _wish;
         if (new LifecycleEffect.Steer(Name, wish, grant.HasPlace, Expected(clock)) is var steer && steer != _steered)
         {
             effects.Add(_steered = steer);
