@@ -19,6 +19,7 @@ public sealed class CommandLineTests
     [InlineData("simulate nope.conf", "late-joiners.conf")]
     [InlineData("simulate stragglrs.conf", "stragglers.conf?")]
     [InlineData("chaos --seed 9223372036854775807 --seeds 3", "exceeds 9223372036854775807")]
+    [InlineData("chaos --lifecycle --runs 2", "remove --runs")]
     [InlineData("chaos --runs 5", "1 to 4 runs")]
     [InlineData("model", "needs one of: show")]
     [InlineData("data fashon-mnist", "Did you mean fashion-mnist?")]

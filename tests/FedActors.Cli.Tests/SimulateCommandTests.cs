@@ -8,6 +8,12 @@ public sealed class SimulateCommandTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
+    [Theory]
+    [InlineData("[]", "finished")]
+    [InlineData("[{ at = 0.001 s, kind = run-stop }]", "stopped")]
+    public void The_json_names_the_outcome(string script, string outcome) => Assert.Equal(
+        outcome, Json("quickstart", "--rounds", "3", "--set", $"faults.script={script}").GetProperty("outcome").GetString());
+
     [Fact]
     public void One_seed_gives_one_model_at_any_number_of_threads()
     {

@@ -34,6 +34,20 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     [InlineData("ResumeForgetsModel", "models-follow-each-other")]
     public void A_planted_bug_is_found_in_worlds_with_concurrent_runs(string bug, string invariant) => Find(bug, invariant, runs: 3);
 
+    [Theory]
+    [InlineData("TimerNotRestarted", "run-ends-or-waits")]
+    [InlineData("LostSitesAwaited", "wait-is-truthful")]
+    [InlineData("OutageCountsAsLoss", "outcome-has-cause")]
+    [InlineData("WaitingRunBlocksQueue", "no-run-blocks-another")]
+    [InlineData("FailedRunRestarts", "ended-run-stays-ended")]
+    [InlineData("OnePlaceTooMany", "places-not-exceeded")]
+    [InlineData("NewestRunFirst", "queue-order")]
+    [InlineData("DefaultAddressShared", "one-run-per-address")]
+    [InlineData("PrivacyTurnsIgnored", "one-run-per-budget")]
+    [InlineData("ExclusionsForgotten", "declined-site-never-counts")]
+    public void A_planted_bug_is_found_in_the_life_cycle(string bug, string invariant) =>
+        Find(bug, invariant, seed => LifecycleCluster.Simulate(LifecycleWorld.Draw(seed)));
+
     [Fact]
     public void Without_a_bug_the_same_build_finds_nothing()
     {
@@ -64,12 +78,15 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
         Assert.Contains("RunPause of run", Assert.Single(failure.Faults), StringComparison.Ordinal);
     }
 
-    private void Find(string bug, string invariant, int runs)
+    private void Find(string bug, string invariant, int runs) =>
+        Find(bug, invariant, seed => ChaosRun.Of(ConcurrentWorlds.Draw(seed, runs)));
+
+    private void Find(string bug, string invariant, Func<ulong, ChaosVerdict> simulate)
     {
         PlantedBugs.Selected = Enum.Parse<PlantedBug>(bug);
         for (ulong seed = 0; seed < SeedsMax; seed++)
         {
-            if (ChaosRun.Of(ConcurrentWorlds.Draw(seed, runs)).Violation is { } violation)
+            if (simulate(seed).Violation is { } violation)
             {
                 output.WriteLine($"{bug}: found by {violation.Invariant} after {seed + 1} seeds: {violation.Detail}");
                 if (violation.Invariant == invariant)

@@ -21,10 +21,13 @@ internal static class ChaosCommand
         Option<bool> analyses = Options.Flag(
             "--analyses", "Run an analysis instead of training in every simulation. If neither this option nor --runs is "
                 + "given, one simulation in eight runs an analysis.");
+        Option<bool> lifecycle = Options.Flag(
+            "--lifecycle", "Test the life cycle of runs instead of their rounds: submissions, site decisions, revocations, "
+                + "commands and failovers.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, runs, analyses, Options.Json,
+            seeds, seed, runs, analyses, lifecycle, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -47,15 +50,22 @@ internal static class ChaosCommand
                     + "analysis; remove one of the two options.");
             }
 
-            return Run(first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.WantsJson);
+            if (parsed.GetValue(lifecycle) && (parsed.GetValue(analyses) || parsed.GetValue(runs) is not null))
+            {
+                throw new UsageException("--lifecycle chooses its own runs; remove --runs and --analyses.");
+            }
+
+            return Run(
+                first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.GetValue(lifecycle), parsed.WantsJson);
         });
     }
 
-    private static int Run(ulong first, int count, int? runs, bool computes, bool wantsJson) => Session.Interruptible(stop =>
+    private static int Run(
+        ulong first, int count, int? runs, bool computes, bool lifecycle, bool wantsJson) => Session.Interruptible(stop =>
     {
         Screen screen = Screen.For(wantsJson);
         int done = 0;
-        string[] sameRuns = computes ? ["--analyses"] : runs is null ? [] : ["--runs", $"{runs}"];
+        string[] sameRuns = lifecycle ? ["--lifecycle"] : computes ? ["--analyses"] : runs is null ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
         stop.SayGoodbye = () => screen.SayAfterAll(
             $"stopped; {done} of {count} simulations were run. To resume: "
@@ -73,7 +83,8 @@ internal static class ChaosCommand
         }
 
         Action<string>? describe = count == 1 && !wantsJson ? text => Console.Out.WriteLine(Screen.Printable(text)) : null;
-        ChaosSummary summary = ChaosRunner.Run(first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes);
+        ChaosSummary summary = ChaosRunner.Run(
+            first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes, lifecycle: lifecycle);
         if (wantsJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(summary, ChaosJson.Default.ChaosSummary));

@@ -33,9 +33,10 @@ internal static class ChaosRunner
     /// trains a model or runs a computation.
     /// </param>
     /// <param name="computes">Whether every world runs a single computation instead of training.</param>
+    /// <param name="lifecycle">Whether the worlds test the life cycle of runs instead of their rounds.</param>
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
-        CancellationToken stop, int threads = 0, int? runs = null, bool computes = false)
+        CancellationToken stop, int threads = 0, int? runs = null, bool computes = false, bool lifecycle = false)
     {
         double begin = wallSeconds();
         var failures = new List<ChaosFailure>();
@@ -54,7 +55,8 @@ internal static class ChaosRunner
             for (; begun < seeds && ahead.Count < AheadPerThread * width; begun++)
             {
                 ulong seed = firstSeed + (ulong)begun;
-                ahead.Enqueue(jobs.Start(_ => Of(Draw(seed, runs, computes), narrate)));
+                ahead.Enqueue(jobs.Start(_ =>
+                    lifecycle ? Of(LifecycleWorld.Draw(seed), narrate) : Of(Draw(seed, runs, computes), narrate)));
             }
 
             (ChaosVerdict verdict, bool isRepeated, ChaosFailure? failure) = ahead.Dequeue().Wait();
@@ -79,28 +81,38 @@ internal static class ChaosRunner
     private static Outcome Of(ChaosWorld world, Action<string>? narrate)
     {
         narrate?.Invoke(world.Describe());
-        ChaosVerdict verdict = ChaosRun.Of(world, narrate);
-        bool isRepeated = verdict.Violation is null && world.Seed % RepeatEvery == 0;
-        return new Outcome(
-            verdict, isRepeated, verdict.Violation is { } violation ? FailureOf(world, violation) : isRepeated ? CheckRepeatable(world, verdict) : null);
+        return Examine(
+            world.Seed, ChaosRun.Of(world, narrate), world.Cluster.Faults, faults => ChaosRun.Of(world.WithFaults(faults)));
     }
 
-    private static ChaosFailure? CheckRepeatable(ChaosWorld world, ChaosVerdict first)
+    private static Outcome Of(LifecycleWorld world, Action<string>? narrate)
     {
-        ChaosVerdict second = ChaosRun.Of(world);
-        return second.StateHash == first.StateHash ? null : FailureOf(world, new Violation(
-            "same-seed-same-world", $"two runs of the same world differed: state hashes {first.StateHash:x16} and "
-                + $"{second.StateHash:x16}, after {first.Events} and {second.Events} events"));
+        narrate?.Invoke(world.Describe());
+        return Examine(world.Seed, LifecycleCluster.Simulate(world, narrate), world.Faults,
+            faults => LifecycleCluster.Simulate(world with { Faults = faults }));
     }
 
-    private static bool Breaks(ChaosWorld world, string invariant) => ChaosRun.Of(world).Violation?.Invariant == invariant;
+    /// <summary>Checks that some worlds are repeatable, and finds the faults that a violation needs.</summary>
+    private static Outcome Examine<TFault>(
+        ulong seed, ChaosVerdict first, IReadOnlyList<TFault> faults, Func<IReadOnlyList<TFault>, ChaosVerdict> simulate)
+    {
+        Violation? violation = first.Violation;
+        bool isRepeated = violation is null && seed % RepeatEvery == 0;
+        if (isRepeated && simulate(faults) is var second && second.StateHash != first.StateHash)
+        {
+            violation = new Violation("same-seed-same-world", "two runs of the same world differed: state hashes "
+                + $"{first.StateHash:x16} and {second.StateHash:x16}, after {first.Events} and {second.Events} events");
+        }
 
-    private static ChaosFailure FailureOf(ChaosWorld world, Violation violation) => new(
-        world.Seed,
-        violation.Invariant,
-        violation.Detail,
-        [.. FaultShrinker.Shrink(world.Cluster.Faults, faults => Breaks(world.WithFaults(faults), violation.Invariant)).Select(fault => fault.ToString())],
-        world.Cluster.Faults.Count);
+        if (violation is not var (invariant, detail))
+        {
+            return new Outcome(first, isRepeated, null);
+        }
+
+        IReadOnlyList<TFault> needed = FaultShrinker.Shrink(faults, fewer => simulate(fewer).Violation?.Invariant == invariant);
+        return new Outcome(
+            first, isRepeated, new ChaosFailure(seed, invariant, detail, [.. needed.Select(fault => $"{fault}")], faults.Count));
+    }
 
     private sealed record Outcome(ChaosVerdict Verdict, bool IsRepeated, ChaosFailure? Failure);
 }

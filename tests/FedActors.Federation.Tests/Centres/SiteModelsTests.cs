@@ -34,6 +34,7 @@ public sealed class SiteModelsTests : IDisposable
     [InlineData("fedper", true)]
     [InlineData("ditto", false)]
     [InlineData("reptile", false)]
+    [InlineData("reptile, training.example-privacy.noise-multiplier = 1", false)]
     public void A_site_alone_finds_what_a_survey_of_all_finds_and_has_its_own_model_as_a_file(string strategy, bool isPartial)
     {
         FederationOptions options = Texts.Options($$"""
