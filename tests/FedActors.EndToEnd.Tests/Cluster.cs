@@ -107,6 +107,9 @@ internal sealed class Cluster : IDisposable
     /// <summary>The directory of a site's kit and state.</summary>
     public string KitOf(string name) => Path.Combine(_federation.Path, "kits", name);
 
+    /// <summary>Revokes a certificate and gives the seed nodes the new list.</summary>
+    public void Revoke(string name) => _federation.Revoke(name);
+
     /// <summary>Opens the store for inspection.</summary>
     public FederationStore OpenStore(bool isReadOnly = true) =>
         StoreFactory.Open(StoreAddress.Parse(_shape.Store ?? $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}"), new StoreOptions { ReadOnly = isReadOnly });

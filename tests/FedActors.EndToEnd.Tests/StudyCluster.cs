@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A seed node whose configured run stays idle, and an operator who starts concurrent studies.</summary>
+/// <summary>A seed node without a run, and an operator who starts concurrent studies.</summary>
 internal sealed class StudyCluster : IDisposable
 {
     private int _started;
@@ -11,7 +11,7 @@ internal sealed class StudyCluster : IDisposable
     public StudyCluster(ClusterShape? shape = null, Func<Cluster, string[]>? seedSettings = null)
     {
         Cluster = new Cluster("", shape);
-        Seed = Cluster.Seed(["name=idle", "data { source = declared, set = none }", .. seedSettings?.Invoke(Cluster) ?? []]);
+        Seed = Cluster.Seed(seedSettings?.Invoke(Cluster) ?? []);
         Kit = Cluster.Operator();
     }
 

@@ -17,7 +17,7 @@ internal static class ClusterResults
     public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits, CancellationToken stop = default)
     {
         StoredStudy Ask() => connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
-        StoredStudy study = waits ? Poll(() => (Ask(), null), stop) : Ask();
+        StoredStudy study = waits ? Poll<StoredStudy>(() => (Ask(), null), stop) : Ask();
         return waits && study.Result.Partial is { } partial ? throw EndedEarly(study.Facts.Run, partial) : study;
     }
 

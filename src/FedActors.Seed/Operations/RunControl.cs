@@ -30,7 +30,7 @@ internal sealed class RunControl(
     /// <inheritdoc cref="ISeedView.Restart"/>
     public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem)
     {
-        if ((problem = Problems.NotLeading(state)) is not null || runs.Find(run) is not { } known)
+        if ((problem = Problems.NotLeading(state)) is not null || Find(run) is not { } known)
         {
             return null;
         }
@@ -63,7 +63,7 @@ internal sealed class RunControl(
     public bool Resume(string run, QuorumChange change, string by, out Problem? problem)
     {
         problem = null;
-        if (runs.Find(run) is not { } known)
+        if (Find(run) is not { } known)
         {
             return false;
         }
@@ -91,7 +91,7 @@ internal sealed class RunControl(
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
     {
         problem = null;
-        if (runs.Find(run) is not { } known)
+        if (Find(run) is not { } known)
         {
             return false;
         }
@@ -141,6 +141,16 @@ internal sealed class RunControl(
             _ => AtLeader(run, keeper => keeper.Delete(run, by)),
         };
         return record is null || problem is not null ? null : runs.RowOf(run);
+    }
+
+    private RegisteredRun? Find(string run)
+    {
+        if (parent is null)
+        {
+            starter.SubmitOwn();
+        }
+
+        return runs.Find(run);
     }
 
     private Problem? AtLeader(string run, Func<IRunKeeper, bool> change) => Problems.NotLeading(state) ?? (leader is not null && change(leader)

@@ -31,8 +31,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory
 
         lock (_gate)
         {
-            // The run in the seed node's settings comes first, even if no leader has submitted it yet.
-            _ = runs.OwnRun is { } own && runs.Find(own.Name) is null && TryAdd(own, roster, isConcurrent: false);
+            SubmitOwn();
 
             // Only the leader starts a concurrent run, because a leader of an earlier release would queue it.
             problem = (isConcurrent ? Problems.NotLeading(state) ?? TooMany(run.Name) : null) ?? (TryAdd(run, roster, isConcurrent)
@@ -54,6 +53,15 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory
             Sites = run.Run.Sites is [] ? null : run.Run.Sites,
             Warnings = StartWarnings.Of(run, sites).ToArray() is [_, ..] warnings ? warnings : null,
         };
+    }
+
+    /// <summary>Registers the run in the seed node's settings if no leader has done so yet, because that run comes first.</summary>
+    public void SubmitOwn()
+    {
+        if (!state.IsLoaded && runs.OwnRun is { } own && runs.Find(own.Name) is null)
+        {
+            TryAdd(own, sites.Roster(), isConcurrent: false);
+        }
     }
 
     /// <summary>Stores the initial weights for a run.</summary>

@@ -1,3 +1,5 @@
+using FedActors.Actors;
+
 namespace FedActors.Seed.Scheduling;
 
 /// <summary>

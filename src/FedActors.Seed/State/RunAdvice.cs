@@ -26,7 +26,7 @@ internal static partial class RunAdvice
                 Next = NextOf(record, options, status.Committed),
             },
             LifecycleState.Paused => status with { Phase = "paused", Wish = "pause", Detail = paused.Cause, Next = paused.Next },
-            LifecycleState.Currentd => status with
+            LifecycleState.Queued => status with
             {
                 Detail = "it is queued behind the runs that are computing",
                 Next = "no action is needed; `fedactors runs --state running` lists those runs",

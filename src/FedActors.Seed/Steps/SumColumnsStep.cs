@@ -115,7 +115,7 @@ internal sealed class SumColumnsStep : IRunStep
                 {
                     var notice = new RunNotice.ColumnsNotAdded(run.Lane.WithNames(failed.Reason));
                     run.Progress.Wait(notice);
-                    byPolicy = notice.Reason.Contains("policy: ", StringComparison.Ordinal) ? notice.Reason : byPolicy;
+                    byPolicy = failed.Refusal is { IsOfPolicy: true } ? notice.Reason : byPolicy;
                     run.Log.Event(failed.Attempt == 1 ? LogLevel.Warning
                         : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));
                 }

@@ -161,7 +161,7 @@ internal sealed class ValidateStep : IRunStep
             RunEvent.WaitingForMembers waiting =>
                 new RunNotice.Validating($"{step} is waiting for nodes: {waiting.Members} of {waiting.Needed} are connected"),
             RunEvent.RoundFailed failed => new RunNotice.AttemptFailed(
-                failed.Round.Value, failed.Attempt, $"in {step}: {run.Lane.WithNames(failed.Reason)}"),
+                failed.Round.Value, failed.Attempt, $"in {step}: {run.Lane.WithNames(DeclineAdvice.Explain(failed))}"),
             _ => null,
         };
         if (notice is not null)

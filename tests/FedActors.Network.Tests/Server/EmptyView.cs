@@ -14,8 +14,6 @@ namespace FedActors.Network.Tests.Server;
 /// <summary>A seed node view with one empty run.</summary>
 internal sealed class EmptyView : ISeedView, ITableRegistry
 {
-    public IReadOnlyList<string> Asking => [];
-
     public Task RunsChanged => Task.CompletedTask;
 
     /// <summary>The refusal that nodes older than protocol version 5 receive instead of a run description.</summary>
@@ -69,10 +67,18 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public IReadOnlyList<MemberRow> Members(string? run = null) => IsBroken ? throw new IOException("the store is away") : [new(0, "hospital-a", 2, "idle", 10, null, null, null, null)];
 
-    public IReadOnlyList<RunRow> Runs()
+    public IReadOnlyList<RunRow>? Runs(Core.Lifecycle.RunFilter filter)
     {
         Asked?.Invoke();
         return [new("run-1", "run", 4, DateTimeOffset.UnixEpoch, "c", "m")];
+    }
+
+    public bool Excludes(string run, string site) => false;
+
+    public RunRow? Delete(string run, string by, out Problem? problem)
+    {
+        problem = null;
+        return null;
     }
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => run == "run-1" ? [] : null;

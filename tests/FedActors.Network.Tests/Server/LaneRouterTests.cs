@@ -44,7 +44,7 @@ public sealed class LaneRouterTests
     {
         await using SeedFixture seed = await SeedFixture.Start();
         (SessionHub asking, SessionHub other) = (Add(seed, "a").Hub, Add(seed, "b").Hub);
-        seed.Lanes.MarkEnded("old");
+        seed.Lanes.HasEnded = run => run == "old";
         var key = new TaskKey(new RoundNumber(1), 1, 0);
         var task = new ClientMessage.TrainTask(key, default, 1, new(), TimeSpan.FromMinutes(1));
         asking.Send(Node, new Incarnation(1), task);

@@ -1,4 +1,5 @@
 using System.Reflection;
+using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
 using FedActors.Daemon;
 using FedActors.Seed.State;
@@ -35,7 +36,9 @@ public sealed class AdviceTests
 
     [Fact]
     public void However_a_run_has_ended_there_is_a_next_step() =>
-        Assert.All(Enum.GetValues<RunEndReason>(), reason => IsClause(new RunNotice.Ended(new RunEnd(reason, 4, default, "enough")).Next));
+        Assert.All(Enum.GetValues<RunEndReason>(), reason => IsClause(RunAdvice.Project(
+            new Network.Admin.RunStatus("a", "run", "ended", 4, 4, null, null, null),
+            new RunRecord("a", RunKind.Training) { State = LifecycleState.Ended.Of(reason, "enough") }, options: null).Next!));
 
     private static IEnumerable<string> KindsOf(Type all) => all.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(kind => kind.IsSubclassOf(all)).Select(kind => kind.Name);
 
@@ -46,7 +49,8 @@ public sealed class AdviceTests
     }
 
     private static object? Sample(Type type) => type == typeof(string) ? "no route to host" : type == typeof(IReadOnlyList<string>) ? Array.Empty<string>()
-        : type == typeof(RunEnd) ? new RunEnd(RunEndReason.RoundsDone, 4, default, "all 4 rounds are committed") : type.IsValueType ? Activator.CreateInstance(type) : throw new NotSupportedException($"{type}");
+        : type == typeof(RunEnd) ? new RunEnd(RunEndReason.RoundsDone, 4, default, "all 4 rounds are committed") : type == typeof(Configuration.Options.FederationOptions) ? null
+        : type.IsValueType ? Activator.CreateInstance(type) : throw new NotSupportedException($"{type}");
 
     private static void IsClause(string text)
     {

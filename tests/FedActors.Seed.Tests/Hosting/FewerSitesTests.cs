@@ -45,22 +45,22 @@ public sealed class FewerSitesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", 5, "`fedactors resume --members-min 5`")]
-    [InlineData("run.uploads-min = 6", 5, "`fedactors resume --members-min 5 --uploads-min 5`")]
-    [InlineData(Masked, 5, "`fedactors resume --members-min 5`")]
+    [InlineData("", 5, "`fedactors resume --run RUN --members-min 5`")]
+    [InlineData("run.uploads-min = 6", 5, "`fedactors resume --run RUN --members-min 5 --uploads-min 5`")]
+    [InlineData(Masked, 5, "`fedactors resume --run RUN --members-min 5`")]
     [InlineData(Masked, 1, "secure aggregation (aggregation.encryption) requires")]
     [InlineData($"{Masked}, run.uploads-min = 6", 5, "start a new run")]
     [InlineData("aggregation.rule = krum", 4, "aggregation.rule = krum needs 5 updates")]
     public void Status_names_who_has_left_and_how_the_others_can_continue(string settings, int staying, string advice)
     {
-        using var state = new SeedState(() => new Instant(0), Seed(settings).Federation.Run);
+        using var state = new SeedState(() => new Instant(0), Seed(settings).Federation);
         state.Lead("seed-1", "https://seed-1:7443", new Epoch(1));
-        state.Queue.Resume(new Epoch(1), null, RunWish.Run);
-        state.Queue.Hear(new RunEvent.MemberLeft(new ClientId(5), new Incarnation(1), staying, "its session ended"));
-        state.Queue.Hear(new RunEvent.WaitingForMembers(staying, 6));
-        RunStatus run = state.Queue.Status([], _ => "bremen")!;
+        state.Current.Resume(new Epoch(1), null, RunWish.Run);
+        state.Current.Hear(new RunEvent.MemberLeft(new ClientId(5), new Incarnation(1), staying, "its session ended"));
+        state.Current.Hear(new RunEvent.WaitingForMembers(staying, 6));
+        RunStatus run = state.Current.Status([], _ => "bremen")!;
         Assert.EndsWith("bremen has left", run.Detail);
-        Assert.Contains(advice, run.Next);
+        Assert.Contains(advice.Replace("RUN", Records.Run, StringComparison.Ordinal), run.Next);
         Assert.DoesNotContain("bremen", run.DetailForSites);
     }
 
@@ -94,7 +94,7 @@ public sealed class FewerSitesTests : IDisposable
     public void A_run_that_is_started_while_the_first_waits_for_its_sites_comes_after_it()
     {
         View(Seed("")).Start("name = second, data.source = declared", "olga", out _);
-        Assert.Equal("second", Assert.Single(StartedRuns.After(_store.Store, Records.Run)).RunId);
+        Assert.Equal([Records.Run, "second"], _store.Store.Records.Active().Select(run => run.Name));
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class FewerSitesTests : IDisposable
         $"name = \"{Records.Run}\", data.source = declared, run {{ cohort = 6, members-min = 6 }}\n{settings}", "seed.conf")));
 
     private SeedView View(SeedOptions options) => new(
-        new SeedState(() => new Instant(0), options.Federation.Run), _store, _federation.Load("seed-1"), _log, TimeProvider.System)
+        options, new SeedState(() => new Instant(0), options.Federation), _store, _federation.Load("seed-1"), _log, TimeProvider.System)
     {
         OwnRun = options.Federation,
     };

@@ -20,13 +20,13 @@ public sealed class KeptModelsTests
 
     [Fact]
     public void A_model_that_is_there_is_no_problem() =>
-        Assert.Null(KeptModels.Missing(_run, 3, Records.Digest("model 3"), new Rounds(5), [Records.Digest("model 3")]));
+        Assert.Null(KeptModels.Missing(_run, 3, Records.Digest("model 3"), new Rounds(5), new HashSet<Sha256Digest> { Records.Digest("model 3") }.Contains));
 
     [Fact]
     public void A_model_that_is_gone_is_told_with_those_that_are_kept()
     {
         Problem problem = KeptModels.Missing(_run, 2, Records.Digest("model 2"), new Rounds(5),
-            [_run.InitialModel, Records.Digest("model 4"), Records.Digest("model 5"), Records.Digest("another run's")])!;
+            new HashSet<Sha256Digest> { _run.InitialModel, Records.Digest("model 4"), Records.Digest("model 5"), Records.Digest("another run's") }.Contains)!;
         Assert.Equal((410, Reasons.ModelNotKept, false), (problem.Status, problem.Reason, problem.Retryable));
         Assert.Contains("round 2 of run run is no longer in the store; the store has the models of rounds 0, 4-5.", problem.Detail, StringComparison.Ordinal);
     }

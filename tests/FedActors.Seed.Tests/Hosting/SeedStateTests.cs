@@ -13,19 +13,19 @@ namespace FedActors.Seed.Tests.Hosting;
 
 public sealed class SeedStateTests : IDisposable
 {
-    private readonly SeedState _state = new(() => new Instant(0), new RunOptions { RunId = "trial", Seed = 1, RoundsMax = 10, CohortSize = 1, MembersMin = 2 });
+    private readonly SeedState _state = new(() => new Instant(0), Options("trial"));
 
     [Fact]
     public void A_leader_tells_of_its_run()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
-        _state.Queue.Hear(new RunEvent.Paused());
+        _state.Current.Resume(new Epoch(3), null, RunWish.Run);
+        _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
+        _state.Current.Hear(new RunEvent.Paused());
         SeedStatus status = Status();
         Assert.Equal(("leading", 3L, "seed-1", 1), (status.Standing, status.Epoch, status.Leader, status.Members));
         Assert.Equal(("trial", "paused", "pause"), (status.Run!.RunId, status.Run.Phase, status.Run.Wish));
-        _state.Queue.End(new RunEnd(RunEndReason.Stopped, 7, default, "enough"));
+        _state.Current.End(new RunEnd(RunEndReason.Stopped, 7, default, "enough"));
         Assert.Equal(("ended", "stop", 7), (Status().Run!.Phase, Status().Run!.Wish, Status().Run!.Committed));
     }
 
@@ -34,9 +34,9 @@ public sealed class SeedStateTests : IDisposable
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
         Assert.Null(Status().Run);
-        _state.Queue.Resume(new Epoch(2), null, RunWish.Run);
+        _state.Current.Resume(new Epoch(2), null, RunWish.Run);
         Assert.Null(Status().Run);
-        _state.Queue.Resume(new Epoch(3), Records.Make(41, new Epoch(2), null), RunWish.Pause);
+        _state.Current.Resume(new Epoch(3), Records.Make(41, new Epoch(2), null), RunWish.Pause);
         Assert.Equal((41, "pause"), (Status().Run!.Committed, Status().Run!.Wish));
     }
 
@@ -45,43 +45,43 @@ public sealed class SeedStateTests : IDisposable
     {
         (ClientId client, Incarnation first, Incarnation second) = (new ClientId(4), new Incarnation(1), new Incarnation(2));
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        Assert.Equal("connected", _state.Queue.StateOf(client, first));
-        _state.Queue.Hear(new RunEvent.MemberJoined(client, first, 1));
-        Assert.Equal("idle", _state.Queue.StateOf(client, first));
-        _state.Queue.Hear(new RunEvent.MemberLeft(client, first, 0, "silent for 9 s"));
-        Assert.Equal(("suspected", "connected"), (_state.Queue.StateOf(client, first), _state.Queue.StateOf(client, second)));
-        _state.Queue.Hear(new RunEvent.MemberJoined(client, second, 1));
-        Assert.Equal("idle", _state.Queue.StateOf(client, second));
+        Assert.Equal("connected", _state.Current.StateOf(client, first));
+        _state.Current.Hear(new RunEvent.MemberJoined(client, first, 1));
+        Assert.Equal("idle", _state.Current.StateOf(client, first));
+        _state.Current.Hear(new RunEvent.MemberLeft(client, first, 0, "silent for 9 s"));
+        Assert.Equal(("suspected", "connected"), (_state.Current.StateOf(client, first), _state.Current.StateOf(client, second)));
+        _state.Current.Hear(new RunEvent.MemberJoined(client, second, 1));
+        Assert.Equal("idle", _state.Current.StateOf(client, second));
     }
 
     [Fact]
     public void A_run_that_is_over_says_why()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        Assert.Null(_state.Queue.EndOf("trial"));
-        _state.Queue.End(new RunEnd(RunEndReason.Stopped, 7, default, "an operator stopped it"));
-        Assert.Equal(("an operator stopped it", null), (_state.Queue.EndOf("trial")!.Detail, _state.Queue.EndOf("another")));
+        Assert.False(_state.Current.HasEnded);
+        _state.Current.End(new RunEnd(RunEndReason.Stopped, 7, default, "an operator stopped it"));
+        Assert.Equal(("it has ended: an operator stopped it", true), (Status().Run!.Detail, _state.Current.HasEnded));
     }
 
     [Fact]
     public void What_a_run_waits_for_and_why_it_makes_no_headway_is_told_until_a_round_is_committed()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Queue.Hear(new RunEvent.WaitingForMembers(1, 2));
+        _state.Current.Resume(new Epoch(3), null, RunWish.Run);
+        _state.Current.Hear(new RunEvent.WaitingForMembers(1, 2));
         Assert.Equal("waiting for nodes: 1 of 2 can take part", Status().Run!.Detail);
-        _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
+        _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         Assert.Null(Status().Run!.Detail);
-        _state.Queue.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "0 of 2 updates came."));
-        _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 2)));
+        _state.Current.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "0 of 2 updates came."));
+        _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 2)));
         Assert.Equal("round 1, attempt 1 failed: 0 of 2 updates came", Status().Run!.Detail);
         SeedStatus before = Status();
-        _state.Queue.Hear(new RunEvent.SlotEnded(Plan(attempt: 2).KeyOf(0), new ClientId(1), SlotOutcome.Counted, null));
+        _state.Current.Hear(new RunEvent.SlotEnded(Plan(attempt: 2).KeyOf(0), new ClientId(1), SlotOutcome.Counted, null));
         var member = new MemberRow(1, "anna", 1, "working", null, null, null, null, null);
         Assert.Equal([(0, "working"), (1, "idle")], new[] { before, Status() }.Select(status => (status.Run!.Round!.Counted, RunPage.StateOf(member, status.Run.Round))));
-        _state.Queue.Hear(new RunEvent.RoundCommitted(Records.Make(1, new Epoch(3), null)));
+        _state.Current.Hear(new RunEvent.RoundCommitted(Records.Make(1, new Epoch(3), null)));
         Assert.Null(Status().Run!.Detail);
-        _state.Queue.End(new RunEnd(RunEndReason.Stopped, 1, default, "an operator stopped it"));
+        _state.Current.End(new RunEnd(RunEndReason.Stopped, 1, default, "an operator stopped it"));
         Assert.Equal("it has ended: an operator stopped it", Status().Run!.Detail);
     }
 
@@ -89,15 +89,15 @@ public sealed class SeedStateTests : IDisposable
     public void A_quorum_above_the_nodes_is_told_with_those_that_can_deliver()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Queue.Hear(new RunEvent.WaitingForMembers(0, 5));
-        _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
-        _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
+        _state.Current.Resume(new Epoch(3), null, RunWish.Run);
+        _state.Current.Hear(new RunEvent.WaitingForMembers(0, 5));
+        _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
+        _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
         Assert.Equal("waiting for nodes: a round needs 5 updates (run.uploads-min), but the available nodes can deliver only 2", Status().Run!.Detail);
-        _state.Queue.Hear(new RunEvent.MemberUnfit(new ClientId(1), default, "too little memory"));
+        _state.Current.Hear(new RunEvent.MemberUnfit(new ClientId(1), default, "too little memory"));
         Assert.EndsWith("but the available nodes can deliver only 1. client-1 is connected but cannot be selected: too little memory", Status().Run!.Detail, StringComparison.Ordinal);
-        _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
-        _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(2), default, 3));
+        _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
+        _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(2), default, 3));
         Assert.Null(Status().Run!.Detail);
     }
 
@@ -105,8 +105,8 @@ public sealed class SeedStateTests : IDisposable
     public void Nodes_that_remember_more_than_the_store_are_explained()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Queue.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "0 of 2 selected sites delivered. First reason given, by client-1: policy: chain"));
+        _state.Current.Resume(new Epoch(3), null, RunWish.Run);
+        _state.Current.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "0 of 2 selected sites delivered. First reason given, by client-1: policy: chain"));
         Assert.EndsWith("give it another name, or delete the file memory.json in each node's state directory (node.state)", Status().Run!.Detail, StringComparison.Ordinal);
     }
 
@@ -135,15 +135,15 @@ public sealed class SeedStateTests : IDisposable
     public void A_round_that_the_store_does_not_take_is_an_alarm_until_it_is_committed()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
-        _state.Queue.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
+        _state.Current.Resume(new Epoch(3), null, RunWish.Run);
+        _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
+        _state.Current.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
         string first = Assert.Single(Status().Alarms);
         Assert.Matches(@"^store-trouble: the store has not accepted round 1 since \d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ: The disk is full\. The run is stalled; .*\.$", first);
         Assert.True(Status().Store.IsReachable);
-        _state.Queue.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
+        _state.Current.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
         Assert.Equal(first, Assert.Single(Status().Alarms));
-        _state.Queue.Hear(new RunEvent.RoundCommitted(Records.Make(1, new Epoch(3), null)));
+        _state.Current.Hear(new RunEvent.RoundCommitted(Records.Make(1, new Epoch(3), null)));
         Assert.Empty(Status().Alarms);
     }
 
@@ -151,11 +151,14 @@ public sealed class SeedStateTests : IDisposable
     public void What_the_store_refuses_a_leader_that_has_stepped_down_is_no_alarm()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
+        _state.Current.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
         _state.NotLead(null, null);
-        _state.Queue.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
+        _state.Current.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
         Assert.Empty(Status().Alarms);
     }
+
+    private static Configuration.Options.FederationOptions Options(string name) =>
+        Configuration.FederationReader.ReadText($"name = {name}, run {{ rounds = 10, cohort = 1, members-min = 2 }}", "run.conf");
 
     private static RoundPlan Plan(int attempt) => new()
     {
@@ -175,14 +178,14 @@ public sealed class SeedStateTests : IDisposable
     public void A_run_whose_model_nodes_refuse_names_the_mismatch_to_operators_only()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Queue.Hear(new RunEvent.WaitingForMembers(0, 2));
-        RunStatus Told() => _state.Queue.Status(
+        _state.Current.Resume(new Epoch(3), null, RunWish.Run);
+        _state.Current.Hear(new RunEvent.WaitingForMembers(0, 2));
+        RunStatus Told() => _state.Current.Status(
             [new(new ClientId(1), "anna", "before", "other"), new(new ClientId(2), "ben", "trial", "w[3] where the run has w[2]"), new(new ClientId(3), "carla", "trial", "other")], null)!;
         Assert.Equal("waiting for nodes: 0 of 2 can take part. 2 nodes refuse the run's model; ben reports: w[3] where the run has w[2]", Told().Detail);
         Assert.StartsWith("stop this run", Told().Next, StringComparison.Ordinal);
         Assert.Equal("waiting until enough sites can take part", Told().DetailForSites);
-        _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
+        _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         Assert.Null(Told().Detail);
     }
 
@@ -190,8 +193,8 @@ public sealed class SeedStateTests : IDisposable
     public void The_next_run_begins_without_members()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
-        _state.Queue.Begin(new RunOptions { RunId = "second", Seed = 1, RoundsMax = 10, CohortSize = 1 });
+        _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
+        _state.Add(Options("second"), record: null);
         Assert.Equal(0, Status().Members);
     }
 
@@ -199,16 +202,16 @@ public sealed class SeedStateTests : IDisposable
     public void A_member_without_examples_is_named_and_not_counted_until_it_has_some()
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
-        _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Queue.Hear(new RunEvent.WaitingForMembers(0, 2));
-        _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
-        _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
-        _state.Queue.Hear(new RunEvent.MemberEmpty(new ClientId(1), "it has no examples"));
+        _state.Current.Resume(new Epoch(3), null, RunWish.Run);
+        _state.Current.Hear(new RunEvent.WaitingForMembers(0, 2));
+        _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
+        _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
+        _state.Current.Hear(new RunEvent.MemberEmpty(new ClientId(1), "it has no examples"));
         Assert.Equal("waiting for nodes: 1 of 2 can take part. client-1 is connected but cannot be selected: it has no examples", Status().Run!.Detail);
         Assert.DoesNotContain("client-1", Status().Run!.DetailForSites, StringComparison.Ordinal);
 
-        _state.Queue.Hear(new RunEvent.MemberEmpty(new ClientId(1), null));
-        Assert.Equal("idle", _state.Queue.StateOf(new ClientId(1), default));
+        _state.Current.Hear(new RunEvent.MemberEmpty(new ClientId(1), null));
+        Assert.Equal("idle", _state.Current.StateOf(new ClientId(1), default));
     }
 
     public void Dispose() => _state.Dispose();

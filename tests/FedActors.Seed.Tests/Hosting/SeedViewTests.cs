@@ -4,15 +4,16 @@ using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
+using FedActors.Core.Lifecycle;
 using FedActors.Core.Metrics;
 using FedActors.Core.Privacy;
 using FedActors.Core.Rounds;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Wire;
-using FedActors.Seed.Tables;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Operations;
 using FedActors.Seed.State;
+using FedActors.Seed.Tables;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -21,9 +22,11 @@ namespace FedActors.Seed.Tests.Hosting;
 
 public sealed class SeedViewTests : IDisposable
 {
+    private static readonly SeedOptions NoRun = SeedSettings.Defaults with { HasRun = false };
+
     private readonly TestFederation _federation = new();
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
-    private readonly SeedState _state = new(() => new Instant(0), new RunOptions { RunId = "trial", Seed = 1, RoundsMax = 10, CohortSize = 1 });
+    private readonly SeedState _state = new(() => new Instant(0), FederationReader.ReadText("name = trial", "run.conf"));
     private readonly StoreConnection _door;
     private readonly SeedView _view;
 
@@ -32,7 +35,7 @@ public sealed class SeedViewTests : IDisposable
         _federation.Seed();
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
         _door = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
-        _view = new SeedView(_state, _door, _federation.Load("seed-1"), _log, TimeProvider.System);
+        _view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System);
     }
 
     public void Dispose()
@@ -58,7 +61,7 @@ public sealed class SeedViewTests : IDisposable
             Assert.Contains("was stopped by an operator", problem.Detail, StringComparison.Ordinal);
         }
 
-        Assert.Equal("stop", Assert.Single(_view.Runs()).Wish);
+        Assert.Equal("stop", Assert.Single(_view.Runs(new RunFilter())!).Wish);
         Assert.True(_view.SetWish("trial", RunWish.Stop, "olga", out problem));
         Assert.Null(problem);
     }
@@ -67,13 +70,13 @@ public sealed class SeedViewTests : IDisposable
     public void A_run_that_has_ended_by_itself_is_not_resumed()
     {
         Open();
-        _state.Queue.End(new RunEnd(RunEndReason.RoundsDone, 10, default, "all 10 rounds are committed"));
+        End("trial", LifecycleState.Ended.Of(RunEndReason.RoundsDone, "all 10 rounds are committed"));
         _view.SetWish("trial", RunWish.Run, "olga", out Problem? problem);
         Assert.Contains("all 10 rounds are committed", problem!.Detail, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(RunEndReason.Failed, "has failed: nobody came. Fix the cause and restart the leader: the run resumes with round 5.")]
+    [InlineData(RunEndReason.Failed, "has failed: nobody came. `fedactors resume --run trial` continues it.")]
     [InlineData(RunEndReason.RoundsDone, "raise run.rounds")]
     [InlineData(RunEndReason.TargetReached, "change run.target-accuracy")]
     [InlineData(RunEndReason.TimeSpent, "raise run.time-budget")]
@@ -81,8 +84,8 @@ public sealed class SeedViewTests : IDisposable
     public void A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
     {
         Open();
-        _state.Queue.End(new RunEnd(reason, 4, default, "nobody came."));
-        _view.SetWish("trial", RunWish.Run, "olga", out Problem? problem);
+        End("trial", LifecycleState.Ended.Of(reason, "nobody came."));
+        _view.SetWish("trial", RunWish.Pause, "olga", out Problem? problem);
         Assert.Equal((409, Reasons.RunEnded, false), (problem!.Status, problem.Reason, problem.Retryable));
         Assert.Contains(expected, problem.Detail, StringComparison.Ordinal);
         Assert.Equal(reason == RunEndReason.Stopped, problem.Detail.Contains("cannot be resumed", StringComparison.Ordinal));
@@ -100,14 +103,13 @@ public sealed class SeedViewTests : IDisposable
     public void A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
     {
         Open();
-        var view = new SeedView(_state, _door, _federation.Load("seed-1"), _log, TimeProvider.System)
+        var view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System)
         {
             Registry = new StoppedMeanwhile(_door.Store.Runs),
-            WishMade = () => Assert.Fail("a wish that is void was told"),
         };
         Assert.True(view.SetWish("trial", wish, "olga", out Problem? problem));
         Assert.Equal((409, Reasons.RunEnded), (problem!.Status, problem.Reason));
-        Assert.Equal("stop", Assert.Single(view.Runs()).Wish);
+        Assert.Equal("stop", Assert.Single(view.Runs(new RunFilter())!).Wish);
     }
 
     [Fact]
@@ -119,11 +121,10 @@ public sealed class SeedViewTests : IDisposable
         _view.Start($"{_view.Catalog.NextSettings()}training.epochs = 4", "olga", out _);
         _view.Start(_view.Catalog.NextSettings(), "olga", out _);
         Assert.Equal(["trial-2", "trial-3"], _view.Catalog.Queued());
-        _view.SetWish("trial-3", RunWish.Stop, "olga", out _);
+        End("trial-3", LifecycleState.Ended.Of(RunEndReason.Stopped));
         Assert.Equal(["trial-2"], _view.Catalog.Queued());
 
-        _state.Queue.Begin(_view.OwnRun.Run with { RunId = "trial-2" });
-        Assert.Empty(_view.Catalog.Queued());
+        _state.Add(_view.Catalog.OptionsOf("trial-2")!, record: null);
         Assert.Equal("name = \"trial-4\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\ntraining.epochs = 4\n", _view.Catalog.NextSettings());
     }
 
@@ -196,11 +197,10 @@ public sealed class SeedViewTests : IDisposable
         Assert.Equal((3, 1, 0, 3, "test"), (centres.Centres, centres.TookPart, centres.CountedLeast, centres.CountedMost, centres.MeasuredOn));
         Assert.Equal((0.25, 4, 0.5, 0.375, 0.75), (centres.Accuracy!.Worst, centres.Accuracy.WorstCentre, centres.Accuracy.Best, centres.Accuracy.Mean, centres.PersonalAccuracy!.Mean));
 
-        var secret = new SeedState(() => new Instant(0), new RunOptions
-        {
-            RunId = "trial", Seed = 1, RoundsMax = 10, CohortSize = 1, Privacy = new ClientPrivacy { PopulationSize = 3, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 1e-2 },
-        });
-        Assert.Equal([(1, null, null), (4, null, null), (5, null, null)], Told(new SeedView(secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System)));
+        using var secret = new SeedState(() => new Instant(0), NoRun.Federation);
+        var privacy = new ClientPrivacy { PopulationSize = 3, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 1e-2 };
+        secret.Add(NoRun.Federation with { Run = NoRun.Federation.Run with { RunId = "trial", Privacy = privacy } }, record: null);
+        Assert.Equal([(1, null, null), (4, null, null), (5, null, null)], Told(new SeedView(NoRun, secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System)));
     }
 
     [Fact]
@@ -306,6 +306,13 @@ public sealed class SeedViewTests : IDisposable
         public bool SetWish(string runId, RunWish wish) => runs.SetWish(runId, RunWish.Stop) && runs.SetWish(runId, wish);
 
         public IReadOnlyList<RegisteredRun> All() => runs.All();
+    }
+
+    private void End(string run, LifecycleState.Ended end)
+    {
+        var leader = new SeedIncarnation("seed-1", Guid.NewGuid());
+        Epoch epoch = _door.Store.Lease.Claim(new LeaseClaim(leader, "https://localhost:7443", TimeSpan.FromMinutes(5))).Epoch;
+        Assert.True(_door.Store.Archive([new RunRecord(run, RunKind.Training) { State = end }], leader, epoch, keptMax: 2));
     }
 
     private void Open()

@@ -5,6 +5,7 @@ using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
+using FedActors.Core.Lifecycle;
 using FedActors.Core.Privacy;
 using FedActors.Core.Rounds;
 using FedActors.Core.Training;
@@ -30,7 +31,7 @@ public sealed class SeveralRunsTests : IDisposable
     private readonly TestFederation _federation = new();
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
     private readonly SeedIncarnation _self = new("seed-1", Guid.NewGuid());
-    private readonly SeedState _state = new(() => new Instant(0), Options("trial").Run);
+    private readonly SeedState _state = new(() => new Instant(0), Options("trial"));
     private readonly StoreConnection _store;
     private readonly SeedView _view;
     private readonly Epoch _epoch;
@@ -41,10 +42,12 @@ public sealed class SeveralRunsTests : IDisposable
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
         _store = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
         Assert.True(_store.TryOpen());
-        _view = new SeedView(_state, _store, _federation.Load("seed-1"), _log, TimeProvider.System) { OwnRun = Options("trial"), RunsMax = 3 };
+        SeedOptions options = SeedSettings.Defaults with { Federation = Options("trial"), Limits = new() { RunsMax = 3 } };
+        _view = new SeedView(options, _state, _store, _federation.Load("seed-1"), _log, TimeProvider.System);
         _epoch = _store.Store.Lease.Claim(new LeaseClaim(_self, "https://seed-1:7443", TimeSpan.FromHours(1))).Epoch;
         _state.Lead("seed-1", "https://seed-1:7443", _epoch);
-        _state.Queue.Resume(_epoch, null, RunWish.Run);
+        _view.SetWish("trial", RunWish.Run, "olga", out _);
+        Offer("trial");
     }
 
     public void Dispose()
@@ -64,23 +67,27 @@ public sealed class SeveralRunsTests : IDisposable
         Assert.Equal(["later"], _view.Catalog.Queued());
         Assert.Equal(
             [("trial", false, "waiting"), ("beside", true, "waiting"), ("later", false, "queued")],
-            _view.Runs().Select(run => (run.RunId, run.IsConcurrent, run.State)));
-        Assert.Equal("it is queued behind run trial", _view.Status("later", out _)!.Detail);
+            _view.Runs(new RunFilter())!.Select(run => (run.RunId, run.IsConcurrent, run.State)));
+        Assert.Equal("it is queued behind the runs that are computing", _view.Status("later", out _)!.Detail);
     }
 
     [Fact]
-    public void The_limit_counts_the_queue_only_while_it_has_a_run()
+    public void The_limit_counts_only_the_runs_that_compute()
     {
         Lead("a");
         Lead("b");
         Problem refused = Start("c")!;
         Assert.Equal((409, Reasons.TooManyRuns), (refused.Status, refused.Reason));
         Assert.Contains("of 3 active runs (seed-node.limits.runs-max) has been reached (trial, a, b)", refused.Detail, StringComparison.Ordinal);
-        Assert.DoesNotContain(_view.Runs(), run => run.RunId == "c");
+        Assert.DoesNotContain(_view.Runs(new RunFilter())!, run => run.RunId == "c");
 
-        _state.Queue.End(Done);
+        End(_state.Current, Done);
         Assert.Null(Start("c"));
-        Assert.Equal(Reasons.TooManyRuns, Start("d", now: false)?.Reason);
+        Assert.Equal(Reasons.TooManyRuns, Start("d")?.Reason);
+
+        Enter(_state.Find("a")!, new LifecycleState.Waiting(WaitReason.Approval, ["anna"]));
+        Assert.Null(Start("d"));
+        Assert.Null(Start("e", now: false));
     }
 
     [Theory]
@@ -92,6 +99,10 @@ public sealed class SeveralRunsTests : IDisposable
         Lead("a");
         Assert.Contains($"a run named {name} already exists", Start(name, now)!.Detail, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Starts_at_the_same_moment_do_not_exceed_the_limit() =>
+        Assert.Equal(2, Enumerable.Range(0, 12).AsParallel().WithDegreeOfParallelism(12).Count(number => Start($"run-{number}") is null));
 
     [Fact]
     public void A_name_that_a_step_of_another_run_would_have_is_refused()
@@ -107,7 +118,7 @@ public sealed class SeveralRunsTests : IDisposable
         _state.NotLead(("seed-2", "https://seed-2:7443"), new Epoch(9));
 
         Assert.Equal(Reasons.NotLeader, Start("b")?.Reason);
-        Assert.Equal(["trial", "a"], _view.Runs().Select(run => run.RunId));
+        Assert.Equal(["trial", "a"], _view.Runs(new RunFilter())!.Select(run => run.RunId));
         Assert.Empty(_view.Status().Runs!);
     }
 
@@ -115,16 +126,16 @@ public sealed class SeveralRunsTests : IDisposable
     public void Each_run_says_what_it_waits_for_and_its_advice_names_it()
     {
         RunProgress paused = Lead("a");
-        paused.Hear(new RunEvent.Paused());
+        Enter(paused, new LifecycleState.Paused());
         paused.Hear(new RunEvent.RoundCommitted(Records.Make(1, _epoch, null)));
         Lead("b c").Hear(new RunEvent.WaitingForMembers(1, 2));
-        _state.Queue.Hear(new RunEvent.Paused());
+        Enter(_state.Current, new LifecycleState.Paused());
 
         SeedStatus status = _view.Status();
-        Assert.Equal(("trial", "`fedactors resume` continues the run"), (status.Run!.RunId, status.Run.Next));
+        Assert.Equal(("trial", "`fedactors resume --run trial` continues the run"), (status.Run!.RunId, status.Run.Next));
         Assert.Equal([("trial", "paused"), ("a", "paused"), ("b c", "waiting")], status.Runs!.Select(run => (run.RunId, run.Phase)));
         Assert.StartsWith("`fedactors resume --run a`", status.Runs![1].Next, StringComparison.Ordinal);
-        Assert.Contains("`fedactors resume --run \"b c\" --members-min 1`", status.Runs[2].Next, StringComparison.Ordinal);
+        Assert.Contains("`fedactors resume --run 'b c' --members-min 1`", status.Runs[2].Next, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -135,21 +146,21 @@ public sealed class SeveralRunsTests : IDisposable
         _view.SetWish("a", RunWish.Pause, "olga", out _);
         _view.Resume("b", new QuorumChange(1, null), "olga", out _);
 
-        Assert.Equal(["run", "pause", "run"], _view.Runs().Select(run => run.Wish));
-        Assert.Equal([null, null, 1], _view.Runs().Select(run => _store.Store.Quorums.Of(run.RunId).MembersMin));
+        Assert.Equal(["run", "pause", "run"], _view.Runs(new RunFilter())!.Select(run => run.Wish));
+        Assert.Equal([null, null, 1], _view.Runs(new RunFilter())!.Select(run => _store.Store.Quorums.Of(run.RunId).MembersMin));
     }
 
     [Fact]
     public void A_wish_for_the_ended_run_of_the_queue_names_the_runs_under_way()
     {
         Lead("a");
-        _state.Queue.End(Done);
+        End(_state.Current, Done);
         _view.SetWish("trial", RunWish.Pause, "olga", out Problem? problem);
         Assert.EndsWith("Active runs: a; select one with --run.", problem!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_next_leader_knows_how_a_concurrent_run_ended_and_resumes_only_a_failed_one()
+    public void The_next_leader_knows_how_a_concurrent_run_ended_and_does_not_resume_a_finished_one()
     {
         End(Lead("done"), Done);
         End(Lead("failed"), new RunEnd(RunEndReason.Failed, 4, default, "nobody came"));
@@ -157,13 +168,11 @@ public sealed class SeveralRunsTests : IDisposable
 
         RunStatus failed = _view.Status("failed", out _)!;
         Assert.Equal(("ended", true, "it has failed: nobody came"), (failed.Phase, failed.IsFailing, failed.Detail));
-        Assert.Contains("`fedactors resume --run failed` then continues with round 5", failed.Next, StringComparison.Ordinal);
-        Assert.Equal(["waiting", "ended", "failed"], _view.Runs().Select(run => run.State));
+        Assert.Contains("`fedactors resume --run failed` then continues with round 1", failed.Next, StringComparison.Ordinal);
+        Assert.Equal(["waiting", "ended", "failed"], _view.Runs(new RunFilter())!.Select(run => run.State));
 
         _view.SetWish("done", RunWish.Run, "olga", out Problem? over);
-        _view.SetWish("failed", RunWish.Run, "olga", out Problem? none);
-        Assert.Equal((Reasons.RunEnded, null), (over?.Reason, none));
-        Assert.Equal(["failed"], _store.Store.ConcurrentRuns.Active());
+        Assert.Equal(Reasons.RunEnded, over?.Reason);
     }
 
     [Fact]
@@ -219,7 +228,8 @@ public sealed class SeveralRunsTests : IDisposable
     {
         Assert.Null(Start("old"));
         Assert.Equal(CommitOutcome.Committed, _store.Store.OpenJournal(_self).Append(Records.Make(1, _epoch, null, run: "old")));
-        Assert.True(_store.Store.ConcurrentRuns.End("old", Done with { CommittedRounds = 1 }, _self, _epoch));
+        End(Offer("old"), Done);
+        _state.Forget("old");
         Assert.Null(Start("later", now: false));
         Lead("beside");
         _federation.Node("anna", 1);
@@ -240,14 +250,14 @@ public sealed class SeveralRunsTests : IDisposable
     [Fact]
     public void Of_many_runs_that_have_ended_only_the_last_stay_in_memory()
     {
-        RunProgress open = _state.AddConcurrent(Options("open").Run);
+        RunProgress open = _state.Add(Options("open"), record: null);
         for (int number = 0; number < 30; number++)
         {
-            _state.AddConcurrent(Options($"run-{number}").Run).End(Done);
+            _state.Add(Options($"run-{number}"), record: null).End(Done);
         }
 
         Assert.Equal(["trial", "open", .. Enumerable.Range(21, 9).Select(number => $"run-{number}")], _state.Runs.Select(run => run.RunId));
-        Assert.NotSame(_state.Queue.Exports, open.Exports);
+        Assert.NotSame(_state.Current.Exports, open.Exports);
     }
 
     private static string Settings(string name) => $"name = {JsonValue.Create(name).ToJsonString()}, data.source = declared, run.members-min = 2";
@@ -265,7 +275,16 @@ public sealed class SeveralRunsTests : IDisposable
     private RunProgress Lead(string name)
     {
         Assert.Null(Start(name));
-        RunProgress progress = _state.AddConcurrent(Options(name).Run);
+        return Offer(name);
+    }
+
+    private void Enter(RunProgress run, LifecycleState state) =>
+        Assert.True(_store.Store.Records.Save(run.Record = run.Record! with { State = state }, _self, _epoch));
+
+    private RunProgress Offer(string name)
+    {
+        RunProgress progress = _state.Add(Options(name), _store.Store.Records.Find(name)! with { Address = RunAddress.Named });
+        Enter(progress, new LifecycleState.Running(RunStep.Train));
         progress.Resume(_epoch, null, RunWish.Run);
         return progress;
     }
@@ -273,6 +292,6 @@ public sealed class SeveralRunsTests : IDisposable
     private void End(RunProgress run, RunEnd end)
     {
         run.End(end);
-        Assert.True(_store.Store.ConcurrentRuns.End(run.RunId, end, _self, _epoch));
+        Enter(run, LifecycleState.Ended.Of(end.Reason, end.Detail));
     }
 }

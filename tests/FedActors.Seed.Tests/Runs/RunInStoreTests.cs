@@ -61,11 +61,9 @@ public sealed class RunInStoreTests : IRunRegistry, IModelStore
         Seed(0.1f, learningRate: 8).Open();
         RunInStore corrected = Seed(0.2f, learningRate: 0.5f);
         corrected.Open();
-        Assert.Equal("training.learning-rate = 8 (here 0.5)", corrected.Correction);
         Assert.Equal([0.2f], corrected.InitialModel(this).Values.ToArray());
         RunInStore again = Seed(0.2f, learningRate: 0.5f);
         again.Open();
-        Assert.Null(again.Correction);
     }
 
     [Fact]

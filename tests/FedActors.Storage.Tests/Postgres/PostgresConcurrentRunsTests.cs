@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Tests.Postgres;
 
-public sealed class PostgresConcurrentRunsTests : ConcurrentRunsContract, IDisposable
+public sealed class PostgresRunRecordsTests : RunRecordsContract, IDisposable
 {
     private readonly PostgresGround _ground = new();
 

@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Tests.Sqlite;
 
-public sealed class SqliteConcurrentRunsTests : ConcurrentRunsContract, IDisposable
+public sealed class SqliteRunRecordsTests : RunRecordsContract, IDisposable
 {
     private readonly SqliteGround _ground = new();
 
