@@ -78,10 +78,10 @@ internal sealed class StudyTable
     }
 
     /// <summary>Wraps columns that are already in memory. Missing values are allowed, and rows have no fingerprints.</summary>
-    public static StudyTable Of(ValueColumn[] columns) =>
+    public static StudyTable Of(ValueColumn[] columns, double testShare = 0) =>
         new(columns, new bool[columns.Length], new long[columns[0].Values.Length], null, new(() => throw new NotSupportedException()))
         {
-            Options = new TableOptions(),
+            Options = new TableOptions(), TestShare = testShare,
         };
 
     /// <summary>Returns the indices of the rows that have a value in every given column.</summary>
