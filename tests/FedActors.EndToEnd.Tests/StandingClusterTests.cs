@@ -186,7 +186,7 @@ public sealed class StandingClusterTests
         }
 
         // Earlier releases wrote the same store without these tables.
-        string file = Directory.GetFiles(Path.Combine(federation.Cluster.KitOf("seed-1"), "store"), "*.db").Single();
+        string file = Path.Combine(federation.Cluster.KitOf("seed-1"), "store", Storage.StoreAddress.Sqlite.DatabaseFile);
         using (var database = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={file};Pooling=false"))
         {
             database.Open();

@@ -138,6 +138,9 @@ class ClusterRun(Run):
             current = status.get("run")
             if not current or current["runId"] != self.name:
                 current = next((run for run in status.get("runs") or [] if run["runId"] == self.name), current)
+            if status.get("isIdle") or (current and current["runId"] != self.name and "lifecycle" in current):
+                current = self._ask("status")["run"]
+            # A seed node of an earlier release keeps no outcomes, so the run's place in the list has to tell.
             runs = self._cluster._ask("runs")["runs"] if current and current["runId"] != self.name else []
             if any(row["runId"] == self.name and row.get("isConcurrent") for row in runs):
                 # The leader has not started the concurrent run yet, or it ended a while ago.

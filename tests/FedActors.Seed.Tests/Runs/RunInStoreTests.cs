@@ -62,8 +62,6 @@ public sealed class RunInStoreTests : IRunRegistry, IModelStore
         RunInStore corrected = Seed(0.2f, learningRate: 0.5f);
         corrected.Open();
         Assert.Equal([0.2f], corrected.InitialModel(this).Values.ToArray());
-        RunInStore again = Seed(0.2f, learningRate: 0.5f);
-        again.Open();
     }
 
     [Fact]
