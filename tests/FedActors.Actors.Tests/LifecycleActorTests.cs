@@ -16,7 +16,7 @@ public sealed class LifecycleActorTests : FederationKit
         Run(seed, "heart", sites: 1);
         ActorPath parent = ActorAt(seed, "/user/aggregator/heart").Path.Parent;
 
-        RunMailbox<LifecycleInput> scheduler = SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Now, Report, Limits);
+        RunMailbox<LifecycleInput> scheduler = SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Clock, Report, Limits);
         scheduler.Tell(Submission());
 
         Assert.Equal("lungs", Next<LifecycleEffect.Open>().Record.Name);
@@ -31,7 +31,7 @@ public sealed class LifecycleActorTests : FederationKit
         TestClient anna = Run(seed, "heart", sites: 1).Join(Node("anna"));
         IActorRef aggregator = ActorAt(seed, "/user/aggregator/heart");
 
-        SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Now, _ => throw new IOException(), Limits).Tell(Submission());
+        SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Clock, _ => throw new IOException(), Limits).Tell(Submission());
 
         ExpectMsg<IOException>();
         Assert.Empty(seed.Member.Tree.Aggregators.Lifecycles);
@@ -43,7 +43,7 @@ public sealed class LifecycleActorTests : FederationKit
     [Fact]
     public void A_sites_life_cycle_and_its_timer_outlive_the_actor()
     {
-        RunMailbox<SiteInput> site = SiteActor.Start(new ActorTree().HostIn(Sys), new SiteLifecycle(2), Now, Report, Limits);
+        RunMailbox<SiteInput> site = SiteActor.Start(new ActorTree().HostIn(Sys), new SiteLifecycle(2), Clock, Report, Limits);
         Sys.ActorSelection("/user/client").Tell(new Identify(0), TestActor);
         IActorRef host = Watch(ExpectMsg<ActorIdentity>().Subject);
 
@@ -63,7 +63,7 @@ public sealed class LifecycleActorTests : FederationKit
     private static LifecycleInput.Submitted Submission() =>
         new([new SubmittedRun(1, new RunRecord("lungs", RunKind.Training), new RunPlan([RunStep.Train]))]);
 
-    private Instant Now() => default(Instant) + TimeProvider.System.GetElapsedTime(_began);
+    private Instant Clock() => default(Instant) + TimeProvider.System.GetElapsedTime(_began);
 
     /// <summary>The sender is the actor that performs the effect.</summary>
     private void Report(object effect) => TestActor.Tell(effect);

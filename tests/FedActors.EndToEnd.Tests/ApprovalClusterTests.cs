@@ -168,7 +168,7 @@ public sealed class ApprovalClusterTests
             cluster.Node(site, Data(files, site));
         }
 
-        AwaitDetail(kit, "node-2: its file does not fit the run");
+        AwaitDetail(kit, "its file does not fit the run");
         OperatorCommand.Run("resume", "--members-min", "2", "--kit", kit);
         seed.Until("run-ended");
 

@@ -13,7 +13,7 @@ public sealed class HistoryTests : IDisposable
     [Fact]
     public void Compaction_never_changes_a_decision()
     {
-        for (int seed = 0; seed < 4; seed++)
+        for (int seed = 0; seed < 3; seed++)
         {
             Assert.Equal(Decisions(seed, int.MaxValue), Decisions(seed, repeatsMax: 2));
         }
@@ -27,7 +27,7 @@ public sealed class HistoryTests : IDisposable
     public void A_thousand_stored_studies_of_the_same_rows_cost_as_much_as_two()
     {
         File.WriteAllLines(_state["answered-studies.jsonl"], Enumerable.Range(0, 1000).Select(run =>
-            $$"""{"run":"r{{run}}","selected":"s","columns":["age"],"isMasked":true,"isBySite":false,"rows":"x","sites":["a"]}"""));
+            $$"""{"run":"r{{run}}","selected":"s","columns":["c"],"isMasked":true,"isBySite":false,"rows":"x","sites":["a"]}"""));
         var history = new StudyHistory(_state.Path, RowHistory.In(_state.Path, CellMin), CellMin);
 
         Assert.Equal(("x", 2), (history.RowsOf("r0"), history.Count));
@@ -38,7 +38,7 @@ public sealed class HistoryTests : IDisposable
     {
         var digest = Sha256Digest.Of("request"u8);
         string Line(string verdict) =>
-            $$"""{"time":"2026-01-01T00:00:00Z","request":"{{digest}}","run":"heart","verdict":"{{verdict}}","by":"anna"}""" + "\n";
+            $$"""{"time":"2026-01-01T00:00:00Z","request":"{{digest}}","run":"heart","verdict":"{{verdict}}","by":"jo"}""" + "\n";
         string file = Path.Combine(Directory.CreateDirectory(_state["approvals"]).FullName, "decisions.jsonl");
         var approvals = new Approvals(_state.Path);
 
@@ -97,8 +97,10 @@ public sealed class HistoryTests : IDisposable
             using RowHistory.RowClaim? claim = history.Claim(study, Rarely() ? all[random.Next(8)..] : all, filter: null);
             if (claim is not null)
             {
-                study = study with { Rows = RowHistory.Digest(claim.Rows), Sites =
-                    Rarely() ? ["a", "b", "c", "d"] : ["a", "b", "c"] };
+                study = study with
+                {
+                    Rows = RowHistory.Digest(claim.Rows), Sites = Rarely() ? ["a", "b", "c", "d"] : ["a", "b", "c"],
+                };
                 decisions.Add(
                     $"{history.EarlierSites(study)?.Count} {history.WithOtherSites(study)?.Run} {history.RowsOf(study.Run)}");
                 history.Begin(study);

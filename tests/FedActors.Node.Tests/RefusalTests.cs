@@ -25,7 +25,7 @@ public sealed class RefusalTests
     [Fact]
     public void A_site_that_withholds_column_names_reports_neither_the_gap_nor_a_suggestion()
     {
-        SiteDecision decision = Review(new DataRequest { Label = "outcme" }, "node.policy.metrics=[]");
+        SiteDecision decision = Review(new DataRequest { Label = "outcme" }, "node.policy.runs=[heart]");
 
         Assert.Equal(DeclineCause.Misfit, decision.Cause);
         Assert.DoesNotContain("outc", decision.Flaw, StringComparison.Ordinal);

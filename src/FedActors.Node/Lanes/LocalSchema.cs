@@ -94,8 +94,8 @@ internal static class LocalSchema
         if (isOfScript)
         {
             return new(ofScript is { LacksModule: true } ? DeclineCause.Unavailable : DeclineCause.Misfit,
-                "its script failed to start for this run; the site's log has the reason. Check model.settings and model.arguments",
-                own);
+                "its script failed to start for this run; the site's log has the reason. Check model.settings and "
+                + "model.arguments", own);
         }
 
         Table? table = part.Data?.Rows?.Table;

@@ -23,8 +23,8 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
         using var work = new WorkPool(1);
         _prepared = prepared;
         _site = SiteActor.Start(
-            node.Tree, new SiteLifecycle(node.Options.RunsMax), () =>
-                default(Instant) + TimeProvider.System.GetElapsedTime(began),
+            node.Tree, new SiteLifecycle(node.Options.RunsMax),
+            () => default(Instant) + TimeProvider.System.GetElapsedTime(began),
             Perform, new ActorLimits(work, int.MaxValue, error => _fatal.TrySetException(error)));
         _list = new RunListWatch(node, _site, _closing.Token);
         _site.Tell(new SiteInput.TimerFired());

@@ -16,8 +16,7 @@ internal static class LegacyDecisions
         (DeclineCause.Misfit,
         [
             "not fit the run", "its own table", "has not installed the analysis method", "rejects the settings",
-                "the run predicts ",
-            "data.ignored names", "data.where", "looks like an identifier", "has a value that",
+            "the run predicts ", "data.ignored names", "data.where", "looks like an identifier", "has a value that",
         ]),
     ];
 
