@@ -6,8 +6,16 @@ namespace Surface;
 /// <summary>Formats a type and its public members as text.</summary>
 internal static partial class PublicType
 {
+    /// <summary>Whether another assembly can name the type. Extension blocks compile to special names.</summary>
+    public static bool IsVisible(TypeDefinition type) => type.IsPublic
+        || ((type.IsNestedPublic || type.IsNestedFamily || type.IsNestedFamilyOrAssembly) && !type.IsSpecialName
+            && IsVisible(type.DeclaringType));
+
+    public static string Describe(IEnumerable<TypeDefinition> types) =>
+        string.Concat(types.OrderBy(type => type.FullName, StringComparer.Ordinal).Select(Describe));
+
     /// <summary>Returns one line for the type, followed by one line for each member.</summary>
-    public static string Describe(TypeDefinition type)
+    private static string Describe(TypeDefinition type)
     {
         string kind = type.IsEnum ? "enum" : type.IsInterface ? "interface" : type.IsValueType ? "struct" : type is { IsAbstract: true, IsSealed: true } ? "static class" : type.IsAbstract ? "abstract class" : "class";
         IEnumerable<string> members =

@@ -40,8 +40,12 @@ public sealed class ReducedAssemblies : IDisposable
         return new ReducedAssemblies([.. files.Select(file => resolver.Add(AssemblyDefinition.ReadAssembly(file, new ReaderParameters { AssemblyResolver = resolver, InMemory = true })))]);
     }
 
-    /// <summary>Returns the public API, with one line for each type and member.</summary>
-    public string List() => string.Concat(_shown.OrderBy(type => type.FullName, StringComparer.Ordinal).Select(PublicType.Describe));
+    /// <summary>Lists the types that stay public in the copies, with one line for each type and member.</summary>
+    public string List() => PublicType.Describe(_shown);
+
+    /// <summary>Lists every public type of the original assemblies in the same format.</summary>
+    public string ListAll() =>
+        PublicType.Describe(_assemblies.SelectMany(assembly => assembly.MainModule.GetTypes()).Where(PublicType.IsVisible));
 
     /// <summary>Writes the reduced assemblies and the API listing to the folder.</summary>
     public void Write(string folder)

@@ -8,35 +8,43 @@ public sealed class PublicApiTests
 {
     private static readonly string[] Compiled = ["Hosting", "Cluster", "Core", "Kernel", "Analyses"];
 
+    // The projects whose output becomes the packages FedActors.Hosting and FedActors.Tool.
+    private static readonly string[] Packed = ["FedActors.Hosting", "FedActors.Cli"];
+
     [Fact]
-    public void The_package_shows_what_its_list_says()
+    public void Every_public_type_in_the_packages_is_listed()
     {
-        using var reduced = ReducedAssemblies.Read(
-            [.. Compiled.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
-        string file = Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile), present = reduced.List();
+        var own = new DirectoryInfo(AppContext.BaseDirectory);
+        using var all = ReducedAssemblies.Read([.. Packed
+            .SelectMany(project => Directory.GetFiles(Path.Combine(own.FullName, "../..", project, own.Name), "FedActors.*.dll"))
+            .DistinctBy(Path.GetFileName)]);
+        string file = Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile), present = all.ListAll();
         if (Environment.GetEnvironmentVariable("FEDACTORS_WRITE_API") == "1")
         {
             File.WriteAllText(file, present);
         }
 
         Assert.True(File.ReadAllText(file) == present, $"""
-            The public classes have changed. Whoever has a program of their own has to change it, too, where something is gone or has another name.
-            If that is wanted: FEDACTORS_WRITE_API=1 dotnet FedActors.Hosting.Tests.dll --filter-class "*PublicApiTests" writes {file} anew.
+            The public API has changed. Keep each removed or renamed member as an obsolete adapter.
+            To update {file}, run:
+            FEDACTORS_WRITE_API=1 dotnet FedActors.Hosting.Tests.dll --filter-class "*PublicApiTests"
             New: {string.Join(", ", present.Split('\n').Except(File.ReadAllLines(file)).Take(10))}
             Gone: {string.Join(", ", File.ReadAllLines(file).Except(present.Split('\n')).Take(10))}
             """);
     }
 
     [Fact]
-    public void Whatever_it_shows_is_documented()
+    public void Everything_in_the_reference_assemblies_is_documented()
     {
+        using var reduced = ReducedAssemblies.Read(
+            [.. Compiled.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
         Dictionary<string, XElement> written = Compiled
             .SelectMany(name => XDocument.Load(Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.xml")).Descendants("member"))
             .GroupBy(member => member.Attribute("name")!.Value.Split('(')[0].Split("``")[0][2..])
             .ToDictionary(members => members.Key, members => members.First());
         var missing = new List<string>();
         string type = "";
-        foreach (string line in File.ReadLines(Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile)).Where(line => line.Length > 0))
+        foreach (string line in reduced.List().Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             string name = line.Split('(')[0].Split(" { ")[0].Split(' ')[^1].Replace('/', '.');
             if (line[0] != ' ')

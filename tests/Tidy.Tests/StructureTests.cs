@@ -31,6 +31,7 @@ public sealed class StructureTests
     [InlineData("int Low => 1; int Use() => Low;")]
     [InlineData("string Use() => \"Low\"; // Low")]
     [InlineData("int Twice() => 2; int Use() => this.Twice();")]
+    [InlineData("int Use(FromPackage value) => value.Half;")]
     public void The_same_word_with_another_meaning_is_no_reference(string member) => Assert.Empty(TwoFolders(member));
 
     [Fact]

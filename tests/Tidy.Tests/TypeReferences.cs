@@ -73,8 +73,12 @@ public sealed class TypeReferences
                 .Where(method => method is { IsExtensionMethod: true, Parameters: [{ Type.TypeKind: TypeKind.Error }, ..] });
         }
 
+        // For a receiver of unknown type, the compiler offers every extension property with that name.
+        bool isGuess = name.Parent is MemberAccessExpressionSyntax access
+            && model.GetTypeInfo(access.Expression).Type is { TypeKind: TypeKind.Error };
         return symbols.Select(symbol => symbol switch
             {
+                IPropertySymbol { ContainingType.ExtensionParameter.Type.TypeKind: not TypeKind.Error } when isGuess => null,
                 INamedTypeSymbol type => type,
                 IMethodSymbol { IsExtensionMethod: true } => symbol.ContainingType,
                 IMethodSymbol { MethodKind: MethodKind.Constructor } => symbol.ContainingType,

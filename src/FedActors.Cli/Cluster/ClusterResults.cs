@@ -47,6 +47,6 @@ internal static class ClusterResults
 
     // Scripts rely on the exit code of --wait to learn whether the run finished.
     private static ProblemException EndedEarly(string run, PartialTrees partial) => new(new Problem(410, Reasons.RunEnded,
-        $"Run {run} ended after {partial.Trees} of {partial.TreesMax} trees. {CommandText.Of("status", "--run", run)} shows "
-        + $"why, and {CommandText.Of("results", "--run", run)} shows the partial result.", Retryable: false));
+        $"Run {run} ended after {partial.Trees} of {partial.TreesMax} trees. `fedactors status --run {run}` shows "
+        + $"why, and `fedactors results --run {run}` shows the partial result.", Retryable: false));
 }

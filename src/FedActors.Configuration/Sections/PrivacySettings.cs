@@ -88,7 +88,7 @@ internal static class PrivacySettings
 
         if (isCalibrated)
         {
-            privacy = privacy.Calibrated(run.CohortSize, run.RoundsMax);
+            privacy = PrivacyPlanning.Calibrated(privacy, run.CohortSize, run.RoundsMax);
         }
 
         if (privacy.Validate(run.CohortSize) is null && EpsilonOfOne(privacy, run) is var one && one > privacy.EpsilonMax)

@@ -128,9 +128,10 @@ internal static partial class Contradictions
         Refuse(root, run.Local.EvaluateFirst, "training.evaluate-first",
             $"found true, but {With} the sites' metrics would be disclosed unmasked; set evaluate-first = false.");
         double clip = run.Privacy?.ClipNorm ?? run.Local.ClipNorm ?? 0;
-        RoundPrivacy? privacy = run.Privacy?.ForRound(clip, run.CohortSize);
+        RoundPrivacy? privacy = run.Privacy is null ? null : PrivacyPlanning.ForRound(run.Privacy, clip, run.CohortSize);
         int cohort = run.MaskedMax;
-        string? flaw = clip > 0 ? encryption.ValidateFor(cohort, Math.Min(run.UploadsMin, cohort), clip, privacy) : null;
+        string? flaw =
+            clip > 0 ? MaskPlanning.ValidateFor(encryption, cohort, Math.Min(run.UploadsMin, cohort), clip, privacy) : null;
         Refuse(root, flaw is not null, "aggregation.encryption",
             $"no secure aggregation parameters meet the security requirements for a cohort of {cohort} "
             + $"({(run.Versions is null ? "run.cohort" : "run.fedbuff.buffer")}): {flaw}");

@@ -35,16 +35,18 @@ internal sealed record SiteSecurity
     public ClientMachine CreateClient(
         ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null, bool isRegion = false)
     {
-        Invariant.Require(Policy is null || Memory is not null);
-        var rules = new SiteRules(this);
+        (ISiteRules rules, ISumClient sum) = CreateProtection();
         return new ClientMachine(client, examples, options, capabilities)
         {
-            IsRegion = isRegion,
-            Secrets = Secrets,
-            Trust = Trust,
-            Rules = rules,
-            Sum = Queries is { } approved ? new QueryClient(approved.IsMasked, Secrets, Trust, rules.AdmitCohort)
-                : Secrets is null || Trust is null ? PlainSumClient.Instance : new MaskedClient(Secrets, Trust, rules),
+            IsRegion = isRegion, Secrets = Secrets, Trust = Trust, Rules = rules, Sum = sum,
         };
+    }
+
+    public (ISiteRules Rules, ISumClient Sum) CreateProtection()
+    {
+        Invariant.Require(Policy is null || Memory is not null);
+        var rules = new SiteRules(this);
+        return (rules, Queries is { } approved ? new QueryClient(approved.IsMasked, Secrets, Trust, rules.AdmitCohort)
+            : Secrets is null || Trust is null ? PlainSumClient.Instance : new MaskedClient(Secrets, Trust, rules));
     }
 }

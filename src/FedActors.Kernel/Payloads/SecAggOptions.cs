@@ -28,6 +28,21 @@ public sealed record SecAggOptions
     /// limit gives the values one more bit of precision.
     /// </summary>
     public long WeightMax { get; init; } = 1000;
+
+    [Obsolete("Call MaskPlanning.TaskFor as a static method.")]
+    public MaskedTask TaskFor(
+        string runId, RoundNumber round, int attempt, Sha256Digest model, int cohort, int quorum, double clip,
+        RoundPrivacy? privacy, int finest = RingEncoding.ExponentMax, int? centres = null) =>
+        LateBound.Call<MaskedTask>(
+            LateBound.Masks, [this, runId, round, attempt, model, cohort, quorum, clip, privacy, finest, centres]);
+
+    [Obsolete("Call MaskPlanning.SurvivorsOf as a static method.")]
+    public int SurvivorsOf(int cohort, int quorum) =>
+        LateBound.Call<int>(LateBound.Masks, [this, cohort, quorum]);
+
+    [Obsolete("Call MaskPlanning.ValidateFor as a static method.")]
+    public string? ValidateFor(int cohort, int quorum, double clip, RoundPrivacy? privacy) =>
+        LateBound.Call<string?>(LateBound.Masks, [this, cohort, quorum, clip, privacy]);
 }
 
 /// <summary>The secure aggregation protocol.</summary>

@@ -63,7 +63,8 @@ internal sealed record PrivacyPlan : NoisePlan
     public static PrivacyPlan For(RunOptions run, int? dimension)
     {
         ClientPrivacy privacy = RequirePrivacy(run);
-        double Wanted(AccountantKind kind) => (privacy with { Accountant = kind }).Calibrated(run.CohortSize, run.RoundsMax).NoiseMultiplier;
+        double Wanted(AccountantKind kind) =>
+            PrivacyPlanning.Calibrated(privacy with { Accountant = kind }, run.CohortSize, run.RoundsMax).NoiseMultiplier;
         double rdp = Wanted(AccountantKind.Rdp);
         double? pld = privacy.Noise == NoiseKind.Skellam ? null : Wanted(AccountantKind.Pld);
         return Of(run with { Privacy = privacy with { NoiseMultiplier = privacy.Accountant == AccountantKind.Rdp ? rdp : pld!.Value } }, dimension) with
@@ -98,7 +99,7 @@ internal sealed record PrivacyPlan : NoisePlan
             Accountant = accountant.Name,
             NoiseMultiplier = privacy.NoiseMultiplier,
             Shares = shares,
-            SumMultiplier = shares?.WholeMultiplier ?? privacy.SumMultiplier(cohort),
+            SumMultiplier = shares?.WholeMultiplier ?? PrivacyPlanning.SumMultiplier(privacy, cohort),
             Curve = [.. EpsilonPoint.Stops(rounds).Select(round => new EpsilonPoint(round, After(round)))],
             EpsilonWithoutSampling = accountant.Epsilon([new PrivacyEvent.SampledGaussian(privacy.NoiseMultiplier, 1, rounds)], privacy.Delta),
         };

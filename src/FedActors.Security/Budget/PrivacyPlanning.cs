@@ -33,7 +33,7 @@ public static class PrivacyPlanning
         : privacy.NoiseMultiplier;
 
     public static RoundPrivacy ForRound(this ClientPrivacy privacy, double clipNorm, int cohort) => new(
-        privacy.Mechanism, clipNorm, privacy.SumMultiplier(cohort),
+        privacy.Mechanism, clipNorm, SumMultiplier(privacy, cohort),
         privacy.AdaptiveClip.Enabled ? privacy.CountNoise(cohort) : null,
         cohort, privacy.Noise);
 }

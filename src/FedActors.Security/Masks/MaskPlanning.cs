@@ -27,7 +27,7 @@ public static class MaskPlanning
         RoundPrivacy? shared = privacy is { Mechanism: PrivacyMechanism.Distributed } ? privacy : null;
         GraphParameters graph = options.GraphOf(cohort);
         int colluders = GraphParameters.Corrupt(cohort, options.CorruptionRate);
-        int survivors = options.SurvivorsOf(cohort, quorum);
+        int survivors = SurvivorsOf(options, cohort, quorum);
         int least = Math.Max(quorum, Math.Max(graph.Threshold + 1, colluders + 2)), honest = survivors - colluders;
         var setting = new SecAggSetting
         {
@@ -80,8 +80,9 @@ public static class MaskPlanning
     {
         try
         {
-            (options with { Dimension = Math.Max(1, options.Dimension) }).TaskFor(
-                "trial", new RoundNumber(1), 1, default, cohort, quorum, clip, privacy);
+            TaskFor(
+                options with { Dimension = Math.Max(1, options.Dimension) }, "trial", new RoundNumber(1), 1, default, cohort,
+                quorum, clip, privacy);
             return null;
         }
         catch (ArgumentException error)

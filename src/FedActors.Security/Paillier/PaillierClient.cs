@@ -121,7 +121,7 @@ internal sealed class PaillierClient : CohortClient
         PaillierPacking packing = Setting.Packing;
         for (int cipher = 0; cipher < tags.Length; cipher++)
         {
-            BigInteger one = key.Encrypt(packing.Pack(numbers, cipher, tags[cipher]), Randomness);
+            BigInteger one = PaillierEncryption.Encrypt(key, packing.Pack(numbers, cipher, tags[cipher]), Randomness);
             Invariant.Require(
                 one.TryWriteBytes(destination.Slice(cipher * key.CipherLength, key.CipherLength), out _, isUnsigned: true));
         }

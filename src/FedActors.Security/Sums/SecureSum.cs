@@ -16,11 +16,12 @@ internal sealed record SecureSum(
     private const int PaillierMetricSlots = 8;
 
     public string? ValidateCohort(int cohort, double clipNorm) =>
-        Encryption?.ValidateFor(cohort, Math.Min(UploadsMin, cohort), ClipNorm, Privacy?.ForRound(clipNorm, CohortSize));
+        Encryption is null ? null
+        : MaskPlanning.ValidateFor(Encryption, cohort, Math.Min(UploadsMin, cohort), ClipNorm, PrivacyOf(clipNorm));
 
     public RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf)
     {
-        RoundPlan plan = Privacy is null ? plain : WithPrivacy(plain, Privacy.ForRound(clipNorm, CohortSize));
+        RoundPlan plan = PrivacyOf(clipNorm) is { } noise ? WithPrivacy(plain, noise) : plain;
         int sites = plan.Slots.Sum(slot => slot.Region?.Centres ?? 1);
         if (TaskFor(plan.Round, plan.Attempt, plan.Model, plan.Slots.Count, plan.Privacy, plan.Scale, sites) is not { } masked)
         {
@@ -46,17 +47,20 @@ internal sealed record SecureSum(
     /// </summary>
     /// <param name="finest">The scale that the round would have without masking.</param>
     public MaskedTask? NoisyTask(int cohort, FixedPointScale finest) =>
-        Privacy?.ForRound(ClipNorm, CohortSize) is not { } privacy ? null
+        PrivacyOf(ClipNorm) is not { } privacy ? null
         : TaskFor(new RoundNumber(1), 1, default, cohort, privacy, SumNoise.ScaleFor(privacy, finest), cohort);
+
+    private RoundPrivacy? PrivacyOf(double clipNorm) =>
+        Privacy is null ? null : PrivacyPlanning.ForRound(Privacy, clipNorm, CohortSize);
 
     private BudgetSteps? BudgetOf(RoundMachine round) => round.Plan.Privacy is null ? null : new BudgetSteps(round, Privacy!);
 
     private MaskedTask? TaskFor(
         RoundNumber round, int attempt, Sha256Digest model, int cohort, RoundPrivacy? privacy, FixedPointScale scale,
         int sites) =>
-        Encryption?.TaskFor(
-            RunId, round, attempt, model, cohort, Math.Min(UploadsMin, cohort), privacy?.ClipNorm ?? ClipNorm, privacy,
-            scale.Exponent, sites);
+        Encryption is null ? null : MaskPlanning.TaskFor(
+            Encryption, RunId, round, attempt, model, cohort, Math.Min(UploadsMin, cohort), privacy?.ClipNorm ?? ClipNorm,
+            privacy, scale.Exponent, sites);
 
     private static RoundPlan WithPrivacy(RoundPlan plan, RoundPrivacy privacy)
     {

@@ -14,7 +14,8 @@ internal static class MaskedCohort
     {
         for (int cohort = WireLimits.MaskedCohortMax; cohort > run.CohortSize; cohort /= 2)
         {
-            if (encryption.ValidateFor(cohort, run.UploadsMin, run.ClipNorm, privacy: null) is null && encryption.GraphOf(cohort).Degree <= WireLimits.NeighboursMax)
+            if (MaskPlanning.ValidateFor(encryption, cohort, run.UploadsMin, run.ClipNorm, privacy: null) is null
+                && encryption.GraphOf(cohort).Degree <= WireLimits.NeighboursMax)
             {
                 return cohort;
             }

@@ -68,8 +68,9 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
         {
             // An evaluation run uses however many sites are available, so it can guarantee only its minimum number of sites.
             int cohort = run.IsEvaluation ? Math.Max(run.MembersMin, run.UploadsMin) : run.Versions?.BufferSize ?? run.CohortSize;
-            return MaskPlan.Of((encryption with { Dimension = 1 }).TaskFor(
-                run.RunId, new RoundNumber(1), 1, default, cohort, Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);
+            return MaskPlan.Of(MaskPlanning.TaskFor(
+                encryption with { Dimension = 1 }, run.RunId, new RoundNumber(1), 1, default, cohort,
+                Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);
         }
         catch (ArgumentException)
         {

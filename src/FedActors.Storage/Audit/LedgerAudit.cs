@@ -88,7 +88,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
                 + $"{charge.Epsilon:R}, but the run's settings allow at most {promised.EpsilonMax:R}.");
         if (promised.Mechanism == PrivacyMechanism.Distributed && options.Encryption is { } encryption)
         {
-            int survivors = encryption.SurvivorsOf(record.Cohort.Count, Math.Min(options.UploadsMin, record.Cohort.Count));
+            int survivors =
+                MaskPlanning.SurvivorsOf(encryption, record.Cohort.Count, Math.Min(options.UploadsMin, record.Cohort.Count));
             notes.Require(
                 record.Accepted.Count >= survivors, record.RunId, record.Round,
                 $"only {record.Accepted.Count} sites added their shares of the noise, but the recorded privacy cost assumes "

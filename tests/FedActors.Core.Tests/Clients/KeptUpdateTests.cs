@@ -76,7 +76,7 @@ public sealed class KeptUpdateTests : ClientMachineCase, IDisposable
         {
             Model = newest,
             Local = Clipped,
-            Masked = options.TaskFor("run", new RoundNumber(6), 1, newest, 4, 2, 1, null),
+            Masked = MaskPlanning.TaskFor(options, "run", new RoundNumber(6), 1, newest, 4, 2, 1, null),
             Deferred = new DeferredUpdate(new RoundNumber(1), Samples.Digest("model"), 500),
         };
     }

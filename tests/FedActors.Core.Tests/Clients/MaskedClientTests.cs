@@ -274,13 +274,15 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
     private static ClientMessage.TrainTask MaskedTask(int attempt = 1)
     {
         var options = new SecAggOptions { Dimension = 2, DropoutRate = 0.25, CorruptionRate = 0 };
-        return TaskOf(1, attempt) with { Local = Clipped, Masked = options.TaskFor("run", new RoundNumber(1), attempt, Samples.Digest("model"), 4, 2, 1, null) };
+        return TaskOf(1, attempt) with { Local = Clipped, Masked = MaskPlanning.TaskFor(
+            options, "run", new RoundNumber(1), attempt, Samples.Digest("model"), 4, 2, 1, null) };
     }
 
     private static ClientMessage.TrainTask EncryptedTask(int attempt = 1)
     {
         var options = new SecAggOptions { Kind = SecAggKind.Paillier, Dimension = 2, DropoutRate = 0.25, CorruptionRate = 0 };
-        return TaskOf(1, attempt) with { Local = Clipped, Masked = options.TaskFor("run", new RoundNumber(1), attempt, Samples.Digest("model"), 4, 2, 1, null) };
+        return TaskOf(1, attempt) with { Local = Clipped, Masked = MaskPlanning.TaskFor(
+            options, "run", new RoundNumber(1), attempt, Samples.Digest("model"), 4, 2, 1, null) };
     }
 
     private static ClientMessage.TrainTask With(ClientMessage.TrainTask task, SecAggSetting setting) => task with { Masked = task.Masked! with { Setting = setting } };

@@ -106,7 +106,8 @@ public sealed class SitePolicyTests
     public void Distributed_noise_is_what_this_site_is_asked_to_draw_and_not_what_is_said()
     {
         var promise = new RoundPrivacy(PrivacyMechanism.Distributed, 1, 1.1, null, 20);
-        MaskedTask masked = new SecAggOptions { Dimension = 1000 }.TaskFor("mnist-1", new RoundNumber(1), 1, Model, 20, 18, 1, promise);
+        MaskedTask masked = MaskPlanning.TaskFor(
+            new SecAggOptions { Dimension = 1000 }, "mnist-1", new RoundNumber(1), 1, Model, 20, 18, 1, promise);
         ClientMessage.TrainTask task = Task(terms => terms with { Cohort = 20, UploadsMin = 18, Privacy = Private with { Mechanism = PrivacyMechanism.Distributed } })
             with { Masked = masked, Local = new LocalTraining { ClipNorm = 1 } };
         SitePolicy policy = Open with { EncryptionRequired = true, PrivacyRequired = PrivacyUnit.Client, NoiseMin = 1.1, CohortMin = 18 };
@@ -148,7 +149,8 @@ public sealed class SitePolicyTests
     [Fact]
     public void Masks_must_be_as_strong_as_this_site_wants_whatever_the_run_says()
     {
-        MaskedTask masked = new SecAggOptions { Dimension = 10 }.TaskFor("mnist-1", new RoundNumber(1), 1, Model, 200, 100, 1, null);
+        MaskedTask masked = MaskPlanning.TaskFor(
+            new SecAggOptions { Dimension = 10 }, "mnist-1", new RoundNumber(1), 1, Model, 200, 100, 1, null);
         SecAggSetting setting = masked.Setting;
         Assert.InRange(setting.Degree, 10, 198);
 
@@ -181,7 +183,8 @@ public sealed class SitePolicyTests
 
         Assert.Equal(SiteMetrics.All, Task().MayBeTold);
         Assert.Equal(counts, Task(terms => terms with { Privacy = Private }).MayBeTold);
-        Assert.Equal(counts, (Task() with { Masked = new SecAggOptions { Dimension = 10 }.TaskFor("mnist-1", new RoundNumber(1), 1, Model, 20, 18, 1, null) }).MayBeTold);
+        Assert.Equal(counts, (Task() with { Masked = MaskPlanning.TaskFor(
+            new SecAggOptions { Dimension = 10 }, "mnist-1", new RoundNumber(1), 1, Model, 20, 18, 1, null) }).MayBeTold);
         Assert.Equal(counts, (Task() with { IsKept = true }).MayBeTold);
         Assert.Equal(
             counts | SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy,

@@ -16,7 +16,7 @@ public sealed class PaillierKeyTests
         var random = new SeededBytes(2);
         foreach (BigInteger plain in (BigInteger[])[0, 1, 123456789, Key.Public.Modulus - 1, Key.Public.Modulus / 3])
         {
-            Assert.Equal(plain, Key.Decrypt(Key.Public.Encrypt(plain, random)));
+            Assert.Equal(plain, Key.Decrypt(PaillierEncryption.Encrypt(Key.Public, plain, random)));
         }
     }
 
@@ -24,7 +24,8 @@ public sealed class PaillierKeyTests
     public void Sum_of_cipher_texts_is_the_cipher_text_of_the_sum()
     {
         var random = new SeededBytes(3);
-        BigInteger one = Key.Public.Encrypt(40, random), other = Key.Public.Encrypt(Key.Public.Modulus - 38, random);
+        BigInteger one = PaillierEncryption.Encrypt(Key.Public, 40, random);
+        BigInteger other = PaillierEncryption.Encrypt(Key.Public, Key.Public.Modulus - 38, random);
         Assert.Equal(2, Key.Decrypt(Key.Public.Add(one, other)));
     }
 
@@ -41,7 +42,7 @@ public sealed class PaillierKeyTests
     public void Same_number_never_looks_the_same()
     {
         var random = new SeededBytes(4);
-        Assert.NotEqual(Key.Public.Encrypt(7, random), Key.Public.Encrypt(7, random));
+        Assert.NotEqual(PaillierEncryption.Encrypt(Key.Public, 7, random), PaillierEncryption.Encrypt(Key.Public, 7, random));
     }
 
     [Fact]
@@ -50,7 +51,7 @@ public sealed class PaillierKeyTests
         byte[] bytes = Key.Public.ToArray();
         Assert.Equal((768, 2048, 512), (bytes.Length, Key.Public.Bits, Key.Public.CipherLength));
         PaillierPublicKey read = PaillierPublicKey.Read(bytes)!;
-        Assert.Equal(99, Key.Decrypt(read.Encrypt(99, new SeededBytes(5))));
+        Assert.Equal(99, Key.Decrypt(PaillierEncryption.Encrypt(read, 99, new SeededBytes(5))));
         Assert.Null(PaillierPublicKey.Read(bytes[1..]));
         Assert.Null(PaillierPublicKey.Read(new byte[768]));
         Assert.Null(PaillierPublicKey.Read([.. bytes[..255], (byte)(bytes[255] ^ 1), .. bytes[256..]]));
@@ -64,8 +65,8 @@ public sealed class PaillierKeyTests
         var random = new SeededBytes(7);
         BigInteger square = Key.Public.Modulus * Key.Public.Modulus;
         Assert.All((BigInteger[])[0, -1, square, square + 1, Key.Public.Modulus], bad => Assert.Null(Key.Decrypt(bad)));
-        Assert.Throws<ArgumentOutOfRangeException>(() => Key.Public.Encrypt(-1, random));
-        Assert.Throws<ArgumentOutOfRangeException>(() => Key.Public.Encrypt(Key.Public.Modulus, random));
+        Assert.Throws<ArgumentOutOfRangeException>(() => PaillierEncryption.Encrypt(Key.Public, -1, random));
+        Assert.Throws<ArgumentOutOfRangeException>(() => PaillierEncryption.Encrypt(Key.Public, Key.Public.Modulus, random));
         Assert.Throws<ArgumentOutOfRangeException>(() => PaillierKey.Generate(1024, random));
         Assert.Throws<ArgumentOutOfRangeException>(() => PaillierKey.Generate(2049, random));
     }

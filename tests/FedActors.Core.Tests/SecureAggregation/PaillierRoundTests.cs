@@ -61,7 +61,7 @@ public sealed class PaillierRoundTests
                 "one update" => one,
                 "one left out" => key.Add(honest, inverse),
                 "one twice" => key.Add(honest, one),
-                "altered" => key.Add(honest, key.Encrypt(BigInteger.One << 2000, new SeededBytes(9))),
+                "altered" => key.Add(honest, PaillierEncryption.Encrypt(key, BigInteger.One << 2000, new SeededBytes(9))),
                 _ => 0,
             };
             Array.Clear(sum, at, key.CipherLength);

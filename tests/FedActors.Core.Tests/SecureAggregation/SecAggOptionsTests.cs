@@ -17,7 +17,8 @@ public sealed class SecAggOptionsTests
         var privacy = new RoundPrivacy(PrivacyMechanism.Distributed, ClipNorm: 0.5, SumMultiplier: 3, CountNoise: null, Denominator: cohort);
         var options = new SecAggOptions { Dimension = Dimension, DropoutRate = dropout, CorruptionRate = corruption };
 
-        MaskedTask task = options.TaskFor("run", new RoundNumber(1), 1, default, cohort, quorum: 2, clip: 0.5, privacy);
+        MaskedTask task = MaskPlanning.TaskFor(
+            options, "run", new RoundNumber(1), 1, default, cohort, quorum: 2, clip: 0.5, privacy);
 
         double sensitivity = Math.ScaleB(0.5, task.Setting.Encoding.Exponent) + (Math.Sqrt(Dimension) / 2);
         int honest = task.Setting.SurvivorsMin - task.Setting.ColludersMax;
@@ -39,7 +40,8 @@ public sealed class SecAggOptionsTests
         };
         var options = new SecAggOptions { Kind = kind, Dimension = 500, DropoutRate = 0.1, CorruptionRate = 0.05 };
 
-        MaskedTask task = options.TaskFor("run", new RoundNumber(1), 1, default, 30, 20, 0.5, promised.ForRound(0.5, 30), finest: 30);
+        MaskedTask task = MaskPlanning.TaskFor(
+            options, "run", new RoundNumber(1), 1, default, 30, 20, 0.5, PrivacyPlanning.ForRound(promised, 0.5, 30), finest: 30);
 
         Assert.Equal((noise, true, 502), (task.Noise, task.Setting.CountsClip, task.Setting.Elements));
         Assert.InRange(NoiseShare.Multiplier(task, 0.5), 1.5, 1.503);
@@ -51,7 +53,8 @@ public sealed class SecAggOptionsTests
     {
         var options = new SecAggOptions { Kind = SecAggKind.Paillier, Dimension = 100 };
 
-        SecAggSetting setting = options.TaskFor("run", new RoundNumber(1), 1, default, 10, 6, 1, null, finest: 29).Setting;
+        SecAggSetting setting = MaskPlanning.TaskFor(
+            options, "run", new RoundNumber(1), 1, default, 10, 6, 1, null, finest: 29).Setting;
 
         Assert.Equal((64, 29, 2048), (setting.Encoding.RingBits, setting.Encoding.Exponent, setting.KeyBits));
         Assert.Equal((4, 2), (setting.Degree, setting.Threshold));
@@ -63,19 +66,19 @@ public sealed class SecAggOptionsTests
     {
         var options = new SecAggOptions { Kind = SecAggKind.Paillier, Dimension = 7850 };
 
-        string? flaw = options.ValidateFor(cohort: 10, quorum: 6, clip: 1, privacy: null);
+        string? flaw = MaskPlanning.ValidateFor(options, cohort: 10, quorum: 6, clip: 1, privacy: null);
 
         Assert.StartsWith("A model of 7850 parameters needs 262 ciphertexts for each of 4 key holders. That is 536 kB", flaw, StringComparison.Ordinal);
         Assert.Contains("The limit is 64 ciphertexts per key, or 1919 parameters", flaw, StringComparison.Ordinal);
-        Assert.Null((options with { Dimension = 1919 }).ValidateFor(10, 6, 1, null));
-        Assert.NotNull((options with { Dimension = 1920 }).ValidateFor(10, 6, 1, null));
-        Assert.NotNull((options with { Dimension = 10 }).ValidateFor(129, 6, 1, null));
+        Assert.Null(MaskPlanning.ValidateFor(options with { Dimension = 1919 }, 10, 6, 1, null));
+        Assert.NotNull(MaskPlanning.ValidateFor(options with { Dimension = 1920 }, 10, 6, 1, null));
+        Assert.NotNull(MaskPlanning.ValidateFor(options with { Dimension = 10 }, 129, 6, 1, null));
     }
 
     [Fact]
     public void Cohort_that_hides_nobody_is_refused_in_a_sentence()
     {
-        string? flaw = new SecAggOptions().ValidateFor(cohort: 2, quorum: 1, clip: 1, privacy: null);
+        string? flaw = MaskPlanning.ValidateFor(new SecAggOptions(), cohort: 2, quorum: 1, clip: 1, privacy: null);
 
         Assert.NotNull(flaw);
         Assert.DoesNotContain("Parameter", flaw, StringComparison.Ordinal);
