@@ -102,7 +102,7 @@ internal sealed class ExitSession(
     }
 
     /// <summary>Returns the session's run if the site still accepts it. Otherwise ends the session and returns null.</summary>
-    private SiteRun? Admitted()
+    public SiteRun? Admitted()
     {
         if (gate.Part is { IsAccepted: true } part)
         {
@@ -111,8 +111,8 @@ internal sealed class ExitSession(
 
         if (link.Interrupt())
         {
-            exit.Record(exit.Release(gate.Part!, "message", "notified the seed node that the site is leaving, because the "
-                + "approval was withdrawn"));
+            exit.Record(exit.Release(gate.Part!, "message", "notified the seed node that the site is leaving, because "
+                + (gate.Part!.Setback?.ForOperator ?? "the approval was withdrawn")));
             Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("this site has withdrawn from the run")));
         }
 
@@ -132,7 +132,7 @@ internal sealed class ExitSession(
 
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
     {
-        const string Reason = "policy: approval";
+        const string Reason = $"{TaskRefusal.PolicyPrefix}approval";
         exit.Warn("trouble", $"policy, rule approval: refused the task for round {task.Key.Round}, because {violation}, which "
             + "the site has not accepted.");
         exit.Record(Request(part, task.Key, "declined", $"the task does not match what the site has accepted: {violation}"));
@@ -159,7 +159,7 @@ internal sealed class ExitSession(
                 return true;
             case AggregatorMessage.TaskDeclined declined when _answered != (part, declined.Key, declined.Reason):
                 _answered = (part, declined.Key, declined.Reason);
-                if (declined.Reason.StartsWith("policy: ", StringComparison.Ordinal))
+                if (TaskRefusal.Decode(declined.Reason) is { IsOfPolicy: true })
                 {
                     sum?.Decline();
                 }
