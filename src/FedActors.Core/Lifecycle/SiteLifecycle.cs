@@ -127,11 +127,13 @@ internal sealed class SiteLifecycle(int runsMax)
         _ => false,
     };
 
-    /// <summary>A waiting run holds no place, unless it may be waiting for this site's own answer.</summary>
-    private bool HasPlace(Instant now, Entry entry) =>
-        Ahead(entry).Count(other => !other.IsAccepted || Computes(other) || now - other.Since < HeadStart) < runsMax;
+    /// <summary>A waiting run holds no place, even if its review hangs, unless it waits for a place at this site.</summary>
+    private bool HasPlace(Instant now, Entry entry) => Ahead(entry)
+        .Count(other => other.Cause == DeclineCause.Busy || !Waits(other) || now - other.Since < HeadStart) < runsMax;
 
-    private bool Computes(Entry entry) => entry.IsAccepted && _listed?.Waiting.Contains(entry.Address) != true;
+    private bool Computes(Entry entry) => entry.IsAccepted && !Waits(entry);
+
+    private bool Waits(Entry entry) => _listed?.Waiting.Contains(entry.Address) == true;
 
     private IEnumerable<Entry> Ahead(Entry entry) => _entries.TakeWhile(other => other != entry).Where(other => other.IsInLine);
 
