@@ -26,7 +26,7 @@ internal sealed class SimulatedRun
         Models = new MemoryModelStore(ModelsKept * Task.BlobsPerRound);
         AttackOptions attack = cluster.Options.Attack;
         Malicious = attack.Kind == AttackKind.None ? null : new MaliciousCentres(attack, Task, Options.Seed);
-        HasBegun = index == 0;
+        IsSubmitted = HasBegun = index == 0;
         _lifecycle = HasBegun ? Schedule(beside: null) : null;
     }
 
@@ -67,7 +67,7 @@ internal sealed class SimulatedRun
     public MaliciousCentres? Malicious { get; }
 
     /// <summary>Whether the operator has started the run.</summary>
-    public bool IsSubmitted => _lifecycle is not null;
+    public bool IsSubmitted { get; private set; }
 
     /// <summary>Whether a leader has opened the run, so that the sites know about it.</summary>
     public bool HasBegun { get; private set; }
@@ -95,7 +95,7 @@ internal sealed class SimulatedRun
     public string? WaitsFor => (_lifecycle?.Record.State as LifecycleState.Waiting)?.Parties[0];
 
     /// <summary>Whether the leader should have an aggregator for this run, to perform its step or to report its end.</summary>
-    public bool NeedsAggregator => !IsClosed && _lifecycle is { Step: not null } or { Record.End: not null };
+    public bool NeedsAggregator => IsSubmitted && !IsClosed && _lifecycle is { Step: not null } or { Record.End: not null };
 
     /// <summary>The newest aggregator, alive or dead.</summary>
     public AggregatorProcess? Leader { get; private set; }
@@ -131,7 +131,13 @@ internal sealed class SimulatedRun
     /// <summary>Starts the run alongside the others, as an operator would.</summary>
     public void Submit()
     {
-        _lifecycle = Schedule(Cluster.FirstRun._lifecycle);
+        // Simultaneous events can be shuffled, but runs that start together must reach the scheduler in their own order.
+        foreach (SimulatedRun run in Cluster.Runs.Take(Index + 1))
+        {
+            run._lifecycle ??= run.Schedule(Cluster.FirstRun._lifecycle);
+        }
+
+        IsSubmitted = true;
         Request(DesiredState);
     }
 

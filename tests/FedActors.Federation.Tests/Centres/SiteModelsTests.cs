@@ -34,12 +34,14 @@ public sealed class SiteModelsTests : IDisposable
     [InlineData("fedper", true)]
     [InlineData("ditto", false)]
     [InlineData("reptile", false)]
-    [InlineData("reptile, training.example-privacy.noise-multiplier = 1", false)]
-    public void A_site_alone_finds_what_a_survey_of_all_finds_and_has_its_own_model_as_a_file(string strategy, bool isPartial)
+    [InlineData("reptile", false, "training.example-privacy.noise-multiplier = 1")]
+    public void A_site_alone_finds_what_a_survey_of_all_finds_and_has_its_own_model_as_a_file(
+        string strategy, bool isPartial, string privacy = "")
     {
         FederationOptions options = Texts.Options($$"""
             name = "a/b"
             strategy.name = {{strategy}}
+            {{privacy}}
             run { rounds = {{Rounds}}, cohort = 4 }
             model { kind = mlp, hidden = [6] }
             data { source = blobs, centres = 4 }
