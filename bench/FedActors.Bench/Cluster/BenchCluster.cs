@@ -28,6 +28,14 @@ internal sealed class BenchCluster : IDisposable
     public string Configure(SeedPlan plan, string name = "seed-1") =>
         plan.Write(SeedKit(name), System.IO.Path.Combine(Path, $"{name}-{Interlocked.Increment(ref _directories)}"));
 
+    /// <summary>Writes a file, and returns its path.</summary>
+    public string Write(string name, string text)
+    {
+        string file = System.IO.Path.Combine(Path, name);
+        File.WriteAllText(file, text);
+        return file;
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {

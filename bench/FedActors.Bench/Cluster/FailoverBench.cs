@@ -100,6 +100,10 @@ internal static class FailoverBench
         }
     }
 
+    /// <summary>Kills the leader repeatedly, and returns the times until the next leader counted an update.</summary>
+    public static Delays Kill(SeedTrio trio, LoadFleet fleet, int times) =>
+        Repeat(trio, fleet, times, (_, leader) => trio.Seeds[leader].Signal(ProcessFacts.Kill)).Counted;
+
     private static SeedPlan Plan(PostgresServer postgres) => new() { Cohort = Nodes, Store = postgres.Address("bench") };
 
     private static string Note(Gaps gaps) => string.Create(

@@ -10,17 +10,21 @@ internal sealed class Operator(BenchCluster cluster, IReadOnlyList<string> seeds
     /// <summary>Runs <c>fedactors start --now</c> and waits for it to exit.</summary>
     public void StartNow(string name, string settings, params string[] options)
     {
-        string file = Path.Combine(cluster.Path, $"{name}.conf");
-        File.WriteAllText(file, $"{settings}\nname = {name}\n");
-        string[] arguments = [Programs.Cli, "start", file, "--now", "--kit", _kit, .. options,
-            .. seeds.SelectMany(seed => (string[])["--seed", seed])];
+        string file = cluster.Write($"{name}.conf", $"{settings}\nname = {name}\n");
+        Command(["start", file, "--now", "--kit", _kit, .. options, .. seeds.SelectMany(seed => (string[])["--seed", seed])]);
+    }
+
+    /// <summary>Runs a command of <c>fedactors</c>, and throws if it fails.</summary>
+    public static void Command(params string[] command)
+    {
+        string[] arguments = [Programs.Cli, .. command];
         using Process start = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         _ = start.StandardOutput.ReadToEndAsync();
         string errors = start.StandardError.ReadToEnd();
         start.WaitForExit();
         if (start.ExitCode != 0)
         {
-            throw new InvalidOperationException($"Run {name} was not started: {errors}");
+            throw new InvalidOperationException($"fedactors {string.Join(' ', command)} failed: {errors}");
         }
     }
 }

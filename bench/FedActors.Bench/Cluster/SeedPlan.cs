@@ -23,6 +23,9 @@ internal sealed record SeedPlan
     /// <summary>The loopback port, or 0 for a free one.</summary>
     public int Port { get; init; }
 
+    /// <summary>False if the seed node starts without a run.</summary>
+    public bool HasRun { get; init; } = true;
+
     public string Log { get; init; } = "info";
 
     public IReadOnlyList<string> Settings { get; init; } = [];
@@ -48,8 +51,7 @@ internal sealed record SeedPlan
         Directory.CreateDirectory(directory);
         var text = new StringBuilder();
         text.AppendLine(CultureInfo.InvariantCulture, $$"""
-            name = bench
-            {{RunSettings}}
+            {{(HasRun ? $"name = bench\n{RunSettings}" : "")}}
             seed-node {
               kit = {{Quoted(kit)}}
               listen = "127.0.0.1:{{Port}}"

@@ -2,7 +2,7 @@ using Shared;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Three seed nodes that share a PostgreSQL store. Each keeps its port across restarts.</summary>
+/// <summary>Seed nodes, three by default, that share a PostgreSQL store. Each keeps its port across restarts.</summary>
 internal sealed class SeedTrio : IDisposable
 {
     private static readonly TimeSpan RoleMax = TimeSpan.FromSeconds(60);
@@ -11,9 +11,9 @@ internal sealed class SeedTrio : IDisposable
     private readonly SeedProcess[] _seeds;
 
     /// <summary>Starts the seed nodes and waits until one is the leader and the others are standbys.</summary>
-    public SeedTrio(BenchCluster cluster, SeedPlan plan)
+    public SeedTrio(BenchCluster cluster, SeedPlan plan, int count = 3)
     {
-        int[] ports = FreePorts.Take(3);
+        int[] ports = FreePorts.Take(count);
         Addresses = [.. ports.Select(port => $"https://localhost:{port}")];
         string others = string.Join(", ", Addresses.Select(address => $"\"{address}\""));
         _configurations = [.. ports.Select((port, i) => cluster.Configure(
@@ -43,7 +43,7 @@ internal sealed class SeedTrio : IDisposable
         _seeds[index] = SeedProcess.Start($"seed-{index + 1}", _configurations[index]);
     }
 
-    /// <summary>Waits until both standbys know the leader.</summary>
+    /// <summary>Waits until the standbys know the leader.</summary>
     public void AwaitRoles()
     {
         long began = Environment.TickCount64;

@@ -21,16 +21,16 @@ internal sealed class StudyCluster : IDisposable
     /// <param name="oneWay">The delay between each node and the seed node, in each direction.</param>
     public StudyCluster(IEnumerable<string>[] tables, string waiting, string policy, TimeSpan oneWay = default)
     {
-        _seed = SeedProcess.Start("seed-1", Write("seed.conf", $$"""
+        _seed = SeedProcess.Start("seed-1", _cluster.Write("seed.conf", $$"""
             {{waiting}}
             seed-node { kit = "{{_cluster.SeedKit("seed-1")}}", listen = "127.0.0.1:0", store = "sqlite:store", state = state, log.format = json }
             """));
         _operator = new Operator(_cluster, [_seed.Address]);
         _line = oneWay > TimeSpan.Zero ? new DelayLine(new Uri(_seed.Address).Port, oneWay) : null;
         string address = _line is null ? _seed.Address : $"https://localhost:{_line.Port}";
-        _nodes = [.. _cluster.Kits(tables.Length).Select((kit, site) => SeedProcess.LaunchNode($"node-{site}", Write($"node-{site}.conf", $$"""
+        _nodes = [.. _cluster.Kits(tables.Length).Select((kit, site) => SeedProcess.LaunchNode($"node-{site}", _cluster.Write($"node-{site}.conf", $$"""
             node { kit = "{{kit}}", seeds = ["{{address}}"], state = state-{{site}}, log.format = json, policy { {{policy}} } }
-            data { source = csv, csv.file = "{{Write($"table-{site}.csv", string.Join('\n', tables[site]))}}" }
+            data { source = csv, csv.file = "{{_cluster.Write($"table-{site}.csv", string.Join('\n', tables[site]))}}" }
             """)))];
         _seed.Await("waiting", Patience, line => line.Word("reason")?.Split("node-").Length > tables.Length);
         SchemaBench.AwaitCalm([.. _nodes, _seed]);
@@ -53,13 +53,6 @@ internal sealed class StudyCluster : IDisposable
         _seed.Dispose();
         _line?.DisposeAsync().AsTask().GetAwaiter().GetResult();
         _cluster.Dispose();
-    }
-
-    private string Write(string name, string text)
-    {
-        string file = Path.Combine(_cluster.Path, name);
-        File.WriteAllText(file, text);
-        return file;
     }
 }
 

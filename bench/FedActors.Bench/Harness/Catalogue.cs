@@ -10,6 +10,7 @@ using FedActors.Bench.Protocol;
 using FedActors.Bench.Python;
 using FedActors.Bench.Rounds;
 using FedActors.Bench.SecureAggregation;
+using FedActors.Bench.Service;
 using FedActors.Bench.Simulation;
 using FedActors.Bench.Tables;
 using FedActors.Bench.Trees;
@@ -92,6 +93,9 @@ internal static class Catalogue
             + "dashboards", PageBench.Run),
         new("cluster-smoke", "smoke test of the cluster benchmarks: three rounds with two nodes, and three cluster "
             + "members", SmokeBench.Run, MembersBench.Few),
+        new("soak", "1,000 mixed runs on one cluster, with faults and kills: outcomes, memory, handles and time", SoakBench.Run),
+        new("stored-runs", "start-up, failover, the list of runs and the dashboard with 10,000 stored runs, compared with 10",
+            StoredRunsBench.Sqlite, StoredRunsBench.Postgres),
         new("tables", "reading a million rows of 30 columns, and 60,000 columns", TableBench.Long, TableBench.Wide),
         new("tables-sql", "a million rows of 30 columns from PostgreSQL, compared with COPY to a file and with "
             + "CSV", SqlBench.Postgres),
