@@ -11,7 +11,7 @@ namespace FedActors.Bench.Service;
 /// <summary>Starts the soak test's runs, follows them to their ends, and checks their outcomes and results.</summary>
 internal sealed class SoakOperator(SoakCluster cluster, SeedClient client)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90), RetryDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90), RetryDelay = TimeSpan.FromMilliseconds(25);
 
     private readonly Dictionary<string, SoakRun> _started = [];
     private readonly ConcurrentDictionary<SoakRun, string> _firstResults = [];
@@ -26,14 +26,14 @@ internal sealed class SoakOperator(SoakCluster cluster, SeedClient client)
     public Task<double> Start(SoakRun run, bool isNow, int? victim = null)
     {
         string name = $"{run.Name}-{Started + 1}", settings = $"name = {name}, data.source = declared, {run.Settings}";
-        (long began, int from) = (Stopwatch.GetTimestamp(), cluster.Seed.LineCount);
+        long began = Stopwatch.GetTimestamp();
         (isNow ? client.StartNowAsync(settings) : client.StartAsync(settings)).GetAwaiter().GetResult();
         _started.Add(name, run);
         if (victim is { } index)
         {
-            cluster.Seed.Await("round", Patience, line => line.Word("run") == name, from);
+            RunStatus before = AwaitAsync(name, status => status.Committed > 0).GetAwaiter().GetResult();
             cluster.Processes[index].Kill();
-            Check(name, "ends before the kill", 0, cluster.Seed.Lines("run-ended", from).Count(line => line.Word("run") == name));
+            Check(name, "outcome before the kill", null, before.Outcome);
             cluster.Restart(index);
         }
 

@@ -17,14 +17,16 @@ internal sealed record SoakRun(string Name, string Settings, string Outcome = "f
     [
         new("plain", Training),
         new("glm", Glm),
-        new("masked", $"{Training}, {Masks}, training.clip-norm = 10"),
+
+        // One round, because a site unmasks at most two sums for the same trained model (docs/PRIVACY.md).
+        new("masked", $"{Training}, {Masks}, training.clip-norm = 10, run.rounds = 1"),
         new("describe", $"{Sites}, analysis {{ kind = describe, columns = [age, sex] }}"),
         new("trees", Trees),
     ];
 
     /// <summary>Runs that last long enough to kill a process during their rounds.</summary>
     public static SoakRun[] Long { get; } =
-        [new("long-training", $"{Training}, run.rounds = 30"), new("long-trees", $"{Trees}, model.trees.count = 15")];
+        [new("long-training", $"{Training}, run.rounds = 60"), new("long-trees", $"{Trees}, model.trees.count = 15")];
 
     public static SoakRun Stopped { get; } = new("stopped", $"{Training}, run.rounds = 1000000", "stopped");
 
