@@ -131,13 +131,14 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     }
 
     /// <summary>
-    /// Chooses the session hub for a node that names no run: the hub of the node's current session, or else the hub of the run
-    /// that has needed sites the longest. Nodes that have reached their limit on concurrent runs choose in the same order, so
-    /// two runs cannot deadlock by each holding nodes that the other needs.
+    /// Chooses the session hub for a node that names no run: the hub of the node's current session, or else that of the run that
+    /// has needed sites the longest, preferring runs that have a place. Nodes that have reached their limit on concurrent runs
+    /// choose in the same order, so two runs cannot deadlock by each holding nodes that the other needs.
     /// </summary>
-    private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 ? queue
+    private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 || queue.IsOnlyLaneOf(node) ? queue
         : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node))
-        ?? now.Lanes.Where(lane => lane.Since < (now.QueueSince ?? int.MaxValue)).MinBy(lane => lane.Since))?.Hub ?? queue;
+            ?? now.Lanes.Prepend(new Lane("", queue, now.QueueSince)).Where(lane => lane.NeedsSites)
+                .MinBy(lane => (now.Waiting.Contains(lane.Run), lane.Since)))?.Hub ?? queue;
 
     private async Task<Snapshot> WaitAsync(Func<Snapshot, bool> mustWait, TimeSpan patience, CancellationToken cancellation)
     {

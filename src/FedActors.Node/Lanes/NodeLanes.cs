@@ -75,7 +75,11 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
         // A refused request at the default address concerns the node or its certificate, not a run.
         bool exits = (lane.Lane.IsQueue && error is ProblemException)
             || (lane.EndsNode && (exit == HostExit.Done || !_list.HasFoundRuns()));
-        if (exits && error is not null)
+        if (error is ProblemException { Problem: { Reason: Reasons.CertificateRevoked } revoked })
+        {
+            node.Process.Ask($"refused ({revoked.Reason}): {revoked.Detail}", HostExit.Refused);
+        }
+        else if (exits && error is not null)
         {
             _fatal.TrySetException(error);
         }

@@ -35,6 +35,12 @@ internal sealed class RunModels(RunCatalog runs)
             return null;
         }
 
+        if (!known.HasBegun)
+        {
+            problem = new Problem(404, Reasons.NotFound, $"Run {run} has no model, because its training has not begun.", Retryable: false);
+            return null;
+        }
+
         IRoundJournal journal = runs.Journal();
         RoundRecord? last = round is null ? journal.Last(run) : null;
         if (last?.Best is { } best)

@@ -216,7 +216,8 @@ internal sealed class RunScope
         Progress.End(end);
         Progress.Exports.End(end, trees);
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
-        string made = Options.Study is null ? $"; {rounds}model {end.Model}"
+        string made = end.Model == default ? ""
+            : Options.Study is null ? $"; {rounds}model {end.Model}"
             : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows the results" : "";
         Log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
             $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail.TrimEnd('.')}{made}",
