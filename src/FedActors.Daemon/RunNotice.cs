@@ -178,12 +178,12 @@ internal abstract record RunNotice
         public override string Next => "`fedactors resume --members-min N` starts the run as soon as N sites are ready";
     }
 
-    public sealed record SitesPrepare : RunNotice
+    public sealed record SitesPrepare(int Here) : RunNotice
     {
         public override string Cause => "other sites are still reading their data";
 
-        public override string Next => "no action is needed: the first round begins when those sites have accepted or declined "
-            + "the run";
+        public override string Next => "the first round begins when those sites have accepted or declined the run; "
+            + $"`fedactors resume --members-min {Here}` starts the run without them";
     }
 
     public sealed record TablesDiffer(string Reason) : RunNotice
@@ -206,7 +206,7 @@ internal abstract record RunNotice
         public override string Cause => $"cross-validating the model before training: {Step}";
 
         public override string Next => $"no action is needed unless the run is waiting for a node; {WhoIsAway}. `fedactors "
-            + "results --wait` shows the scores";
+            + "results --wait` shows the scores, and `fedactors resume --members-min N` continues with N sites";
     }
 
     public sealed record ColumnsNotAdded(string Reason) : RunNotice

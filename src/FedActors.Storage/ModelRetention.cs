@@ -11,6 +11,7 @@ internal sealed class ModelRetention(FederationStore store)
     private BlobOwners? _owners;
     private Epoch _epoch;
     private Epoch? _surveyed;
+    private volatile bool _hasSeenDamage;
 
     /// <param name="blobs">The blob store, fenced by the given epoch.</param>
     public IModelStore OpenModels(string runId, ModelShape? shape, IBlobStore blobs, Epoch epoch, int keptMax)
@@ -76,6 +77,14 @@ internal sealed class ModelRetention(FederationStore store)
     public bool Archive(IReadOnlyList<RunRecord> runs, IBlobStore blobs, SeedIncarnation holder, Epoch epoch, int keptMax)
     {
         (RunRecord Record, Sha256Digest[] Blobs)[] kept = [.. runs.Select(run => (run, run.IsDeleted ? [] : BlobsOf(run.Name, keptMax)))];
+        if (_hasSeenDamage)
+        {
+            // Keep all unlisted blobs with the failed run, so that a later leader does not sweep the damaged run's models.
+            Sha256Digest[] unlisted = [.. store.ListBlobs().Where(digest => !store.Records.IsKept(digest))];
+            kept = [.. kept.Select(run => run.Record is { IsDeleted: false, End.IsResumable: true }
+                ? (run.Record, run.Blobs.Union(unlisted).ToArray()) : run)];
+        }
+
         Sha256Digest[] dropped = [.. kept.SelectMany(run => store.Records.BlobsOf(run.Record.Name).Except(run.Blobs))];
         if (!store.Records.Archive(kept, holder, epoch))
         {
@@ -93,8 +102,8 @@ internal sealed class ModelRetention(FederationStore store)
 
     public void Sweep(IBlobStore blobs, Epoch epoch, int keptMax)
     {
-        Sha256Digest[] unarchived = [.. store.ListBlobs().Where(digest => store.Records.Keeping(digest).Count == 0)];
-        Release(ClaimInitialModels(SurveyedOwnersIn(epoch, blobs, keptMax)), null, unarchived, blobs);
+        Sha256Digest[] unarchived = [.. store.ListBlobs().Where(digest => !store.Records.IsKept(digest))];
+        Release(ClaimInitialModels(SurveyedOwnersIn(epoch, blobs, keptMax)), null, _hasSeenDamage ? [] : unarchived, blobs);
     }
 
     /// <summary>Also covers the queued runs that other seed nodes have registered since the survey.</summary>
@@ -119,7 +128,7 @@ internal sealed class ModelRetention(FederationStore store)
     /// <summary>Returns a view of the blobs that does not delete those of archived runs.</summary>
     private FencedBlobs Sparing(IBlobStore blobs) => new(blobs, digest =>
     {
-        bool isFree = store.Records.Keeping(digest).Count == 0;
+        bool isFree = !store.Records.IsKept(digest);
         if (isFree)
         {
             blobs.Delete(digest);
@@ -143,7 +152,7 @@ internal sealed class ModelRetention(FederationStore store)
                 owners.Claim(BlobOwners.Uploads, _pinned);
 
                 // In a large store this would delay the failover, so the leader sweeps later.
-                Release(owners, null, store.EarlierRuns.HasMark ? [] : store.ListBlobs(), blobs);
+                Release(owners, null, _hasSeenDamage || store.EarlierRuns.HasMark ? [] : store.ListBlobs(), blobs);
                 _pinned.Clear();
                 _surveyed = epoch;
             }
@@ -176,7 +185,21 @@ internal sealed class ModelRetention(FederationStore store)
 
     /// <summary>Returns a run's last committed records, oldest first.</summary>
     private RoundRecord[] LastRecords(string runId, int count) => store.LastEntry(runId) is not { } last ? []
-        : [.. store.ReadEntries(runId, Math.Max(1, last.Round.Value - count + 1), count).Select(entry => entry.Open(store.Name))];
+        : [.. store.ReadEntries(runId, Math.Max(1, last.Round.Value - count + 1), count).SelectMany(Readable)];
+
+    /// <summary>A damaged record must fail only its own run. Its blobs are unknown, so nothing is swept afterwards.</summary>
+    private IEnumerable<RoundRecord> Readable(JournalEntry entry)
+    {
+        try
+        {
+            return [entry.Open(store.Name)];
+        }
+        catch (MalformedInputException)
+        {
+            _hasSeenDamage = true;
+            return [];
+        }
+    }
 
     /// <summary>Returns the digests of the strategy states produced by the last few of the given rounds, oldest first.</summary>
     private static IEnumerable<Sha256Digest> ServerVectorsOf(IEnumerable<RoundRecord> last) =>
@@ -187,7 +210,7 @@ internal sealed class ModelRetention(FederationStore store)
     /// </summary>
     private Sha256Digest[] ModelsOf(string runId, RoundRecord[] last) => last.Length == 0 ? [] :
     [
-        store.ReadEntries(runId, 1, 1)[0].Open(store.Name).Model,
+        .. store.ReadEntries(runId, 1, 1).SelectMany(Readable).Select(first => first.Model),
         .. last[^1].Best is { } best ? (Sha256Digest[])[best.Model] : [],
         .. last.Select(record => record.NextModel),
     ];

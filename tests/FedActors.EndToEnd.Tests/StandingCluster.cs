@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Microsoft.Data.Sqlite;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -94,6 +95,16 @@ internal sealed class StandingCluster : IDisposable
     /// <summary>Returns "NAME STATE" for each listed main run.</summary>
     public string[] Listed(params string[] options) => [.. Ask(["runs", .. options]).GetProperty("runs").EnumerateArray()
         .Where(run => Text(run, "parent") == "").Select(run => $"{Text(run, "runId")} {Text(run, "lifecycle")}")];
+
+    /// <summary>Changes the store of a stopped seed node.</summary>
+    public void ChangeStore(string sql)
+    {
+        string file = Path.Combine(Cluster.KitOf("seed-1"), "store", Storage.StoreAddress.Sqlite.DatabaseFile);
+        using var database = new SqliteConnection($"Data Source={file};Pooling=false");
+        database.Open();
+        using var command = new SqliteCommand(sql, database);
+        command.ExecuteNonQuery();
+    }
 
     public static string Text(JsonElement json, string key) => json.TryGetProperty(key, out JsonElement value) ? $"{value}" : "";
 

@@ -157,6 +157,23 @@ public sealed class StandingClusterTests
     }
 
     [Fact]
+    public void A_run_with_a_damaged_round_record_fails_alone()
+    {
+        using var federation = new StandingCluster(2);
+        (Site seed, _, _) = (federation.Seed(), federation.Node(0), federation.Node(1));
+        federation.Start("damaged", $"{Training}, run.rounds = 100000");
+        Until("a round", () => federation.Rounds("damaged").Length > 0);
+        Stop(seed);
+        federation.ChangeStore("update rounds set record = x'7b' where run_id = 'damaged'");
+
+        seed = federation.Seed();
+
+        federation.Await("damaged", "failed");
+        federation.Run("next", Glm);
+        Assert.False(seed.HasSaid("stepped-down"));
+    }
+
+    [Fact]
     public void The_manuals_backup_restores_a_seed_node_and_a_site_and_a_store_without_records_is_migrated()
     {
         using var federation = new StandingCluster(2);
@@ -186,13 +203,7 @@ public sealed class StandingClusterTests
         }
 
         // Earlier releases wrote the same store without these tables.
-        string file = Path.Combine(federation.Cluster.KitOf("seed-1"), "store", Storage.StoreAddress.Sqlite.DatabaseFile);
-        using (var database = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={file};Pooling=false"))
-        {
-            database.Open();
-            using var drop = new Microsoft.Data.Sqlite.SqliteCommand("drop table run_records; drop table run_blobs; drop table site_facts", database);
-            drop.ExecuteNonQuery();
-        }
+        federation.ChangeStore("drop table run_records; drop table run_blobs; drop table site_facts");
 
         OperatorCommand.Run("verify", "--store", federation.Cluster.Store);
         seed = federation.Seed();

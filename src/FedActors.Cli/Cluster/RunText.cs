@@ -9,13 +9,16 @@ internal static class RunText
         + (next is null ? "" : $". What to do: {next}");
 
     /// <summary>
-    /// Returns a warning if a command without <c>--run</c> would apply to a run that has ended while other runs are still
+    /// Returns a warning if a command without <c>--run</c> would apply to an ended or waiting run while other runs are still
     /// active; otherwise null.
     /// </summary>
     public static string? OthersUnderWay(SeedStatus status) =>
         status.Run is { Phase: "ended" } present && status.Concurrent.Where(run => run.Phase != "ended").ToArray() is [_, ..] others
             ? $"--run was not given, so this command applies to run {present.RunId}, which has ended. Still active: "
                 + $"{string.Join(", ", others.Select(run => run.RunId))}; select one with --run."
+            : status.Run is { Lifecycle: "waiting" or "paused" } first
+                && status.Concurrent.FirstOrDefault(run => !run.IsConcurrent) is { } passing
+            ? $"--run was not given, so this command applies to run {first.RunId}, which is {first.Lifecycle}, and not to run {passing.RunId}."
             : null;
 
     /// <summary>

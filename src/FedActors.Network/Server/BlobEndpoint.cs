@@ -27,6 +27,9 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     /// <summary>Returns whether a site is denied access to a blob in the store.</summary>
     public Func<Sha256Digest, string, bool>? IsWithheldFromNodes { get; init; }
 
+    /// <summary>Returns whether the store no longer has a blob, in which case caches must not serve it.</summary>
+    public Func<Sha256Digest, bool>? IsDeleted { get; init; }
+
     /// <summary>
     /// The router for the run queue and concurrent runs; set by the server. The runs' attachments and model deltas are served
     /// as blobs too. Any run can supply a blob, because blobs are identified by digest.
@@ -70,6 +73,11 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             }
         }
 
+        if (IsDeleted?.Invoke(digest) == true)
+        {
+            return Unknown(digest);
+        }
+
         if (_small.TryGetValue(digest, out byte[]? bytes))
         {
             return await Send(context, digest, bytes);
@@ -90,8 +98,7 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             {
                 if (await lookup.WaitAsync(context.RequestAborted) is not { } found)
                 {
-                    return new Problem(404, Reasons.UnknownBlob, $"There is no blob {digest.Short} in the store; models of old "
-                        + "rounds are not kept.", Retryable: false);
+                    return Unknown(digest);
                 }
 
                 if (found.Small is { } small)
@@ -113,6 +120,9 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             }
         }
     }
+
+    private static Problem Unknown(Sha256Digest digest) => new(
+        404, Reasons.UnknownBlob, $"There is no blob {digest.Short} in the store; models of old rounds are not kept.", Retryable: false);
 
     private void Keep(Sha256Digest digest, byte[] bytes)
     {

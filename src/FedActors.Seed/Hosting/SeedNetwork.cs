@@ -27,6 +27,7 @@ internal sealed class SeedNetwork : IDisposable
             Blobs = new BlobEndpoint(store, _metrics)
             {
                 IsWithheld = view.Blobs.HoldsRawTotals, IsWithheldFromNodes = view.Blobs.IsWithheldFrom,
+                IsDeleted = view.Blobs.IsDeleted,
             },
             Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
             Routes = new PageEndpoint(new Page.PageSource(view, kit, time)).Map,

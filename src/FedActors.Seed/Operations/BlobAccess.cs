@@ -21,7 +21,7 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
     /// </summary>
     public bool IsWithheldFrom(Sha256Digest blob, string site)
     {
-        if (state.Runs.Any(run => run.Asks(blob) && !Excludes(run.RunId, site)))
+        if (state.Runs.Any(run => (run.Asks(blob) || run.HasTrained(blob)) && !Excludes(run.RunId, site)))
         {
             return false;
         }
@@ -36,6 +36,8 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
                 || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(last.RunId)?.StartingWeights == blob))
             || (byExclusion[true].Any(last => Keeps(last) && !IsInitial(runs.Find(last.RunId), blob)) && !byExclusion[false].Any(Keeps));
     }
+
+    public bool IsDeleted(Sha256Digest blob) => !state.Runs.Any(run => run.Asks(blob)) && !runs.Store.HasBlob(blob);
 
     private static bool IsInitial(RegisteredRun? run, Sha256Digest blob) =>
         run?.InitialModel == blob || run?.WholeModel == blob || run?.StartingWeights == blob;

@@ -116,6 +116,7 @@ internal sealed class RunControl(
         // change.
         (Registry ?? runs.Store.Runs).SetWish(run, wish);
         known = runs.Find(run)!;
+        (wish == RunWish.Stop ? state.Find(run) : null)?.Seal();
         problem = Refusal(known, wish) ?? (wish == RunWish.Run && runs.RecordOf(run)?.End is not null
             ? AtLeader(run, keeper => keeper.Resume(run, by)) : null);
         if (problem is null)

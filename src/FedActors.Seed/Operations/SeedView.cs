@@ -24,7 +24,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         _members = new MemberList(state, Catalog, participation);
         _models = new RunModels(Catalog);
         Blobs = new BlobAccess(state, Catalog, options.ModelsKept);
-        Sites = new SiteDirectory(new SitePresence(time), kit.Anchors.IsRevoked, options.Sites);
+        Sites = new SiteDirectory(new SitePresence(time), kit.Anchors, options.Sites);
         _starter = new RunStarter(state, Catalog, Sites, options.Federation.Methods, options.Limits.RunsMax, log);
         OwnRun = options.HasRun ? options.Federation : null;
         Sites.Presence.Connected = () => Leader?.PollNow();

@@ -169,6 +169,9 @@ internal sealed record AggregatorHostOptions
     /// <summary>Whether pauses and quorum changes apply. They do not apply to the short sums of columns and scores.</summary>
     public bool IsSteered { get; init; }
 
+    /// <summary>Whether these are the run's own rounds, and not those of a sub-run.</summary>
+    public bool IsMain { get; init; }
+
     public required ActorTree Tree { get; init; }
 
     public required SeedTask Task { get; init; }

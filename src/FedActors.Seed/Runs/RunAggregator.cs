@@ -55,7 +55,8 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         term.WhileLeading(() =>
         {
             _ = StopAsync("the run's next step is starting");
-            started = new AggregatorHost(options with { Observe = options.Observe + stalls.Watch(options.Cohort) }, term.Epoch);
+            Action<Instant, RunEvent> watch = stalls.Watch(options.Cohort, options.IsMain);
+            started = new AggregatorHost(options with { Observe = options.Observe + watch }, term.Epoch);
             lock (_gate)
             {
                 (_host, _options) = (started, options);
@@ -87,7 +88,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             }
 
             _host.Actor.Tell(new RunInput.SetWish(wish));
-            return _options.Federation.Name == _options.Run;
+            return _options.IsMain;
         }
     }
 

@@ -52,7 +52,7 @@ internal sealed class RunScope
     public bool HoldsPlace => _steer is not { HoldsPlace: false };
 
     /// <summary>The number of sites that the run should begin with, because they are connected and have not objected.</summary>
-    public int Expected => _steer?.Expected ?? 0;
+    public int Expected => Progress.IsQuorumGiven ? 0 : _steer?.Expected ?? 0;
 
     public FederationOptions Options { get; private set; }
 
@@ -93,7 +93,7 @@ internal sealed class RunScope
     public void Steer(LifecycleEffect.Steer steer)
     {
         _steer = steer;
-        QuorumChange quorum = steer.Expected > Progress.Quorum.MembersMin ? _quorum with { MembersMin = steer.Expected } : _quorum;
+        QuorumChange quorum = Expected > Progress.Quorum.MembersMin ? _quorum with { MembersMin = Expected } : _quorum;
         if (!Aggregator.Steer(steer.Wish, quorum) && steer.Wish == RunWish.Stop)
         {
             Interrupt();
@@ -197,7 +197,7 @@ internal sealed class RunScope
         LifecycleState.Ended ended = Record.End!;
         if (End is null)
         {
-            ShowStored(StoredEnds.LastOf(Store, Name), RunWish.Run);
+            ShowStored(StoredEnds.LastOf(Store, Name), Store.Runs.Find(Name)?.Wish ?? RunWish.Run);
         }
 
         RunEnd end = StoredEnds.AtLastRound(Store, Name, ended.Reason, RunAdvice.DetailOf(ended));

@@ -31,7 +31,8 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
     }
 
     /// <summary>Returns the observer for a new aggregator.</summary>
-    public Action<Instant, RunEvent> Watch(QueryOptions? cohort)
+    /// <param name="isMain">False for a sub-run, without whose cohort the run can still continue.</param>
+    public Action<Instant, RunEvent> Watch(QueryOptions? cohort, bool isMain)
     {
         HashSet<ClientId> members = [], unfit = [], empty = [];
         return (_, happened) =>
@@ -49,9 +50,13 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                 case RunEvent.MemberEmpty { Reason: null } member: empty.Remove(member.Client); break;
                 case RunEvent.MemberEmpty member: empty.Add(member.Client); break;
                 case RunEvent.WaitingForMembers waiting:
-                    // If there are enough members, the round only waits for stragglers, which its own time-outs handle.
-                    _ofAggregator = () => members.Except(unfit).Except(empty).Select(lane.NameOf).ToArray() is var ready
-                        && ready.Length < waiting.Needed ? new SiteNeed(ready) { Required = cohort?.Names ?? [] } : null;
+                    // A training round with enough members only waits for stragglers, which its own time-outs handle. A query
+                    // waits without limit for a member that is overdue.
+                    ClientId[] overdue = [.. members.Intersect(waiting.Missing ?? [])];
+                    IReadOnlyList<string> names = cohort?.Names ?? [];
+                    _ofAggregator = () => members.Except([.. unfit, .. empty, .. overdue]).Select(lane.NameOf).ToArray() is var ready
+                        && ready.Length < waiting.Needed
+                        ? new SiteNeed(ready) { Required = isMain ? names : [], Awaited = isMain ? [] : names } : null;
                     Refresh();
                     break;
                 case RunEvent.RoundStarted or RunEvent.WaitingForAbove:

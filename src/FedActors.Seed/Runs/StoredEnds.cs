@@ -16,7 +16,7 @@ internal static class StoredEnds
             return options is { Study.TrainsTrees: true, Run.IsRegion: false } && end.Reason == RunEndReason.TargetReached
                 && StoredColumns.Read(store, end.Model) is { } blob ? TreeSummary.Of(QueryBlob.Unpack(blob)) : null;
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or MalformedInputException or JsonException)
         {
             return null;
         }
@@ -27,6 +27,18 @@ internal static class StoredEnds
     /// are consulted.
     /// </summary>
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
+    {
+        try
+        {
+            return OfJournal(store, known, run, now);
+        }
+        catch (MalformedInputException damage)
+        {
+            return AtLastRound(store, known.RunId, RunEndReason.Failed, $"it cannot be opened: {damage.Message.TrimEnd('.')}");
+        }
+    }
+
+    private static RunEnd? OfJournal(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
         RoundRecord? last = store.LastEntry(known.RunId)?.Open(store.Name);
         (RunEndReason, string)? end = last is null or { Strategy: QueryBlob.RegionRecordKind } ? null

@@ -33,7 +33,7 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             _ when isChanged => ReopenCause.Resubmitted,
             { IsReplaced: true } => ReopenCause.Resubmitted,
             { IsResumable: true } when _seed.Options.ExitWhenRunEnds => ReopenCause.Resumed,
-            { Outcome: RunOutcome.Finished } when StoredEnds.LastOf(_store, own.Name) is not null
+            { Outcome: RunOutcome.Finished } when hasRounds
                 && StoredEnds.Of(_store, known, own.Run, _seed.Clock()) is null => ReopenCause.LimitRaised,
             _ => null,
         };
@@ -79,6 +79,9 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             record = Ended(LifecycleState.Ended.Of(RunEndReason.Stopped) with { IsReplaced = true }) with { Address = RunAddress.None };
         }
 
+        // During an upgrade, a leader of an earlier release may have led a run that a standby of this release had registered.
+        record = record is { Address: RunAddress.None, Reopenings: [] } && _store.EarlierRuns.EndOf(record.Name) is { } earlier
+            ? Ended(earlier) : record;
         try
         {
             FederationOptions options = isOwn ? process : StartedRuns.OptionsOf(_store, record.Name) with { Methods = process.Methods };

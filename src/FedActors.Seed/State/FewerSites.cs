@@ -11,11 +11,11 @@ internal static class FewerSites
     /// there are no sites.
     /// </summary>
     /// <param name="run">The run's options, with earlier quorum changes applied.</param>
-    public static string? Advice(RunOptions run, int sites)
+    public static string? Advice(RunOptions run, int sites, bool hasModel)
     {
         string options = (sites < run.MembersMin ? $" --members-min {sites}" : "") + (sites < run.UploadsMin ? $" --uploads-min {sites}" : "");
         return sites < 1 ? null
-            : Obstacle(run, sites) is { } obstacle ? $"{obstacle}, so {StartAnew}"
+            : Obstacle(run, sites) is { } obstacle ? $"{obstacle}, so {(hasModel ? StartAnew : "start a new run with other settings")}"
             : options.Length > 0 ? $"run `fedactors resume{options}` to continue with {Figures.Count(sites, "site")}"
             : null;
     }

@@ -23,7 +23,7 @@ internal static partial class RunAdvice
                 IsFailing = end.IsResumable,
                 IsDeclined = end.Outcome == RunOutcome.Declined,
                 Detail = CauseOf(record),
-                Next = NextOf(record, options, status.Committed),
+                Next = NextOf(record, options, status.Committed, isStopped: status.Wish == "stop"),
             },
             LifecycleState.Paused => status with { Phase = "paused", Wish = "pause", Detail = paused.Cause, Next = paused.Next },
             LifecycleState.Queued => status with
@@ -83,10 +83,10 @@ internal static partial class RunAdvice
             + "--yes` ends that run now"
         : "start the missing nodes with `fedactors node --kit DIR`; `fedactors stop --yes` ends the run";
 
-    private static string NextOf(RunRecord record, FederationOptions? options, int committed)
+    private static string NextOf(RunRecord record, FederationOptions? options, int committed, bool isStopped)
     {
         LifecycleState.Ended end = record.End!;
-        if (!end.IsResumable || record.IsDeleted)
+        if (isStopped || !end.IsResumable || record.IsDeleted)
         {
             string fetch = committed == 0 || record.IsDeleted ? ""
                 : record.Kind == RunKind.Training ? "`fedactors model export --to model.safetensors` fetches the run's model; "
@@ -109,7 +109,7 @@ internal static partial class RunAdvice
     {
         IReadOnlyList<string> gone = end.Wait?.Parties ?? [.. end.Lost?.Select(site => site.Site) ?? []];
         return end.SitesLeft is not (> 0 and var left) || end.Wait?.For is WaitReason.Tables or WaitReason.PrivacyBudget ? null
-            : options.Study is null ? FewerSites.Advice(options.Run, left)
+            : options.Study is null ? FewerSites.Advice(options.Run, left, hasModel: committed > 0)
             : options.Run.Sites.Count == 0 && committed == 0 ? null
             : RunNotice.Without(gone, left + gone.Count, options, hasAnswers: committed > 0);
     }

@@ -107,6 +107,9 @@ internal sealed class RunProgress
     /// <summary>Whether the current round sends this model or query to its sites.</summary>
     public bool Asks(Sha256Digest blob) => _gate.Read(() => _open?.Model == blob);
 
+    /// <summary>Whether this is the last model of a training run that has ended.</summary>
+    public bool HasTrained(Sha256Digest blob) => _options.Study is null && _gate.Read(() => _end?.Model == blob);
+
     public void Lead(Epoch epoch) => _gate.Read(() => (_ledIn, _members) = (epoch, 0));
 
     /// <summary>
@@ -153,6 +156,9 @@ internal sealed class RunProgress
             return _run != before;
         }
     }
+
+    /// <summary>Notes that an operator has stopped a run that had already ended, which can then no longer be resumed.</summary>
+    public void Seal() => _gate.Read(() => _wish = _end is null ? _wish : "stop");
 
     public void NotLead() => _gate.Read(() => (_ledIn, _members, _open, _notTaken) = (null, null, null, null));
 
@@ -273,7 +279,7 @@ internal sealed class RunProgress
                 next = _notice?.SitesPresent is null ? next : RunNotice.AskTheSites;
             }
 
-            next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice ?
+            next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites, hasModel: committed > 0) is { } advice ?
                 $"{next}. If they do not return: {advice}" : next;
             var status = new RunStatus(
                 RunId, _wish, _phase, committed, RoundsMax, open, _metrics?.Loss ?? _iteration?.Find("loss"),

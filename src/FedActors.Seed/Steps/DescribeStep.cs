@@ -75,9 +75,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             {
                 run.Wait(new RunNotice.DecisionsPending(sites.Count), need with { Awaited = undecided });
             }
-            else if (sites.Count < run.Expected || tables.Decisions.With(Acceptance.Considering) is [_, ..])
+            else if (sites.Count < run.Expected
+                || (!run.Progress.IsQuorumGiven && tables.Decisions.With(Acceptance.Considering) is [_, ..]))
             {
-                run.Wait(new RunNotice.SitesPrepare(), need);
+                run.Wait(new RunNotice.SitesPrepare(sites.Count), need);
             }
             else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out SchemaDraft? draft))
             {

@@ -80,7 +80,7 @@ internal sealed class FixCohortStep : IRunStep
         RunNotice? notice = needed is null ? new RunNotice.SitesNotCounted(here)
             : named.Except(here).ToArray() is [_, ..] missing ? new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options)
             : here.Length < promised ? new RunNotice.TooFewSites(here, promised, isMasked ? masksMin : run.Options.Run.UploadsMin)
-            : named.Count == 0 && OthersMayCome(run, here) ? new RunNotice.SitesPrepare()
+            : named.Count == 0 && OthersMayCome(run, here) ? new RunNotice.SitesPrepare(here.Length)
             : null;
         return notice is null ? Merge(run, needs, ready) : Wait(run, notice, ready);
     }
@@ -103,7 +103,7 @@ internal sealed class FixCohortStep : IRunStep
         _promised = promised;
     });
 
-    private bool OthersMayCome(RunScope run, string[] here) => run.Lane.Tables.Decisions.With(Acceptance.Considering) is [_, ..]
+    private bool OthersMayCome(RunScope run, string[] here) => (!run.Progress.IsQuorumGiven && run.Lane.Tables.Decisions.With(Acceptance.Considering) is [_, ..])
         || (TimeProvider.System.GetElapsedTime(_began) < SilenceMax
             && Connected(run).Except(here).Except(run.Lane.Tables.Decisions.Objecting).Any());
 

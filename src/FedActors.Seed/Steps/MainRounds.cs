@@ -40,6 +40,7 @@ internal static class MainRounds
         return options with
         {
             IsSteered = true,
+            IsMain = true,
             Opened = (_, last, wish) =>
             {
                 run.ShowStored(last, wish);

@@ -60,7 +60,7 @@ internal sealed class ValidateStep : IRunStep
                 return sites;
             }
 
-            run.Wait(new RunNotice.NodesMissing(sites.Length, needed()), new([.. sites.Select(site => site.Site)]) { SitesMin = needed() });
+            run.Wait(new RunNotice.NodesMissing(sites.Length, needed()), new([.. sites.Select(site => site.Site)]));
             await Task.Delay(PollInterval, cancellation);
         }
     }
@@ -99,6 +99,37 @@ internal sealed class ValidateStep : IRunStep
         // its table yet.
         RoundRecord trained = run.Store.LastEntry(ValidationRuns.Fold(main, models.Folds.Count - 1).Name)!.Open(run.Store.Name);
         int needed = Math.Max(trained.Accepted.DistinctBy(update => update.Client).Count(), QuorumChange.MaskedMin(main.Run));
+        using var givenUp = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task scoring = ScoreAsync(run, main, models, needed, givenUp.Token);
+        while (await Task.WhenAny(scoring, Task.Delay(PollInterval, CancellationToken.None)) != scoring)
+        {
+            if (LacksSites(run, FixedCohort.Find(run.Store, scores.Name, scores.Configuration), needed))
+            {
+                await givenUp.CancelAsync();
+                await scoring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await run.Aggregator.StopAsync("the held-out rows are not scored");
+                run.Log.Event(LogLevel.Warning, "validation",
+                    $"run {run.Name} has no cross-validated scores: a site that trained its folds has left", ("run", run.Name));
+                return;
+            }
+        }
+
+        await scoring;
+    }
+
+    /// <summary>Whether a site that must score has declined or is revoked, or an operator has let the run go on without it.</summary>
+    private static bool LacksSites(RunScope run, FixedCohort? cohort, int needed)
+    {
+        SiteRoster roster = run.Term.Seed.Sites.Roster();
+        bool skipsAbsent = run.Progress.IsQuorumGiven && run.Record.State is LifecycleState.Waiting;
+        string[] left = [.. roster.Valid.Except(run.Lane.Tables.Decisions.Lost).Where(site => !skipsAbsent || roster.Connected.Contains(site))];
+        return cohort is null ? left.Length < needed : cohort.Study.Sites.Except(left).Any();
+    }
+
+    private static async Task ScoreAsync(
+        RunScope run, FederationOptions main, FoldModels models, int needed, CancellationToken cancellation)
+    {
+        FederationOptions scores = ValidationRuns.Scores(main);
         FixedCohort cohort = FixedCohort.Find(run.Store, scores.Name, scores.Configuration)
             ?? CohortOf(run, await SitesAsync(run, () => Math.Max(1, needed), cancellation)).Fix(run.Store, scores);
         int classes = main.Data.SchemaInForce is not { } schema ? main.Data.Declared.Classes

@@ -23,6 +23,9 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     /// <summary>The sites that are waiting for manual approval or have declined the run.</summary>
     public IEnumerable<string> Objecting => Current().Where(verdict => verdict.Objects).Select(verdict => verdict.Site);
 
+    /// <summary>The sites that waiting would not bring back.</summary>
+    public IEnumerable<string> Lost => Current().Where(verdict => verdict.IsFinal).Select(verdict => verdict.Site);
+
     public static string SentenceOf(SiteVerdict verdict) => verdict switch
     {
         { Cause: DeclineCause.Revoked } => $"the certificate of {verdict.Site} is revoked",

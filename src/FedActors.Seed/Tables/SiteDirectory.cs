@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+
 namespace FedActors.Seed.Tables;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace FedActors.Seed.Tables;
 /// the data sets and columns that they have disclosed. Thread-safe.
 /// </summary>
 /// <param name="expected">The sites in <c>seed-node.sites</c>.</param>
-internal sealed class SiteDirectory(SitePresence presence, Func<string, bool> isRevoked, IReadOnlyList<string> expected)
+internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors, IReadOnlyList<string> expected)
 {
     private const int NamesMax = 2000, DataSetsMax = 100;
 
@@ -22,11 +24,12 @@ internal sealed class SiteDirectory(SitePresence presence, Func<string, bool> is
     public void Load(FederationStore store)
     {
         (IReadOnlyList<RegisteredSite> registered, var stored) = (store.Sites.All(), store.SiteFacts.All());
+        Dictionary<string, string> signed = stored is [] ? SerialsOfReceipts(store) : [];
         lock (_gate)
         {
-            foreach (RegisteredSite site in registered)
+            foreach (string site in registered.Select(site => site.Site.Name).Except(stored.Select(known => known.Site)))
             {
-                _sites[site.Site.Name] = FactsOf(site.Site.Name) with { HasConnected = true };
+                Change(site, FactsOf(site) with { HasConnected = true, Serial = signed.GetValueOrDefault(site) });
             }
 
             foreach ((string site, string facts) in stored)
@@ -58,7 +61,7 @@ internal sealed class SiteDirectory(SitePresence presence, Func<string, bool> is
                 connected.UnionWith(isConnected ? [site] : []);
             }
 
-            HashSet<string> revoked = [.. _sites.Where(site => site.Value.Serial is { } serial && isRevoked(serial)).Select(site => site.Key)];
+            HashSet<string> revoked = [.. _sites.Where(site => site.Value.Serial is { } serial && anchors.IsRevoked(serial)).Select(site => site.Key)];
             return new SiteRoster(_sites.Keys.ToHashSet(), connected, Revoked = revoked);
         }
     }
@@ -81,6 +84,19 @@ internal sealed class SiteDirectory(SitePresence presence, Func<string, bool> is
     /// <summary>Returns the known columns of each known data set, over all sites.</summary>
     public ILookup<string, string> Columns() => _gate.Read(() => _sites.Values.SelectMany(site => site.Columns ?? [])
         .SelectMany(set => set.Value.Select(column => (set.Key, column))).Distinct().ToLookup(each => each.Key, each => each.column));
+
+    /// <summary>Earlier releases kept a site's certificate only with its receipts.</summary>
+    private Dictionary<string, string> SerialsOfReceipts(FederationStore store)
+    {
+        List<(string? Site, string Serial, DateTime From)> found = [];
+        foreach (byte[] bytes in store.SiteFacts.Certificates())
+        {
+            using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(bytes);
+            found.Add((anchors.Examine(bytes)?.Identity?.Name, certificate.SerialNumber, certificate.NotBefore));
+        }
+
+        return found.GroupBy(each => each.Site ?? "").ToDictionary(site => site.Key, site => site.MaxBy(each => each.From).Serial);
+    }
 
     private SiteFacts FactsOf(string site) => _sites.GetValueOrDefault(site) ?? new SiteFacts();
 

@@ -81,6 +81,8 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
     /// <summary>Returns the archived runs that keep a blob.</summary>
     public IReadOnlyList<string> Keeping(Sha256Digest blob) => Names("select run_id from run_blobs where digest = $1", blob);
 
+    public bool IsKept(Sha256Digest blob) => Names("select run_id from run_blobs where digest = $1 limit 1", blob) is [_];
+
     public IReadOnlyList<Sha256Digest> BlobsOf(string run) => database.Do($"listing the blobs of run {run}", session =>
         session.Rows(row => new Sha256Digest(row.GetFieldValue<byte[]>(0)), "select digest from run_blobs where run_id = $1", run));
 
