@@ -79,8 +79,9 @@ internal sealed class RunLifecycle
         : HasRounds && Record.Address != RunAddress.None ? BudgetClaim.Spending
         : IsEnding || IsPaused ? BudgetClaim.None
         : Wait is null ? BudgetClaim.Ready
-        : _sites.AreEnough ? BudgetClaim.Preparing
-        : BudgetClaim.Waiting;
+        : !_sites.AreEnough ? BudgetClaim.Waiting
+        : _sites.Willing >= Math.Max(_sites.Min, Plan.Sites.Count) ? BudgetClaim.Accepted
+        : BudgetClaim.Preparing;
 
     /// <summary>Whether it is this run's turn to spend its privacy budget. The scheduler sets it.</summary>
     public bool HasTurn { get; set; }
@@ -327,6 +328,9 @@ internal enum BudgetClaim
 
     /// <summary>The run's sites are connected but not ready. Only a step can tell when they are.</summary>
     Preparing,
+
+    /// <summary>Enough sites have accepted the run. It waits only a limited time for the others.</summary>
+    Accepted,
     Ready,
 
     /// <summary>The run has begun to spend, and keeps its turn until it ends.</summary>

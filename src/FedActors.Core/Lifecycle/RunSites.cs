@@ -25,6 +25,10 @@ internal sealed class RunSites(RunPlan plan)
 
     public int Available => Eligible.Count(IsAvailable);
 
+    /// <summary>The number of available sites that have accepted the run.</summary>
+    public int Willing =>
+        Eligible.Count(site => IsAvailable(site) && (Ready.Contains(site) || VerdictOf(site)?.Decision == Acceptance.Accepted));
+
     /// <summary>Whether every connected site has decided.</summary>
     public bool HaveAnswered => Eligible.Where(Roster.Connected.Contains)
         .All(site => VerdictOf(site) is { Decision: not Acceptance.Considering } || Ready.Contains(site));

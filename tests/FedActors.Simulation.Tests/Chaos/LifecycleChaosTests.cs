@@ -19,6 +19,12 @@ public sealed class LifecycleChaosTests
         Assert.All(faults, fault => Assert.True(summary.FaultCounts.GetValueOrDefault(fault) >= 20, fault));
     }
 
+    [Theory]
+    [InlineData(30607UL)]
+    [InlineData(97895UL)]
+    public void A_run_whose_site_hangs_leaves_the_privacy_budget_to_a_run_that_enough_sites_accept(ulong seed) =>
+        Assert.Null(LifecycleCluster.Simulate(LifecycleWorld.Draw(seed)).Violation);
+
     [Fact]
     public void A_replay_that_prints_its_events_is_the_same_world()
     {
