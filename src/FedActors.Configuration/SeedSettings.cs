@@ -8,7 +8,9 @@ internal sealed record SeedOptions
     /// <summary>The run. All seed nodes of a federation must configure it identically.</summary>
     public required FederationOptions Federation { get; init; }
 
-    /// <summary>Whether the file describes a run. If not, <see cref="Federation"/> has only the settings of the process.</summary>
+    /// <summary>
+    /// Whether the file describes a run. If not, <see cref="Federation"/> has only the settings of the process.
+    /// </summary>
     public bool HasRun { get; init; } = true;
 
     public IReadOnlyList<string> Sites { get; init; } = [];
@@ -95,7 +97,8 @@ internal static class SeedReader
     }
 
     public static bool DescribesRun(ConfigSection root) =>
-        ((string[])["name", "data", "model", "run", "training", "strategy", "aggregation", "privacy", "validation", "analysis", "analyses"])
+        ((string[])["name", "data", "model", "run", "training", "strategy", "aggregation", "privacy", "validation", "analysis",
+            "analyses"])
             .Any(root.HasValue) || root.Section("seed-node").Strings("upstream").Count > 0;
 }
 

@@ -104,7 +104,8 @@ internal abstract record RunNotice
         public override string Cause => $"{Missing}. {(Count == 1 ? "1 node refuses" : $"{Count} nodes refuse")} the run's "
             + $"model; {Site} reports: {Reason}";
 
-        public override string Next => "stop this run (`fedactors stop --yes`) and start one whose `model` and `data` settings match "
+        public override string Next =>
+            "stop this run (`fedactors stop --yes`) and start one whose `model` and `data` settings match "
             + "those of the nodes, or give the nodes this run's settings and restart them. The nodes try to join again every "
             + "30 seconds";
     }
@@ -147,7 +148,8 @@ internal abstract record RunNotice
     /// <param name="IsFixed">
     /// Whether the run's set of sites is already fixed, in which case the sites that are present may have answered queries.
     /// </param>
-    public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed, FederationOptions? Run = null) : RunNotice
+    public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed, FederationOptions? Run = null)
+        : RunNotice
     {
         public override string Cause => $"waiting for {string.Join(", ", Sites)}, because each of the run's sites must answer "
             + "every query";

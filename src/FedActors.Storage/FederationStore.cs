@@ -29,7 +29,9 @@ internal abstract class FederationStore : IDisposable
 
     public SqlRunRecords Records => field ??= new SqlRunRecords(Database);
 
-    /// <summary>False if the store is from an earlier release and is opened read-only, so that it lacks the records' tables.</summary>
+    /// <summary>
+    /// False if the store is from an earlier release and is opened read-only, so that it lacks the records' tables.
+    /// </summary>
     public bool HasRecords { get; private protected set; }
 
     public SqlEarlierRuns EarlierRuns => field ??= new SqlEarlierRuns(Database);
@@ -98,7 +100,8 @@ internal abstract class FederationStore : IDisposable
         _retention.Archive(runs, FenceBlobs(holder, epoch), holder, epoch, keptMax);
 
     /// <summary>Deletes the blobs that no run needs, such as those of an attempt during which a leader crashed.</summary>
-    public void Sweep(SeedIncarnation holder, Epoch epoch, int keptMax) => _retention.Sweep(FenceBlobs(holder, epoch), epoch, keptMax);
+    public void Sweep(SeedIncarnation holder, Epoch epoch, int keptMax) =>
+        _retention.Sweep(FenceBlobs(holder, epoch), epoch, keptMax);
 
     /// <summary>Returns the runs whose blobs are known only from their journals.</summary>
     public IEnumerable<string> UnarchivedRuns() => Records.ActiveNames().Concat(EarlierRuns.All().Select(run => run.RunId));

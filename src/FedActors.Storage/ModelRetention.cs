@@ -57,7 +57,8 @@ internal sealed class ModelRetention(FederationStore store)
     public void Survey(BlobOwners owners, int keptMax)
     {
         ClaimInitialModels(owners);
-        IEnumerable<string> unregistered = store.EarlierRuns.HasMark ? [] : store.JournalRuns().Where(run => store.Records.Find(run) is null);
+        IEnumerable<string> unregistered = store.EarlierRuns.HasMark
+            ? [] : store.JournalRuns().Where(run => store.Records.Find(run) is null);
         foreach (string run in store.UnarchivedRuns().Union(unregistered))
         {
             RoundRecord[] last = LastRecords(run, keptMax);
@@ -76,7 +77,8 @@ internal sealed class ModelRetention(FederationStore store)
     /// <inheritdoc cref="FederationStore.Archive"/>
     public bool Archive(IReadOnlyList<RunRecord> runs, IBlobStore blobs, SeedIncarnation holder, Epoch epoch, int keptMax)
     {
-        (RunRecord Record, Sha256Digest[] Blobs)[] kept = [.. runs.Select(run => (run, run.IsDeleted ? [] : BlobsOf(run.Name, keptMax)))];
+        (RunRecord Record, Sha256Digest[] Blobs)[] kept =
+            [.. runs.Select(run => (run, run.IsDeleted ? [] : BlobsOf(run.Name, keptMax)))];
         if (_hasSeenDamage)
         {
             // Keep all unlisted blobs with the failed run, so that a later leader does not sweep the damaged run's models.

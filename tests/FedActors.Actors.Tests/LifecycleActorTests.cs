@@ -31,7 +31,8 @@ public sealed class LifecycleActorTests : FederationKit
         TestClient anna = Run(seed, "heart", sites: 1).Join(Node("anna"));
         IActorRef aggregator = ActorAt(seed, "/user/aggregator/heart");
 
-        SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Clock, _ => throw new IOException(), Limits).Tell(Submission());
+        SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Clock, _ => throw new IOException(), Limits)
+            .Tell(Submission());
 
         ExpectMsg<IOException>();
         Assert.Empty(seed.Member.Tree.Aggregators.Lifecycles);

@@ -21,7 +21,8 @@ internal sealed class StandingCluster : IDisposable
         {
             var random = new Random(site);
             File.WriteAllLines(PathOf($"{site}.csv"), Enumerable.Range(0, 120).Select(_ => random.Next(30, 90))
-                .Select(age => $"{age},{random.Next(100, 160)},{(random.Next(10, 110) < age ? "yes" : "no")}").Prepend("age,pressure,died"));
+                .Select(age => $"{age},{random.Next(100, 160)},{(random.Next(10, 110) < age ? "yes" : "no")}")
+                .Prepend("age,pressure,died"));
         }
     }
 
@@ -37,7 +38,8 @@ internal sealed class StandingCluster : IDisposable
         where T : Site
     {
         seed.Until("serving");
-        Until("a leader", () => Ask("status") is var status && (status.TryGetProperty("isIdle", out _) || Text(status, "run") != ""));
+        Until("a leader",
+            () => Ask("status") is var status && (status.TryGetProperty("isIdle", out _) || Text(status, "run") != ""));
         return seed;
     }
 
@@ -45,7 +47,8 @@ internal sealed class StandingCluster : IDisposable
     public Site Node(int site, params string[] settings)
     {
         Site node = Cluster.Node(
-            site, ["data.source=csv", $"data.csv.file=\"{PathOf($"{site}.csv")}\"", "node.policy.permissions=[changed-sites]", .. settings]);
+            site, ["data.source=csv", $"data.csv.file=\"{PathOf($"{site}.csv")}\"", "node.policy.permissions=[changed-sites]",
+                .. settings]);
         Until(node.Name, () => Text(Ask("status"), "cluster").Contains(node.Name, StringComparison.Ordinal));
         return node;
     }
@@ -76,7 +79,8 @@ internal sealed class StandingCluster : IDisposable
     public JsonElement Status(string run) => Ask("status", "--run", run).GetProperty("run");
 
     public void Decide(int site, string verdict, string run) =>
-        Until($"the request for {run}", () => OperatorCommand.Try("site", verdict, run, "--kit", Cluster.KitOf($"node-{site}")).Code == 0);
+        Until($"the request for {run}",
+            () => OperatorCommand.Try("site", verdict, run, "--kit", Cluster.KitOf($"node-{site}")).Code == 0);
 
     /// <summary>Runs the first command of the given name in a run's advice, exactly as it is printed.</summary>
     public JsonElement Follow(JsonElement status, string command)
@@ -88,7 +92,8 @@ internal sealed class StandingCluster : IDisposable
 
     public JsonElement Ask(params string[] command) => OperatorCommand.Ask([.. command, "--kit", Cluster.Operator()]);
 
-    public (int Code, string Errors) Try(params string[] command) => OperatorCommand.Try([.. command, "--kit", Cluster.Operator()]);
+    public (int Code, string Errors) Try(params string[] command) =>
+        OperatorCommand.Try([.. command, "--kit", Cluster.Operator()]);
 
     public JsonElement[] Rounds(string run) => [.. Ask("rounds", "--run", run).GetProperty("rounds").EnumerateArray()];
 

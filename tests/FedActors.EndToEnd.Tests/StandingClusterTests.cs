@@ -20,9 +20,11 @@ public sealed class StandingClusterTests
         Site[] nodes = [.. Enumerable.Range(0, 4).Select(site => federation.Node(site))];
         (string Settings, string Outcome)[] kinds =
         [
-            (Glm, "finished"), ($"{Training}, data.label = deid", "failed"), (Training, "finished"), ($"{Glm}, data.set = cardiolgy", "failed"),
+            (Glm, "finished"), ($"{Training}, data.label = deid", "failed"), (Training, "finished"),
+            ($"{Glm}, data.set = cardiolgy", "failed"),
             (Trees, "finished"), ($"{Glm}, data.where = \"age > 200\"", "declined"), (Diverging, "failed"),
-            ($"{Training}, run.rounds = 100000", "stopped"), ($"{Training}, model.kind = linear, data.regression = false", "failed"), (Glm, "finished"),
+            ($"{Training}, run.rounds = 100000", "stopped"),
+            ($"{Training}, model.kind = linear, data.regression = false", "failed"), (Glm, "finished"),
         ];
         Dictionary<string, string> results = [];
         List<string> expected = [];
@@ -54,7 +56,8 @@ public sealed class StandingClusterTests
             if (outcome == "finished" && federation.Rounds(name) is var rounds)
             {
                 results.TryAdd(settings, Text(rounds[^1], "model"));
-                Assert.Equal((name, results[settings], number < 20 ? "4" : "3"), (name, Text(rounds[^1], "model"), Text(rounds[0], "accepted")));
+                Assert.Equal((name, results[settings], number < 20 ? "4" : "3"),
+                    (name, Text(rounds[^1], "model"), Text(rounds[0], "accepted")));
             }
         }
 
@@ -93,10 +96,13 @@ public sealed class StandingClusterTests
         federation.Decide(2, "reject", "masked");
         federation.Await("masked", "declined");
 
-        (int code, string errors) = federation.Start("typo", $"{Glm}, run {{ sites = [node-0, ndoe-1], wait-max = 1 s }}", "--wait");
+        (int code, string errors) =
+            federation.Start("typo", $"{Glm}, run {{ sites = [node-0, ndoe-1], wait-max = 1 s }}", "--wait");
         Assert.Equal(5, code);
-        Assert.Contains("no site named ndoe-1 has ever connected, so the run will wait for it. Did you mean node-1?", errors, StringComparison.Ordinal);
-        Assert.Contains("Did you mean died?", federation.Start("label", $"{Training}, data.label = deid").Errors, StringComparison.Ordinal);
+        Assert.Contains("no site named ndoe-1 has ever connected, so the run will wait for it. Did you mean node-1?", errors,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "Did you mean died?", federation.Start("label", $"{Training}, data.label = deid").Errors, StringComparison.Ordinal);
 
         federation.Follow(federation.Run("absent", $"{Glm}, run.sites = [node-0, west]", "waiting"), "stop");
         federation.Await("absent", "stopped");
@@ -111,21 +117,24 @@ public sealed class StandingClusterTests
         async Task<SeedAnswer> Get(string site, string path)
         {
             using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(federation.Cluster.KitOf(site))));
-            return await new SeedClient(transport, [federation.Cluster.Address(1)]).PassOnAsync(HttpMethod.Get, path, null, TestContext.Current.CancellationToken);
+            return await new SeedClient(transport, [federation.Cluster.Address(1)])
+                .PassOnAsync(HttpMethod.Get, path, null, TestContext.Current.CancellationToken);
         }
 
         Assert.Equal(4, federation.Start("long", $"{Training}, run {{ members-min = 3, rounds = 100000 }}", "--wait").Code);
         Assert.Empty(federation.Rounds("long"));
         federation.Follow(federation.Status("long"), "resume");
         Until("a round", () => federation.Rounds("long").Length > 0);
-        async Task<bool> GetsSchema(string site) => JsonElement.Parse((await Get(site, "/v1/brief?after=0&run=")).Body).TryGetProperty("schema", out _);
+        async Task<bool> GetsSchema(string site) =>
+            JsonElement.Parse((await Get(site, "/v1/brief?after=0&run=")).Body).TryGetProperty("schema", out _);
         Assert.Equal((true, false), (await GetsSchema("node-0"), await GetsSchema("node-2")));
         federation.Ask("stop", "--yes");
         federation.Await("long", "stopped");
         Stop(seed);
         federation.Seed();
 
-        foreach (string path in (string[])[AdminPaths.Model("long"), AdminPaths.Schema("long"), $"/v1/blobs/{Text(federation.Rounds("long")[^1], "model")}"])
+        foreach (string path in (string[])[AdminPaths.Model("long"), AdminPaths.Schema("long"),
+            $"/v1/blobs/{Text(federation.Rounds("long")[^1], "model")}"])
         {
             Assert.Equal((path, 200, 403), (path, (await Get("node-0", path)).Status, (await Get("node-2", path)).Status));
         }
@@ -138,7 +147,8 @@ public sealed class StandingClusterTests
         Site seed = federation.Seed();
         _ = (federation.Node(0), federation.Node(1));
         _ = (federation.Run("a", Training), federation.Run("twin", Training), federation.Run("study", Glm));
-        int Export(string run) => federation.Try("model", "export", "--run", run, "--to", federation.PathOf($"{run}.safetensors")).Code;
+        int Export(string run) =>
+            federation.Try("model", "export", "--run", run, "--to", federation.PathOf($"{run}.safetensors")).Code;
         string[] digests = [.. ((string[])["a", "study"]).Select(run => Text(federation.Rounds(run)[^1], "model"))];
 
         Assert.Equal(2, federation.Try("runs", "delete", "a").Code);
@@ -178,7 +188,8 @@ public sealed class StandingClusterTests
     {
         using var federation = new StandingCluster(2);
         (Site seed, Site site, _) = (federation.Seed(), federation.Node(0, Manual), federation.Node(1));
-        foreach ((string run, string settings, string outcome) in ((string, string, string)[])[("broken", Diverging, "failed"), ("study", Glm, "finished")])
+        foreach ((string run, string settings, string outcome) in ((string, string, string)[])[("broken", Diverging, "failed"),
+            ("study", Glm, "finished")])
         {
             federation.Start(run, settings);
             federation.Decide(0, "approve", run);
@@ -196,7 +207,8 @@ public sealed class StandingClusterTests
             .Where(line => line.StartsWith("tar ", StringComparison.Ordinal))];
         foreach (string kit in (string[])["seed-1", "node-0"])
         {
-            string script = $"set -e; cd '{federation.PathOf("")}'\n{recipe[0]}\nrm -r kits/NAME\n{recipe[1]}".Replace("NAME", kit, StringComparison.Ordinal);
+            string script = $"set -e; cd '{federation.PathOf("")}'\n{recipe[0]}\nrm -r kits/NAME\n{recipe[1]}".Replace(
+                "NAME", kit, StringComparison.Ordinal);
             using var shell = System.Diagnostics.Process.Start("bash", ["-c", script]);
             shell.WaitForExit();
             Assert.Equal(0, shell.ExitCode);

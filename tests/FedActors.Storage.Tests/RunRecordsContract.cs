@@ -63,7 +63,8 @@ public abstract class RunRecordsContract
         {
             Owner = Any("olga", "ben", null),
             Parent = Any(null, null, "main"),
-            State = Any<LifecycleState>(Failed, new LifecycleState.Paused(), new LifecycleState.Waiting(WaitReason.Sites, ["east"])),
+            State =
+                Any<LifecycleState>(Failed, new LifecycleState.Paused(), new LifecycleState.Waiting(WaitReason.Sites, ["east"])),
         })];
         Assert.All(all, record => Assert.True(StoreOfA.Records.TryAdd(Run(record.Name), record)));
 
@@ -82,7 +83,8 @@ public abstract class RunRecordsContract
             IEnumerable<RunRecord> expected = all.TakeWhile(run => run.Name != filter.Before).Where(run =>
                 (filter.HasSubRuns || run.Parent is null) && (filter.Kind is null || run.Kind == RunKind.Trees)
                 && (filter.Owner ?? run.Owner) == run.Owner && run.Name.StartsWith(filter.Prefix ?? "", StringComparison.Ordinal)
-                && (filter.State == "active" ? run.End is null : filter.State is null || filter.State == RunFilter.WordFor(run.State)));
+                && (filter.State == "active"
+                    ? run.End is null : filter.State is null || filter.State == RunFilter.WordFor(run.State)));
 
             Assert.Equal(
                 expected.TakeLast(filter.Limit ?? all.Length).Select(run => (run.Name, run.State)),
@@ -118,7 +120,8 @@ public abstract class RunRecordsContract
         return record;
     }
 
-    private static RegisteredRun Run(string name) => new(name, Records.Digest("configuration"), "{}", default, RunWish.Run, default);
+    private static RegisteredRun Run(string name) =>
+        new(name, Records.Digest("configuration"), "{}", default, RunWish.Run, default);
 
     private Epoch Lead(SeedIncarnation seed) => new PatientLease((seed == SomeSeeds.A ? StoreOfA : StoreOfB).Lease)
         .Claim(SomeSeeds.Claim(seed, over: StoreOfA.Lease.Look().Epoch)).Epoch;

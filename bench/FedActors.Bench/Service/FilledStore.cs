@@ -37,11 +37,13 @@ internal static class FilledStore
         Parallel.For(1, runs, number =>
         {
             string name = records[number].Name;
-            Require(store.Records.TryAdd(run with { RunId = name, Settings = run.Settings.Replace(Original, name) }, records[number]));
+            Require(store.Records.TryAdd(
+                run with { RunId = name, Settings = run.Settings.Replace(Original, name) }, records[number]));
             RoundRecord? last = null;
             foreach (RoundRecord round in rounds)
             {
-                byte[] next = [.. model[..^sizeof(float)], .. BitConverter.GetBytes((float)((number * rounds.Count) + round.Round.Value))];
+                byte[] next =
+                    [.. model[..^sizeof(float)], .. BitConverter.GetBytes((float)((number * rounds.Count) + round.Round.Value))];
                 last = round with
                 {
                     RunId = name,

@@ -41,7 +41,8 @@ internal static class SoakBench
         {
             // Blocks of the same parity have the same mix. The quick form has one mix in all, with denser faults.
             (int step, int period) = report.IsQuick ? ((block * size / 2) + pair, 2) : (pair, 5);
-            int? victim = (block, pair) switch { (_, 0) => SoakCluster.LastNodeIndex, (0, 2) => SoakCluster.SeedIndex, _ => null };
+            int? victim =
+                (block, pair) switch { (_, 0) => SoakCluster.LastNodeIndex, (0, 2) => SoakCluster.SeedIndex, _ => null };
             bool isFaulty = step % period == period - 1, isNow = block % 2 == 0;
             SoakRun other = victim is not null ? SoakRun.Long[block / 2 % 2]
                 : isFaulty ? SoakRun.Faulty[step / period % SoakRun.Faulty.Length]
@@ -58,7 +59,8 @@ internal static class SoakBench
             }
         }
 
-        Figure[] means = [.. samples.GroupBy(sample => sample.What, (_, same) => same.First() with { Value = same.Average(each => each.Value) })];
+        Figure[] means = [.. samples.GroupBy(
+            sample => sample.What, (_, same) => same.First() with { Value = same.Average(each => each.Value) })];
         report.Progress($"{(block + 1) * size} runs, {person.Errors.Count} errors; "
             + string.Join(", ", means.Select(mean => $"{mean.What} {mean.Value:0} {mean.Unit}")));
         return means;

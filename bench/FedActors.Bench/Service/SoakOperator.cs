@@ -80,7 +80,8 @@ internal sealed class SoakOperator(SoakCluster cluster, SeedClient client)
     {
         for (long began = Stopwatch.GetTimestamp(); ; await Task.Delay(condition is null ? TimeSpan.Zero : RetryDelay))
         {
-            RunStatus status = await RetryAsync(() => condition is null ? client.NextStatusAsync(name) : client.StatusOfAsync(name));
+            RunStatus status =
+                await RetryAsync(() => condition is null ? client.NextStatusAsync(name) : client.StatusOfAsync(name));
             if (status.Outcome is not null || condition?.Invoke(status) == true)
             {
                 return status;

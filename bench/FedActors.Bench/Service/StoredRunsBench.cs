@@ -40,8 +40,10 @@ internal static class StoredRunsBench
             new() { Cohort = kits.Count, Store = postgres?.Address($"runs{runs}") ?? $"sqlite:{cluster.Path}/runs{runs}" };
         void Alternate(int turns, Func<int, IEnumerable<Timing>> measure)
         {
-            IEnumerable<int> sizes = Enumerable.Range(0, report.IsQuick ? 2 : 2 * turns).Select(turn => turn % 2 == 0 ? Few : many);
-            foreach (IGrouping<string, (int Runs, double Value)> same in sizes.SelectMany(measure, (runs, timing) => (runs, timing))
+            IEnumerable<int> sizes = Enumerable.Range(0, report.IsQuick ? 2 : 2 * turns)
+                .Select(turn => turn % 2 == 0 ? Few : many);
+            foreach (IGrouping<string,
+                (int Runs, double Value)> same in sizes.SelectMany(measure, (runs, timing) => (runs, timing))
                 .GroupBy(each => each.timing.What, each => (each.runs, each.timing.Milliseconds)))
             {
                 double Median(int runs) => same.Where(each => each.Runs == runs).Order().ElementAt(same.Count() / 4).Value;

@@ -94,7 +94,8 @@ internal sealed class ClusterConnection : IDisposable
             ErrorLine.Warn([others]);
         }
 
-        return status.Run?.RunId ?? Ask(client => client.RunsAsync(new RunFilter { Limit = 1000 })).LastOrDefault(run => !run.IsConcurrent)?.RunId
+        return status.Run?.RunId
+            ?? Ask(client => client.RunsAsync(new RunFilter { Limit = 1000 })).LastOrDefault(run => !run.IsConcurrent)?.RunId
             ?? throw new UsageException("the cluster has no run yet in its queue. Start one with `fedactors start FILE.conf`, or "
                 + "name a concurrent run with --run.");
     }

@@ -32,9 +32,11 @@ internal static class ClusterResults
             // A seed node of an earlier release answers at once.
             Thread.Sleep(status.Lifecycle is null ? OutagePause : TimeSpan.Zero);
             bool isStalled = status.Detail is not null && (status.Lifecycle != "running" || status.IsFailing);
-            return (status.Phase == "ended" ? status : null, isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
+            return (status.Phase == "ended" ? status : null,
+                isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
         }, CancellationToken.None);
-        return ended is { Outcome: "finished" } or { Outcome: null, IsFailing: false, Wish: not "stop" } ? ended : throw new RunEndedException(ended);
+        return ended is { Outcome: "finished" } or { Outcome: null, IsFailing: false, Wish: not "stop" }
+            ? ended : throw new RunEndedException(ended);
     }
 
     private static T Poll<T>(Func<(T? Result, string? State)> ask, CancellationToken stop)

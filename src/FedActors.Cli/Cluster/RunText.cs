@@ -5,7 +5,8 @@ internal static class RunText
 {
     /// <summary>Returns why a run is waiting or how it ended, since when, and what to do.</summary>
     public static string Explain(RunLife run, string detail, string? next) => detail
-        + (run is { Lifecycle: "waiting" or "paused", Since: { } since } ? $" (since {since.ToLocalTime():yyyy-MM-dd HH:mm:ss})" : "")
+        + (run is { Lifecycle: "waiting" or "paused", Since: { } since }
+            ? $" (since {since.ToLocalTime():yyyy-MM-dd HH:mm:ss})" : "")
         + (next is null ? "" : $". What to do: {next}");
 
     /// <summary>

@@ -74,7 +74,8 @@ internal static class ClusterTables
     }
 
     internal static int Committed(ClusterConnection connection, string run) =>
-        connection.Ask(client => client.RunsAsync(new RunFilter { Prefix = run, HasSubRuns = true })).FirstOrDefault(row => row.RunId == run)?.Committed
+        connection.Ask(client => client.RunsAsync(new RunFilter { Prefix = run, HasSubRuns = true }))
+            .FirstOrDefault(row => row.RunId == run)?.Committed
         ?? throw new UsageException($"there is no run '{run}'; use `fedactors runs` to list the runs.");
 
     internal static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");

@@ -7,16 +7,20 @@ internal static class RunsCommand
 
     public static Command Build()
     {
-        Option<string?> state = Options.Text("--state", "STATE", $"Only runs in this state: {string.Join(", ", RunFilter.States)}.");
+        Option<string?> state =
+            Options.Text("--state", "STATE", $"Only runs in this state: {string.Join(", ", RunFilter.States)}.");
         Option<string?> kind = Options.Text("--kind", "KIND", $"Only runs of this kind: {string.Join(", ", RunFilter.Kinds)}.");
         Option<string?> owner = Options.Text("--owner", "NAME", "Only runs that this operator started.");
         Option<string?> prefix = Options.Text("--name", "PREFIX", "Only runs whose names begin with this text.");
-        Option<string?> before = Options.Text("--before", "NAME", "Only runs that were started before this one, which gives the next page.");
-        Option<int?> limit = Options.Count("--limit", $"Only the newest N runs. Default: {ShownDefault} and all active runs; with --json, all.");
+        Option<string?> before =
+            Options.Text("--before", "NAME", "Only runs that were started before this one, which gives the next page.");
+        Option<int?> limit =
+            Options.Count("--limit", $"Only the newest N runs. Default: {ShownDefault} and all active runs; with --json, all.");
         state.AcceptOnlyFromAmong([.. RunFilter.States]);
         kind.AcceptOnlyFromAmong([.. RunFilter.Kinds]);
         return new DocumentedCommand(
-            "runs", "List the runs in the cluster's store, with their outcomes or whom they wait for.", "fedactors runs --kit kits/olga",
+            "runs", "List the runs in the cluster's store, with their outcomes or whom they wait for.",
+            "fedactors runs --kit kits/olga",
             "fedactors runs --state waiting --kit kits/olga")
         { state, kind, owner, prefix, before, limit, BuildDelete() }.Asks((connection, parsed) => List(connection, parsed.WantsJson, new RunFilter
         {
@@ -37,7 +41,8 @@ internal static class RunsCommand
         bool isEarlier = runs is [_, ..] && runs.TrueForAll(run => run.Kind is null), hasMore = runs.Count > wanted && !isEarlier;
         if (isEarlier && !isPlain)
         {
-            throw new UsageException("the seed node runs an earlier release, which cannot filter runs. Upgrade it, or remove the options.");
+            throw new UsageException(
+                "the seed node runs an earlier release, which cannot filter runs. Upgrade it, or remove the options.");
         }
 
         runs = hasMore ? runs[1..] : runs;
@@ -47,7 +52,8 @@ internal static class RunsCommand
             return;
         }
 
-        IEnumerable<RunRow> active = hasMore && isPlain ? Fetch(connection, new RunFilter { State = "active", Before = runs[0].RunId }, PageMax) : [];
+        IEnumerable<RunRow> active = hasMore && isPlain
+            ? Fetch(connection, new RunFilter { State = "active", Before = runs[0].RunId }, PageMax) : [];
         Print([.. active, .. runs], isPlain ? "there are no runs yet" : "no run matches");
         if (hasMore)
         {
@@ -55,12 +61,14 @@ internal static class RunsCommand
         }
     }
 
-    private static List<RunRow> Fetch(ClusterConnection connection, RunFilter filter, long wanted) => connection.Ask(async client =>
+    private static List<RunRow> Fetch(ClusterConnection connection, RunFilter filter, long wanted) =>
+        connection.Ask(async client =>
     {
         List<RunRow> runs = [];
         for (bool hasMore = true; hasMore && runs.Count < wanted; filter = filter with { Before = runs.FirstOrDefault()?.RunId })
         {
-            IReadOnlyList<RunRow> page = await client.RunsAsync(filter with { Limit = (int)Math.Min(PageMax, wanted - runs.Count) });
+            IReadOnlyList<RunRow> page =
+                await client.RunsAsync(filter with { Limit = (int)Math.Min(PageMax, wanted - runs.Count) });
             runs.InsertRange(0, page);
             hasMore = page.Count == PageMax && page[0].Kind is not null;
         }
@@ -71,11 +79,13 @@ internal static class RunsCommand
     private static void Print(RunRow[] runs, string otherwise)
     {
         var table = new FittedTable(
-            ("run", 0), ("rounds", 0), ("desired", 4), ("state", 0), ("concurrent", 3), ("kind", 1), ("owner", 2), ("began", 2), ("configuration", 5));
+            ("run", 0), ("rounds", 0), ("desired", 4), ("state", 0), ("concurrent", 3), ("kind", 1), ("owner", 2), ("began", 2),
+            ("configuration", 5));
         foreach (RunRow run in runs)
         {
             table.Add(
-                run.RunId, $"{run.Committed}", run.Wish, (run.Lifecycle ?? run.State ?? "-") + (run.IsDeleted ? " (deleted)" : ""),
+                run.RunId, $"{run.Committed}", run.Wish,
+                (run.Lifecycle ?? run.State ?? "-") + (run.IsDeleted ? " (deleted)" : ""),
                 run.IsConcurrent ? "yes" : "-", run.Kind ?? "-", run.Owner ?? "-", ClusterTables.Moment(run.CreatedAt),
                 run.Configuration[..Math.Min(12, run.Configuration.Length)]);
         }
@@ -92,7 +102,8 @@ internal static class RunsCommand
         var name = new Argument<string>("NAME") { Description = "The name of a run that has ended." };
         Option<bool> yes = Options.Flag("--yes", "Delete without asking for confirmation.");
         return new DocumentedCommand(
-            "delete", "Delete a run's models and results permanently. Its name, round records, receipts and privacy charges are kept.",
+            "delete",
+            "Delete a run's models and results permanently. Its name, round records, receipts and privacy charges are kept.",
             "fedactors runs delete trial --yes --kit kits/olga")
         { name, yes }.Asks((connection, parsed) =>
         {
@@ -101,7 +112,8 @@ internal static class RunsCommand
             Console.Error.Write(asks ? Screen.Printable($"Delete the models and results of run {run} permanently? [y/N] ") : "");
             if (!(asks ? RunControlCommands.IsYes(Console.In.ReadLine()) : parsed.GetValue(yes)))
             {
-                throw new UsageException($"nothing was deleted. To delete the models and results of run {run} permanently, add --yes.");
+                throw new UsageException(
+                    $"nothing was deleted. To delete the models and results of run {run} permanently, add --yes.");
             }
 
             RunRow deleted = connection.Ask(client => client.DeleteAsync(run));

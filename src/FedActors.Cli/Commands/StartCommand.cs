@@ -64,7 +64,8 @@ internal static class StartCommand
 
         if (isStudy)
         {
-            ResultsCommand.Print(parsed, ClusterResults.Fetch(connection, started.RunId, waits: true), written: [], ended.Outcome);
+            ResultsCommand.Print(
+                parsed, ClusterResults.Fetch(connection, started.RunId, waits: true), written: [], ended.Outcome);
         }
         else if (parsed.WantsJson)
         {

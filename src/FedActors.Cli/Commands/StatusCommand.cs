@@ -62,7 +62,8 @@ internal static class StatusCommand
             return status is not { Run: { } present, Store.IsReachable: true } ? []
                 : [.. connection.Ask(client => client.RunsAsync(new RunFilter { State = "active" }))
                     .Where(run => run.State == "queued" || (run is { State: null, IsConcurrent: false, Wish: not "stop" }
-                        && run.RunId != present.RunId && run.InitialModel == $"{default(Sha256Digest)}")).Select(run => run.RunId)];
+                        && run.RunId != present.RunId && run.InitialModel == $"{default(Sha256Digest)}"))
+                            .Select(run => run.RunId)];
         }
         catch (ProblemException)
         {
@@ -178,7 +179,8 @@ internal static class StatusCommand
             if (queued is [_, ..])
             {
                 lines.Add($"queued: {string.Join(", ", queued)}"
-                    + (run.Phase == "ended" || run.Lifecycle is not (null or "running") ? "" : $"; the next run begins when {run.RunId} has ended. To end the current run "
+                    + (run.Phase == "ended" || run.Lifecycle is not (null or "running")
+                        ? "" : $"; the next run begins when {run.RunId} has ended. To end the current run "
                         + "now, use `fedactors stop`"));
             }
         }

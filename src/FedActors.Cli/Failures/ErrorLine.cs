@@ -81,7 +81,8 @@ internal sealed class RunEndedException(RunStatus run) : Exception($"run {run.Ru
 {
     public RunStatus Run => run;
 
-    public int Code => run.Outcome switch { "declined" => ExitCode.Declined, "expired" => ExitCode.Expired, _ => ExitCode.BadInput };
+    public int Code =>
+        run.Outcome switch { "declined" => ExitCode.Declined, "expired" => ExitCode.Expired, _ => ExitCode.BadInput };
 }
 
 /// <summary>The command line is invalid. The message explains what is allowed.</summary>

@@ -16,7 +16,8 @@ internal static class InitCommand
         Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* settings go into every "
             + "site's node.conf, and all others into run.conf. Paths are relative to the file that receives the setting.");
         Option<int?> port = Options.Port("--port", $"The seed node's port on 127.0.0.1. Default: {LocalFederation.DefaultPort}.");
-        Option<bool> noRun = Options.Flag("--no-run", "Let the federation start without a run. The run file is only an example for "
+        Option<bool> noRun =
+            Options.Flag("--no-run", "Let the federation start without a run. The run file is only an example for "
             + "fedactors start.");
         return new DocumentedCommand(
             "init",
@@ -34,7 +35,8 @@ internal static class InitCommand
             RequireEmpty(federation.Root);
             IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
             IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
-            bool needsExample = parsed.GetValue(noRun) && chosen is [] && RunChoice.FileOf(parsed) is null && named.Any(site => site.File is not null);
+            bool needsExample = parsed.GetValue(noRun) && chosen is [] && RunChoice.FileOf(parsed) is null
+                && named.Any(site => site.File is not null);
             var plan = new InitPlan(
                 federation.Name, named, RunChoice.FileOf(parsed), [.. needsExample ? ["analysis.kind=describe"] : chosen, .. parsed.GetValue(set)!])
             {

@@ -36,7 +36,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         Issue(
             new IssueOrder { Role = PeerRole.Seed, Name = LocalFederation.SeedName, Hosts = ["127.0.0.1", "localhost"] },
             new KitSettings { RunFile = plan.HasRun ? federation.RunFile : null, Listen = $"127.0.0.1:{port}", Advertise = address });
-        File.AppendAllText(federation.SeedFile, $"seed-node.sites = [{string.Join(", ", plan.Sites.Select(site => HoconText.Quoted(site.Name)))}]\n");
+        File.AppendAllText(federation.SeedFile,
+            $"seed-node.sites = [{string.Join(", ", plan.Sites.Select(site => HoconText.Quoted(site.Name)))}]\n");
         Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName },
             new KitSettings { Seeds = [address] });
         foreach ((int number, InitSite site) in plan.Sites.Index())

@@ -23,7 +23,8 @@ internal sealed class LocalProcesses(LocalFederation federation, UpProgress prog
     /// Returns a failure message if a process has exited, or if the seed node cannot lead and has no standby; otherwise null.
     /// </summary>
     /// <param name="revoked">The sites whose nodes have reason to exit.</param>
-    public string? FindFailure(IReadOnlyList<string> revoked) => _seeds.Concat(_nodes).FirstOrDefault(process => !process.IsRunning && !revoked.Contains(process.Name)) is { } exited
+    public string? FindFailure(IReadOnlyList<string> revoked) =>
+        _seeds.Concat(_nodes).FirstOrDefault(process => !process.IsRunning && !revoked.Contains(process.Name)) is { } exited
         ? exited.DescribeExit(federation.LogOf(exited.Name))
         : progress.Resignation;
 

@@ -112,14 +112,18 @@ internal sealed class UpMonitor(
 
         _seen.UnionWith(stored.Where(row => row.State is not ("ended" or "failed")).Select(row => row.RunId));
         led.Values.ToList().ForEach(run => Observe(run, exits));
-        return stored.Length > 0 && led.Values.All(run => run.Phase == "ended") && stored.All(row => row.State is "ended" or "failed");
+        return stored.Length > 0 && led.Values.All(run => run.Phase == "ended")
+            && stored.All(row => row.State is "ended" or "failed");
     }
 
-    /// <summary>With <c>--exit-when-run-ends</c>, resumes the federation's own run if an earlier invocation could not finish it.</summary>
+    /// <summary>
+    /// With <c>--exit-when-run-ends</c>, resumes the federation's own run if an earlier invocation could not finish it.
+    /// </summary>
     /// <returns>Whether the run was resumed.</returns>
     private bool Begin(SeedStatus status, bool exits)
     {
-        bool resumes = exits && status.Run is { Owner: null, Phase: "ended", IsFailing: true, IsDeleted: false, Wish: not "stop" } run
+        bool resumes = exits
+            && status.Run is { Owner: null, Phase: "ended", IsFailing: true, IsDeleted: false, Wish: not "stop" } run
             && run.Since < status.StartedAt && !processes.IsRunFileChanged;
         if (resumes)
         {

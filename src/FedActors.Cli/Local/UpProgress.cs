@@ -14,7 +14,9 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     /// <summary>The reason why the seed node has given up leadership after a failure, or null if it has not.</summary>
     public string? Resignation { get; private set; }
 
-    /// <summary>Whether the run file has changed since its run ended, so that the stored result is not that of the file.</summary>
+    /// <summary>
+    /// Whether the run file has changed since its run ended, so that the stored result is not that of the file.
+    /// </summary>
     public bool IsRunFileChanged { get; private set; }
 
     /// <summary>Formats an entry for a log file.</summary>

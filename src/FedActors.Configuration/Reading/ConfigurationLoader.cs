@@ -7,7 +7,8 @@ internal static class ConfigurationLoader
     /// default synthetic data and appear healthy.
     /// </summary>
     /// <exception cref="HoconException">The file does not specify any data, or cannot be read.</exception>
-    public static ConfigSection LoadWithData(string path, IReadOnlyList<string> settings, string example, bool isForNode = false) =>
+    public static ConfigSection LoadWithData(
+        string path, IReadOnlyList<string> settings, string example, bool isForNode = false) =>
         RequireData(Load(path, settings), example, isForNode);
 
     /// <inheritdoc cref="LoadWithData"/>

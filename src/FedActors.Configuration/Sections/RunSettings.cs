@@ -5,7 +5,8 @@ namespace FedActors.Configuration.Sections;
 
 internal static class RunSettings
 {
-    private static readonly SettingType<TimeSpan?> WaitLimit = Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(3650)).OrNull(default);
+    private static readonly SettingType<TimeSpan?> WaitLimit = Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(3650))
+        .OrNull(default);
 
     private static readonly SettingType<string?> BestByName = TextOrNull.Unless(name => name is null || NamedMetric.IsName(name) ? null
         : $"a metric name must be 1 to {NamedMetric.NameBytesMax} bytes long and contain no control characters, for example "

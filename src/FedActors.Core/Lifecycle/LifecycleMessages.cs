@@ -7,7 +7,9 @@ internal abstract record LifecycleInput
     {
     }
 
-    /// <summary>Runs that were found in the store: all unarchived runs after a failover, and later new or reopened ones.</summary>
+    /// <summary>
+    /// Runs that were found in the store: all unarchived runs after a failover, and later new or reopened ones.
+    /// </summary>
     public sealed record Submitted(IReadOnlyList<SubmittedRun> Runs) : LifecycleInput;
 
     /// <summary>A site has connected, has disconnected or was revoked.</summary>

@@ -11,7 +11,8 @@ internal sealed record SiteVerdict(string Site, Acceptance Decision, DeclineCaus
 
     /// <summary>Whether waiting would not help.</summary>
     [JsonIgnore]
-    public bool IsFinal => Decision == Acceptance.Declined && Cause is not (null or DeclineCause.Busy or DeclineCause.Unavailable);
+    public bool IsFinal =>
+        Decision == Acceptance.Declined && Cause is not (null or DeclineCause.Busy or DeclineCause.Unavailable);
 }
 
 /// <summary>The state of a site's decision on a run.</summary>

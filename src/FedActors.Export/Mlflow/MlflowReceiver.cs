@@ -74,7 +74,8 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
         Change("runs/set-tag", new JsonObject { ["key"] = ModelTag, ["value"] = end.Model });
         Change("runs/update", new JsonObject
         {
-            ["status"] = end.Outcome switch { ExportOutcome.Done => "FINISHED", ExportOutcome.Stopped => "KILLED", _ => "FAILED" },
+            ["status"] =
+                end.Outcome switch { ExportOutcome.Done => "FINISHED", ExportOutcome.Stopped => "KILLED", _ => "FAILED" },
             ["end_time"] = end.At.ToUnixTimeMilliseconds(),
         });
     }

@@ -47,7 +47,8 @@ internal abstract record RunLife
             Lifecycle = RunFilter.WordFor(record.State),
             Outcome = record.End is { } end ? RunFilter.WordFor(end) : null,
             Since = Moment(record.Since),
-            WaitsFor = record.State is LifecycleState.Waiting wait ? new RunWait(RunFilter.WordFor(wait.For), wait.Parties) : null,
+            WaitsFor = record.State is LifecycleState.Waiting wait
+                ? new RunWait(RunFilter.WordFor(wait.For), wait.Parties) : null,
             Reopenings = record.Reopenings is [] ? null : [.. record.Reopenings.Select(
                 each => new RunReopening(RunFilter.WordFor(each.Cause), RunFilter.WordFor(each.From), each.By, Moment(each.At)))],
             IsDeleted = record.IsDeleted,

@@ -76,7 +76,8 @@ internal sealed record RoundRow(
     public string? Problem { get; init; }
 
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
-        record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt), record.Cohort.Count, record.Accepted.Count,
+        record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt),
+        record.Cohort.Count, record.Accepted.Count,
         record.Stragglers.Count, record.Dropouts.Count, record.Refused.Count, record.Metrics.TrainLoss, record.Metrics.EvaluatedLoss,
         record.Metrics.EvaluatedAccuracy, record.Metrics.UpdateNorm, record.NextModel.ToString(), record.Hash.ToString(), record.Privacy?.Epsilon, record.CentresBehind)
     {

@@ -30,7 +30,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal async Task<Problem?> RunStatus(HttpContext context)
     {
         (RunStatus?, Problem?) Read() =>
-            view.Status(RunOf(context), out Problem? problem) is { } status ? (status, null) : (null, problem ?? NoSuchRun(RunOf(context)));
+            view.Status(RunOf(context), out Problem? problem) is { } status
+                ? (status, null) : (null, problem ?? NoSuchRun(RunOf(context)));
 
         Task changed = view.RunsChanged;
         if (context.Request.Query["wait"] == "true" && await _store.Ask(Read, context.RequestAborted) is ({ Outcome: null }, _))
@@ -64,16 +65,20 @@ internal sealed class AdminEndpoint(ISeedView view)
             HasSubRuns = query["sub-runs"] != "false",
         };
         string? error = filter.Limit is null ? "\"limit\" must be 1 or more"
-            : filter.State is { } state && !RunFilter.States.Contains(state) ? $"\"state\" must be one of {string.Join(", ", RunFilter.States)}"
-            : filter.Kind is { } kind && !RunFilter.Kinds.Contains(kind) ? $"\"kind\" must be one of {string.Join(", ", RunFilter.Kinds)}"
+            : filter.State is { } state && !RunFilter.States.Contains(state)
+                ? $"\"state\" must be one of {string.Join(", ", RunFilter.States)}"
+            : filter.Kind is { } kind && !RunFilter.Kinds.Contains(kind)
+                ? $"\"kind\" must be one of {string.Join(", ", RunFilter.Kinds)}"
             : null;
         return error is not null ? Task.FromResult<Problem?>(Malformed($"The parameter {error}."))
-            : Ask(context, () => view.Runs(filter) is { } rows ? (rows, null) : (null, NoSuchRun(filter.Before)), AdminJson.Default.IReadOnlyListRunRow);
+            : Ask(context, () => view.Runs(filter) is { } rows ? (rows, null) : (null, NoSuchRun(filter.Before)),
+                AdminJson.Default.IReadOnlyListRunRow);
     }
 
     internal Task<Problem?> Delete(HttpContext context) => Ask(
         context,
-        () => view.Delete(RunOf(context), NameOf(context), out Problem? problem) is { } row ? (row, null) : (null, problem ?? NoSuchRun(RunOf(context))),
+        () => view.Delete(RunOf(context), NameOf(context), out Problem? problem) is { } row
+            ? (row, null) : (null, problem ?? NoSuchRun(RunOf(context))),
         AdminJson.Default.RunRow);
 
     /// <summary>Refuses a site that does not take part in the run, and passes other requests on.</summary>
@@ -86,7 +91,8 @@ internal sealed class AdminEndpoint(ISeedView view)
 
         var refusal = new Problem(403, Reasons.NotInCohort, $"{site} has declined this run or has not approved it, so it may not "
             + "fetch the run's model or schema.", Retryable: false);
-        (_, Problem? problem) = await _store.Ask<string>(() => (site, view.Excludes(RunOf(context), site) ? refusal : null), context.RequestAborted);
+        (_, Problem? problem) =
+            await _store.Ask<string>(() => (site, view.Excludes(RunOf(context), site) ? refusal : null), context.RequestAborted);
         return problem ?? await answer(context);
     }
 

@@ -122,7 +122,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     }
 
     private static Problem Unknown(Sha256Digest digest) => new(
-        404, Reasons.UnknownBlob, $"There is no blob {digest.Short} in the store; models of old rounds are not kept.", Retryable: false);
+        404, Reasons.UnknownBlob, $"There is no blob {digest.Short} in the store; models of old rounds are not kept.",
+        Retryable: false);
 
     private void Keep(Sha256Digest digest, byte[] bytes)
     {

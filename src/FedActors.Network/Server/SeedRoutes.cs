@@ -52,8 +52,10 @@ internal static class SeedRoutes
         app.MapPost(AdminPaths.Runs, Handler(context => admin.Start(context, isConcurrent: false))).RequireAuthorization(Access.Operators);
         app.MapPost(AdminPaths.StartNow, Handler(context => admin.Start(context, isConcurrent: true))).RequireAuthorization(Access.Operators);
         app.MapPut($"{AdminPaths.FirstModels}/{{**digest}}", Handler(admin.FirstModel)).RequireAuthorization(Access.Operators);
-        app.MapGet($"{Run}model", Handler(context => admin.UnlessExcluded(context, admin.Model))).RequireAuthorization(Access.Everyone);
-        app.MapGet($"{Run}schema", Handler(context => admin.UnlessExcluded(context, admin.Schema))).RequireAuthorization(Access.Everyone);
+        app.MapGet($"{Run}model", Handler(context => admin.UnlessExcluded(context, admin.Model)))
+            .RequireAuthorization(Access.Everyone);
+        app.MapGet($"{Run}schema", Handler(context => admin.UnlessExcluded(context, admin.Schema)))
+            .RequireAuthorization(Access.Everyone);
         app.MapGet($"{Run}status", Handler(admin.RunStatus)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}rounds", Handler(admin.Rounds)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}statistics", Handler(admin.Statistics)).RequireAuthorization(Access.Operators);

@@ -51,7 +51,8 @@ internal sealed class SitePresence(TimeProvider time)
     }
 
     private bool IsConnected(Site site) =>
-        Volatile.Read(ref site.Requests) > 0 || (Volatile.Read(ref site.LeftAt) is not 0 and var left && time.GetElapsedTime(left) < PauseMax);
+        Volatile.Read(ref site.Requests) > 0
+            || (Volatile.Read(ref site.LeftAt) is not 0 and var left && time.GetElapsedTime(left) < PauseMax);
 
     private sealed class Site
     {

@@ -17,7 +17,8 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
     public IReadOnlyList<ListedRun> Runs() =>
         [.. catalog.Rows(new RunFilter()).Select(row => new ListedRun(row.RunId, row.State ?? "waiting", row.Committed))];
 
-    public IEnumerable<ModelCommitted> Commits(string run, int afterRound, int countMax) => catalog.RecordOf(run) is { Parent: not null } ? []
+    public IEnumerable<ModelCommitted> Commits(string run, int afterRound, int countMax) =>
+        catalog.RecordOf(run) is { Parent: not null } ? []
         : catalog.Journal().Read(run, afterRound + 1, countMax)
             .Select(record => new ModelCommitted(run, record.Round.Value, $"{record.NextModel}"));
 }

@@ -53,7 +53,8 @@ internal sealed class SeedHost : ILeadershipHost
         var history = new RunHistory(view.Catalog, state, () => _term?.Epoch.Value);
         var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null, History = history };
         _cluster = options.IsRehearsal ? null
-            : new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member, () => state.Current.RunState(kit.Identity.Name));
+            : new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member,
+                () => state.Current.RunState(kit.Identity.Name));
         ActorTree tree = _cluster?.Tree ?? new ActorTree();
         above?.Tree = tree;
         _services = new SeedServices
@@ -88,7 +89,8 @@ internal sealed class SeedHost : ILeadershipHost
         // Open the store before listening or writing: if another process or federation owns it, this process must exit.
         bool isOpen = store.TryOpen();
         var clock = new WallClock(TimeProvider.System);
-        using var state = new SeedState(clock.Now, options.Federation, () => options.IsRehearsal ? RunExports.Muted() : RunExports.Of(
+        using var state =
+            new SeedState(clock.Now, options.Federation, () => options.IsRehearsal ? RunExports.Muted() : RunExports.Of(
             options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble))));
         var news = new RecentNews(TimeProvider.System);
         log.Copy += news.Hear;
@@ -96,7 +98,8 @@ internal sealed class SeedHost : ILeadershipHost
         using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, state, log);
         log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves "
             + $"{network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
-            ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", view.OwnRun?.Name), ("process", Environment.ProcessId));
+            ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", view.OwnRun?.Name),
+            ("process", Environment.ProcessId));
         if (!isOpen)
         {
             state.SetStoreTrouble(store.Away);
@@ -135,7 +138,8 @@ internal sealed class SeedHost : ILeadershipHost
         _network.Lanes.Default.ExpectRun();
         LeaderTerm term = _term = new LeaderTerm(_services, epoch);
         var runs = new LifecycleHost(term, _network.Lanes, _task, _stop);
-        Task region = _above is null ? Task.CompletedTask : Task.Run(new RegionLane(term, runs, _network.Lanes.Default, _above, _stop).RunAsync);
+        Task region = _above is null
+            ? Task.CompletedTask : Task.Run(new RegionLane(term, runs, _network.Lanes.Default, _above, _stop).RunAsync);
         (_view.Leader, _ending) = (runs, Task.WhenAll(_ending, runs.RunAsync(), region));
     }
 

@@ -88,7 +88,8 @@ internal static class SeedProgram
                 + "seed-node.kit to a seed node's kit.");
         }
 
-        SeedTask? task = options is { HasRun: true, Federation.Study: null } ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
+        SeedTask? task = options is { HasRun: true, Federation.Study: null }
+            ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
         if (options.Federation.Study is not null)
         {
             InstalledMethods.NeedsOf(options.Federation);

@@ -4,8 +4,10 @@ namespace FedActors.Seed.Operations;
 internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKept)
 {
     /// <summary>Whether the site has declined the run, or the run's parent, or has not approved it.</summary>
-    public bool Excludes(string run, string site) => state.Find(run) is { HasEnded: false, Decisions: { } live } ? live.Excludes(site)
-        : runs.RecordOf(run) is { } record && (record.Parent is { } parent ? Excludes(parent, site) : record.Excluded.Contains(site));
+    public bool Excludes(string run, string site) =>
+        state.Find(run) is { HasEnded: false, Decisions: { } live } ? live.Excludes(site)
+        : runs.RecordOf(run) is { } record
+            && (record.Parent is { } parent ? Excludes(parent, site) : record.Excluded.Contains(site));
 
     /// <summary>
     /// Whether a blob holds totals to which the disclosure threshold has not been applied: sums of columns or scores, or a
@@ -13,7 +15,8 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
     /// </summary>
     public bool HoldsRawTotals(Sha256Digest blob) => Candidates(blob).Any(last =>
         (QueryBlob.IsOfComputation(last) || runs.RecordOf(last.RunId) is { Kind: RunKind.ColumnSums or RunKind.Scores })
-        && runs.Journal().Read(last.RunId).Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record))));
+        && runs.Journal().Read(last.RunId)
+            .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record))));
 
     /// <summary>
     /// Whether a blob describes other sites' rows in a way that this site may not see: a computation's result, checkpoint or
@@ -34,7 +37,8 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
         ILookup<bool, RoundRecord> byExclusion = candidates.ToLookup(last => Excludes(last.RunId, site));
         return candidates.Any(last => QueryBlob.IsOfComputation(last) && (last.ServerVectors == blob
                 || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(last.RunId)?.StartingWeights == blob))
-            || (byExclusion[true].Any(last => Keeps(last) && !IsInitial(runs.Find(last.RunId), blob)) && !byExclusion[false].Any(Keeps));
+            || (byExclusion[true].Any(last => Keeps(last) && !IsInitial(runs.Find(last.RunId), blob))
+                && !byExclusion[false].Any(Keeps));
     }
 
     public bool IsDeleted(Sha256Digest blob) => !state.Runs.Any(run => run.Asks(blob)) && !runs.Store.HasBlob(blob);
@@ -46,6 +50,7 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
     /// Returns the last round of each run that the blob may belong to. The unarchived runs are read first, so that a run that is
     /// being archived is not missed.
     /// </summary>
-    private IEnumerable<RoundRecord> Candidates(Sha256Digest blob) => runs.Store.UnarchivedRuns().Union(runs.Store.Records.Keeping(blob))
+    private IEnumerable<RoundRecord> Candidates(Sha256Digest blob) =>
+        runs.Store.UnarchivedRuns().Union(runs.Store.Records.Keeping(blob))
         .Select(run => StoredEnds.LastOf(runs.Store, run)).OfType<RoundRecord>();
 }

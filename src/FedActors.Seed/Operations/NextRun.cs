@@ -25,7 +25,8 @@ internal static class NextRun
         int dash = name.LastIndexOf('-');
         (string stem, int last) = dash > 0 && ushort.TryParse(name.AsSpan(dash + 1), NumberStyles.None,
             CultureInfo.InvariantCulture, out ushort number) ? (name[..dash], number) : (name, 1);
-        return Enumerable.Range(last + 1, int.MaxValue - last - 1).Select(next => $"{ShownText.Shorten(stem, StemMax, "")}-{next}")
+        return Enumerable.Range(last + 1, int.MaxValue - last - 1)
+            .Select(next => $"{ShownText.Shorten(stem, StemMax, "")}-{next}")
             .First(next => !isTaken(next));
     }
 }

@@ -20,11 +20,13 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
     /// <summary>Returns the refusal for a request for a deleted run's models or results, or null if the run has them.</summary>
     public Problem? Deleted(string run) => RecordOf(run) is not { IsDeleted: true } ? null : new Problem(
-        410, Reasons.ModelNotKept, $"The models and results of run {run} were deleted, by `fedactors runs delete` or seed-node.retention.",
+        410, Reasons.ModelNotKept,
+        $"The models and results of run {run} were deleted, by `fedactors runs delete` or seed-node.retention.",
         Retryable: false);
 
     /// <summary>Returns the runs that have not ended, in the order of submission.</summary>
-    public IReadOnlyList<RunRecord> Active() => [.. Store.Records.List(new RunFilter { State = "active" }).Select(entry => entry.Record!)];
+    public IReadOnlyList<RunRecord> Active() =>
+        [.. Store.Records.List(new RunFilter { State = "active" }).Select(entry => entry.Record!)];
 
     /// <summary>Returns the runs that have not been offered to sites, next one first.</summary>
     public IReadOnlyList<string> Queued() => [.. Active().Where(run => run.Address == RunAddress.None).Select(run => run.Name)];
@@ -69,18 +71,21 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     private RunRow RowOf(RunEntry entry)
     {
         RegisteredRun run = entry.Run;
-        var row = new RunRow(run.RunId, RunFilter.WordFor(run.Wish), entry.Committed, run.CreatedAt, $"{run.Configuration}", $"{run.InitialModel}");
+        var row = new RunRow(run.RunId, RunFilter.WordFor(run.Wish), entry.Committed, run.CreatedAt, $"{run.Configuration}",
+            $"{run.InitialModel}");
         if (entry.Record is not { } record)
         {
             return row;
         }
 
         row = RunLife.Add(row, record) with { IsConcurrent = record.IsConcurrent };
-        RunStatus? status = record.State is LifecycleState.Waiting or LifecycleState.Paused ? StatusOf(run.RunId) : state.Find(run.RunId)?.Status();
+        RunStatus? status = record.State is LifecycleState.Waiting or LifecycleState.Paused
+            ? StatusOf(run.RunId) : state.Find(run.RunId)?.Status();
         return record.State switch
         {
             _ when !state.IsLeading || record.Parent is not null => row,
-            LifecycleState.Ended end => row with { State = end.IsResumable ? "failed" : "ended", Detail = RunAdvice.CauseOf(record) },
+            LifecycleState.Ended end =>
+                row with { State = end.IsResumable ? "failed" : "ended", Detail = RunAdvice.CauseOf(record) },
             _ => row with
             {
                 State = record is { IsConcurrent: false, Address: RunAddress.None } ? "queued"

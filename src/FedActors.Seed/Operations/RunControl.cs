@@ -154,10 +154,13 @@ internal sealed class RunControl(
         return runs.Find(run);
     }
 
-    private Problem? AtLeader(string run, Func<IRunKeeper, bool> change) => Problems.NotLeading(state) ?? (leader is not null && change(leader)
+    private Problem? AtLeader(string run, Func<IRunKeeper, bool> change) =>
+        Problems.NotLeading(state) ?? (leader is not null && change(leader)
         ? null : new Problem(409, Reasons.NoResult, $"Run {run} is still releasing its sites; try again.", Retryable: true));
 
-    /// <summary>Returns an error with advice if the run cannot take the desired state. Stopping an ended run is no error.</summary>
+    /// <summary>
+    /// Returns an error with advice if the run cannot take the desired state. Stopping an ended run is no error.
+    /// </summary>
     private Problem? Refusal(RegisteredRun run, RunWish wish)
     {
         RunRecord? record = runs.RecordOf(run.RunId);
@@ -173,10 +176,13 @@ internal sealed class RunControl(
             return null;
         }
 
-        string how = isStopped && record?.End?.Outcome != RunOutcome.Stopped ? "it was stopped by an operator" : RunAdvice.DetailOf(record!.End!);
+        string how = isStopped && record?.End?.Outcome != RunOutcome.Stopped
+            ? "it was stopped by an operator" : RunAdvice.DetailOf(record!.End!);
         string advice = isResumable ? RunAdvice.For(run.RunId, "`fedactors resume` continues it")
-            : (isStopped ? null : RunAdvice.Further(record!)) ?? "It cannot be resumed; to start another run, change the name in the run file";
-        string others = string.Join(", ", runs.Active().Select(other => other.Name).Except([run.RunId]).Take(20)) is { Length: > 0 } active
+            : (isStopped ? null : RunAdvice.Further(record!))
+                ?? "It cannot be resumed; to start another run, change the name in the run file";
+        string others =
+            string.Join(", ", runs.Active().Select(other => other.Name).Except([run.RunId]).Take(20)) is { Length: > 0 } active
             ? $" Active runs: {active}; select one with --run." : "";
         return new Problem(
             409, Reasons.RunEnded, $"Run {run.RunId} {(isResumable ? "has failed" : "is over")}: {how.TrimEnd('.')}. {advice}.{others}", Retryable: false);

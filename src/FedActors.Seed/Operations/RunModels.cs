@@ -37,7 +37,8 @@ internal sealed class RunModels(RunCatalog runs)
 
         if (!known.HasBegun)
         {
-            problem = new Problem(404, Reasons.NotFound, $"Run {run} has no model, because its training has not begun.", Retryable: false);
+            problem = new Problem(
+                404, Reasons.NotFound, $"Run {run} has no model, because its training has not begun.", Retryable: false);
             return null;
         }
 

@@ -2,7 +2,8 @@ namespace FedActors.Seed.Operations;
 
 /// <summary>Registers the queued and concurrent runs that operators start, within the limit on active runs.</summary>
 /// <param name="runsMax">The number of runs that may compute at once.</param>
-internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory sites, MethodCatalogue methods, int runsMax, ILogger log)
+internal sealed class RunStarter(
+    SeedState state, RunCatalog runs, SiteDirectory sites, MethodCatalogue methods, int runsMax, ILogger log)
 {
     // Serialises the starts that compete for the last place.
     private readonly Lock _gate = new();
@@ -21,7 +22,8 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory
         try
         {
             run = StartedRuns.Check(
-                runs.Store.Blobs, settings, by, log, study => new StudyStart(runs, roster).Complete(study with { Methods = methods }));
+                runs.Store.Blobs, settings, by, log,
+                study => new StudyStart(runs, roster).Complete(study with { Methods = methods }));
         }
         catch (MalformedInputException error)
         {
@@ -34,7 +36,8 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory
             SubmitOwn();
 
             // Only the leader starts a concurrent run, because a leader of an earlier release would queue it.
-            problem = (isConcurrent ? Problems.NotLeading(state) ?? TooMany(run.Name) : null) ?? (TryAdd(run, roster, isConcurrent)
+            problem = (isConcurrent ? Problems.NotLeading(state) ?? TooMany(run.Name) : null)
+                ?? (TryAdd(run, roster, isConcurrent)
                 ? null : Problems.BadSettings($"a run named {run.Name} already exists; give this one another name."));
         }
 
@@ -55,7 +58,9 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory
         };
     }
 
-    /// <summary>Registers the run in the seed node's settings if no leader has done so yet, because that run comes first.</summary>
+    /// <summary>
+    /// Registers the run in the seed node's settings if no leader has done so yet, because that run comes first.
+    /// </summary>
     public void SubmitOwn()
     {
         if (!state.IsLoaded && runs.OwnRun is { } own && runs.Find(own.Name) is null)
@@ -81,9 +86,12 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, SiteDirectory
     }
 
     private bool TryAdd(FederationOptions run, SiteRoster roster, bool isConcurrent) =>
-        runs.Store.Records.TryAdd(StartedRuns.Registration(run), StartedRuns.RecordOf(run, roster, state.Now) with { IsConcurrent = isConcurrent });
+        runs.Store.Records.TryAdd(
+            StartedRuns.Registration(run), StartedRuns.RecordOf(run, roster, state.Now) with { IsConcurrent = isConcurrent });
 
-    /// <summary>Refuses a run that cannot begin now. Waiting and paused runs hold no place, and the queued runs share one.</summary>
+    /// <summary>
+    /// Refuses a run that cannot begin now. Waiting and paused runs hold no place, and the queued runs share one.
+    /// </summary>
     private Problem? TooMany(string run)
     {
         string[] placed = [.. runs.Active().Where(other => other.State is LifecycleState.Running or LifecycleState.Queued)

@@ -16,7 +16,8 @@ internal static class StartWarnings
 
         if (run.Run.Sites is [] && new PlannedRun(run).SitesMin(QuorumChange.None) is var needed && needed > roster.Valid.Count())
         {
-            string revoked = roster.Revoked.Count == 0 ? "" : $" Revoked: {string.Join(", ", roster.Revoked.Order(StringComparer.Ordinal))}.";
+            string revoked = roster.Revoked.Count == 0
+                ? "" : $" Revoked: {string.Join(", ", roster.Revoked.Order(StringComparer.Ordinal))}.";
             yield return $"the run needs {Figures.Count(needed, "site")}{(run.Run.Encryption is null ? "" : " for its quorum and masks")}, "
                 + $"but the seed node knows {roster.Valid.Count()}, so the run will wait for more.{revoked}";
         }
@@ -29,7 +30,8 @@ internal static class StartWarnings
 
         // Sites disclose only the columns that a run uses, so an unknown name is doubtful only if it resembles a known one.
         string[] columns = [.. known[data.Set ?? SiteRequest.DefaultDataSet]];
-        string[] used = [.. data.Columns.Append(data.Label).OfType<string>().Union(run.Study is null ? [] : InstalledMethods.NeedsOf(run).Columns)];
+        string[] used = [.. data.Columns.Append(data.Label).OfType<string>()
+            .Union(run.Study is null ? [] : InstalledMethods.NeedsOf(run).Columns)];
         foreach (string name in used.Take(200).Where(name => !DataRequest.Names([.. columns, Study.SiteColumn], name)))
         {
             if (Suggest(name, columns.Except(used)) is { Length: > 0 } suggestion)

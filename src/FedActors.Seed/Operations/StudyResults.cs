@@ -23,7 +23,8 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
         byte[]? json = QueryBlob.IsResult(last) ? QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
             ?? throw new IOException($"the result of run {run} is missing from the store; run `fedactors verify` to check the "
                 + "store."))
-            : runs.RecordOf(run)?.End is not null && StoredColumns.OptionsOf(known) is { } options ? GrownTrees.ResultOf(runs.Store, options) : null;
+            : runs.RecordOf(run)?.End is not null && StoredColumns.OptionsOf(known) is { } options
+                ? GrownTrees.ResultOf(runs.Store, options) : null;
         if (json is null)
         {
             return null;

@@ -61,7 +61,8 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
             + "Use --members-min."
         : change.MembersMin < run.Run.UploadsMin ? $"The run file requires every sum to cover at least {run.Run.UploadsMin} "
             + "sites (run.uploads-min)."
-        : run.ForStudyOf(Math.Max(runs.RecordOf(known.RunId)?.SitesAtSubmission ?? 0, roster.Valid.Count())).Run.Encryption is not null
+        : run.ForStudyOf(Math.Max(runs.RecordOf(known.RunId)?.SitesAtSubmission ?? 0, roster.Valid.Count()))
+            .Run.Encryption is not null
             && change.MembersMin < SecAggSetting.CohortMin
             ? $"Secure aggregation (aggregation.encryption) requires {SecAggSetting.CohortMin} or more sites."
         : null;
@@ -70,13 +71,15 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     {
         if (run.Run.Sites.FirstOrDefault(roster.Revoked.Contains) is { } listed)
         {
-            throw new MalformedInputException("run.sites", $"the certificate of {listed} is revoked. Remove the site from the list.");
+            throw new MalformedInputException(
+                "run.sites", $"the certificate of {listed} is revoked. Remove the site from the list.");
         }
 
         if (run is { MasksByDefault: true, Run.Sites: [] } && roster.Known.Count >= SecAggSetting.CohortMin
             && roster.Valid.Count() < SecAggSetting.CohortMin)
         {
-            throw new MalformedInputException("aggregation.encryption", $"secure aggregation (masks) needs {SecAggSetting.CohortMin} "
+            throw new MalformedInputException(
+                "aggregation.encryption", $"secure aggregation (masks) needs {SecAggSetting.CohortMin} "
                 + $"sites, but revoking {string.Join(", ", roster.Revoked.Order(StringComparer.Ordinal))} has left {roster.Valid.Count()}. "
                 + "Add a site, or let the seed node see each site's sums with --set aggregation.encryption=none.");
         }

@@ -13,7 +13,8 @@ internal sealed class InactiveRuns(RunCatalog catalog)
     public Snapshot Refresh(SeedStatus status)
     {
         SqlRunRecords records = catalog.Store.Records;
-        RunEntry[] entries = status.Standing != "leading" ? [] : [.. records.List(new RunFilter { State = "active" }).Take(RunsMax)
+        RunEntry[] entries = status.Standing != "leading"
+            ? [] : [.. records.List(new RunFilter { State = "active" }).Take(RunsMax)
             .UnionBy(records.List(new RunFilter { Limit = RunsMax }), entry => entry.Run.RunId)];
         string[] active = [.. (status.Runs ?? []).Select(run => run.RunId)];
         RunProgress[] runs = [.. entries.ExceptBy(active, entry => entry.Run.RunId).Select(Load)];
@@ -35,7 +36,8 @@ internal sealed class InactiveRuns(RunCatalog catalog)
 
     /// <param name="Omitted">The number of inactive runs that are not in <paramref name="Runs"/>.</param>
     /// <param name="CreatedAt">The time at which each listed run was stored.</param>
-    public sealed record Snapshot(IReadOnlyList<RunProgress> Runs, int Omitted, IReadOnlyDictionary<string, DateTimeOffset> CreatedAt)
+    public sealed record Snapshot(
+        IReadOnlyList<RunProgress> Runs, int Omitted, IReadOnlyDictionary<string, DateTimeOffset> CreatedAt)
     {
         public static Snapshot Empty { get; } = new([], 0, new Dictionary<string, DateTimeOffset>());
 

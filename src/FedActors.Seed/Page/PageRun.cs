@@ -15,5 +15,6 @@ internal sealed record PageRun(
     public string? Outcome { get; init; }
 
     public static PageRun Of(RunStatus run) =>
-        new(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, run.IsFailing, run.IsConcurrent) { Outcome = run.Outcome };
+        new(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, run.IsFailing,
+            run.IsConcurrent) { Outcome = run.Outcome };
 }

@@ -15,7 +15,8 @@ internal sealed record LastRun(FederationOptions Run, int Rounds)
     /// </summary>
     public static LastRun? Of(FederationStore store)
     {
-        if (store.Records.List(new RunFilter { Limit = 1 }) is not [{ Run: var known }] || store.Cohorts.Find(known.RunId, known.Configuration) is not null)
+        if (store.Records.List(new RunFilter { Limit = 1 }) is not [{ Run: var known }]
+            || store.Cohorts.Find(known.RunId, known.Configuration) is not null)
         {
             return null;
         }

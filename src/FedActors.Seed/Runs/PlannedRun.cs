@@ -33,5 +33,6 @@ internal sealed record PlannedRun(FederationOptions Options)
     }
 
     /// <summary>Drops a stored uploads-min that has become invalid because the run's settings were corrected.</summary>
-    public QuorumChange Valid(QuorumChange quorum) => quorum.Validate(Options.Run) is null ? quorum : quorum with { UploadsMin = null };
+    public QuorumChange Valid(QuorumChange quorum) =>
+        quorum.Validate(Options.Run) is null ? quorum : quorum with { UploadsMin = null };
 }

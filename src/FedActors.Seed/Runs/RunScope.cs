@@ -27,7 +27,8 @@ internal sealed class RunScope
             Changed = OnDecision,
             Cleared = () => tell(new LifecycleInput.Redescribed(Name)),
         };
-        lane.Tables.Described = (site, table) => term.Seed.Sites.Learn(site, Options.Data.Request.Set ?? SiteRequest.DefaultDataSet, table);
+        lane.Tables.Described = (site, table) =>
+            term.Seed.Sites.Learn(site, Options.Data.Request.Set ?? SiteRequest.DefaultDataSet, table);
         lane.Tables.Begin(Progress.Decisions);
         lane.ExpectRun();
         Present(Options);
@@ -125,7 +126,8 @@ internal sealed class RunScope
 
     /// <summary>Records a sub-run before its first round.</summary>
     public void AddSubRun(string name, RunKind kind, int? round = null) => Term.Save(
-        new RunRecord(name, kind) { Parent = Name, ParentRound = round, Owner = Record.Owner, State = Record.State, Since = Term.Seed.Clock() });
+        new RunRecord(name,
+            kind) { Parent = Name, ParentRound = round, Owner = Record.Owner, State = Record.State, Since = Term.Seed.Clock() });
 
     /// <summary>Waits for the step and for pending writes. The next run must find all of this run's privacy charges.</summary>
     public async Task DrainAsync()
@@ -137,7 +139,8 @@ internal sealed class RunScope
     /// <summary>Tells the sites that the run has ended.</summary>
     public void Release() => Term.WhileLeading(() =>
     {
-        _evaluating = Options.Study is not null || ScoresRun.Follows(Options) ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
+        _evaluating = Options.Study is not null || ScoresRun.Follows(Options)
+            ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
         Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
         Lane.AnnounceEnd(Name, Record.End!);
     });
@@ -248,7 +251,8 @@ internal sealed class RunScope
     }
 
     public void LogFailure(string reason) => Log.Event(
-        LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {Term.Epoch} failed: {reason}", ("epoch", Term.Epoch.Value), ("reason", reason));
+        LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {Term.Epoch} failed: {reason}",
+        ("epoch", Term.Epoch.Value), ("reason", reason));
 
     /// <inheritdoc cref="LeaderTerm.ResignAsync"/>
     public Task ResignAsync(string reason)
@@ -278,8 +282,10 @@ internal sealed class RunScope
             return error switch
             {
                 _ when cancellation.IsCancellationRequested => new LifecycleInput.StepEnded(Name),
-                AggregatorCrashedException => new LifecycleInput.StepCrashed(Name, error.Message, Progress.Status()?.Committed ?? 0),
-                RunAbandonedException => new LifecycleInput.StepEnded(Name, LifecycleState.Ended.Of(RunEndReason.Stopped, error.Message)),
+                AggregatorCrashedException =>
+                    new LifecycleInput.StepCrashed(Name, error.Message, Progress.Status()?.Committed ?? 0),
+                RunAbandonedException =>
+                    new LifecycleInput.StepEnded(Name, LifecycleState.Ended.Of(RunEndReason.Stopped, error.Message)),
                 _ => new LifecycleInput.StepEnded(Name, LifecycleState.Ended.Of(RunEndReason.Failed, detail)),
             };
         }

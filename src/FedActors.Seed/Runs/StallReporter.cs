@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>Tells the life cycle when a run's step lacks sites and when it moves on, without repeating itself. Thread-safe.</summary>
+/// <summary>
+/// Tells the life cycle when a run's step lacks sites and when it moves on, without repeating itself. Thread-safe.
+/// </summary>
 internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput> tell)
 {
     private readonly Lock _gate = new();
@@ -54,7 +56,8 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                     // waits without limit for a member that is overdue.
                     ClientId[] overdue = [.. members.Intersect(waiting.Missing ?? [])];
                     IReadOnlyList<string> names = cohort?.Names ?? [];
-                    _ofAggregator = () => members.Except([.. unfit, .. empty, .. overdue]).Select(lane.NameOf).ToArray() is var ready
+                    _ofAggregator = () =>
+                        members.Except([.. unfit, .. empty, .. overdue]).Select(lane.NameOf).ToArray() is var ready
                         && ready.Length < waiting.Needed
                         ? new SiteNeed(ready) { Required = isMain ? names : [], Awaited = isMain ? [] : names } : null;
                     Refresh();

@@ -48,7 +48,8 @@ internal static class EarlierRuns
         FederationOptions? options = StoredColumns.OptionsOf(run);
         bool isConcurrent = store.EarlierRuns.IsConcurrent(run.RunId);
         RunEnd? done = options is null ? null
-            : StoredEnds.Of(store, run, (run.RunId == own ? TableTraining.AsBegun(term.Seed.Options.Federation, run) : options).Run, term.Seed.Clock());
+            : StoredEnds.Of(store, run,
+                (run.RunId == own ? TableTraining.AsBegun(term.Seed.Options.Federation, run) : options).Run, term.Seed.Clock());
         return new RunRecord(run.RunId, StartedRuns.KindOf(options))
         {
             Owner = options is null && run.RunId != own ? "an operator" : options?.Run.StartedBy,

@@ -26,7 +26,8 @@ internal sealed class LaneFactory
 
     /// <exception cref="MalformedInputException">The spool's directory cannot be used.</exception>
     public Lane Named(string run) =>
-        Create(_spools.GetOrAdd(run, name => new UpdateSpool(DirectoryOf(name), name, _options.Limits, _space)), _log.ForRun(run));
+        Create(
+            _spools.GetOrAdd(run, name => new UpdateSpool(DirectoryOf(name), name, _options.Limits, _space)), _log.ForRun(run));
 
     /// <summary>
     /// Deletes the upload spools of all concurrent runs except the given ones, including spools left by an earlier process.
@@ -58,5 +59,6 @@ internal sealed class LaneFactory
         Path.Combine(Root,
             $"{ConcurrentPrefix}{Sha256Digest.Of(System.Text.Encoding.UTF8.GetBytes(run).AsSpan()).ToString()[..16]}");
 
-    private Lane Create(UpdateSpool spool, ILogger log) => new(new SessionHub(spool, _options.Limits, _metrics, TimeProvider.System), log);
+    private Lane Create(UpdateSpool spool, ILogger log) =>
+        new(new SessionHub(spool, _options.Limits, _metrics, TimeProvider.System), log);
 }

@@ -48,7 +48,8 @@ internal sealed class LifecycleHost : IRunKeeper
         try
         {
             await Task.Factory.StartNew(
-                () => _queue.Run(Poll, OnTrouble), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                () => _queue.Run(Poll, OnTrouble), CancellationToken.None, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
         }
         catch (Exception error)
         {
@@ -56,7 +57,8 @@ internal sealed class LifecycleHost : IRunKeeper
         }
 
         _scheduler.Stop();
-        await Task.WhenAll([sweeping, .. _term.Runs.Select(run => run.DrainAsync())]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll([sweeping, .. _term.Runs.Select(run => run.DrainAsync())])
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public void PollNow() => _queue.PollNow();
@@ -73,8 +75,10 @@ internal sealed class LifecycleHost : IRunKeeper
         _queue.Post(() =>
         {
             (string name, Instant now) = (plan.Options.Name, _seed.Clock());
-            LifecycleState.Ended left = LifecycleState.Ended.Of(RunEndReason.Stopped, "the parent federation has moved on to another run");
-            foreach (RunRecord other in Store.Records.Active().Where(other => other.Name != name).Select(other => Store.Records.Find(other.Name)!))
+            LifecycleState.Ended left =
+                LifecycleState.Ended.Of(RunEndReason.Stopped, "the parent federation has moved on to another run");
+            foreach (RunRecord other in Store.Records.Active().Where(other => other.Name != name)
+                .Select(other => Store.Records.Find(other.Name)!))
             {
                 _term.Archive(other.End is null ? other with { State = left, Since = now } : other);
             }
@@ -104,7 +108,8 @@ internal sealed class LifecycleHost : IRunKeeper
         // Admit nodes only after the scheduler has offered the stored runs, because nodes discard the files of an unknown run.
         _scheduler.Post(() => _queue.Post(() =>
         {
-            _offered.Admit(IsRegion ? null : () => Store.Records.LastArchived() is { End: not null } last ? _planner.Load(last) : null);
+            _offered.Admit(
+                IsRegion ? null : () => Store.Records.LastArchived() is { End: not null } last ? _planner.Load(last) : null);
             _queue.PollNow();
         }));
     }
@@ -139,7 +144,8 @@ internal sealed class LifecycleHost : IRunKeeper
     private void Submit(List<LoadedRun> found)
     {
         SubmittedRun[] runs = [.. found.Select(run => new SubmittedRun(
-            run.Command.Order, run.Record, run.Plan.ToPlan(run.Command.Quorum, Store.LastEntry(run.Record.Name) is not null), run.Command.Wish))];
+            run.Command.Order, run.Record, run.Plan.ToPlan(run.Command.Quorum, Store.LastEntry(run.Record.Name) is not null),
+            run.Command.Wish))];
         found.ForEach(run => _runs[run.Record.Name] = run);
         if (runs.Length > 0)
         {
@@ -163,7 +169,8 @@ internal sealed class LifecycleHost : IRunKeeper
     {
         _seed.Sites.Save(Store);
         EarlierRuns.Adopt(_term, _planner.Own?.Name);
-        foreach (RunRecord old in _seed.Options.Retention is { } kept ? Store.Records.EndedBefore(_seed.Clock() + -kept, DeletedAtOnceMax) : [])
+        foreach (RunRecord old in _seed.Options.Retention is { } kept
+            ? Store.Records.EndedBefore(_seed.Clock() + -kept, DeletedAtOnceMax) : [])
         {
             Delete(old, "seed-node.retention");
         }
@@ -204,7 +211,8 @@ internal sealed class LifecycleHost : IRunKeeper
     private bool WhenClosed(string name, Func<RunRecord, bool> change)
     {
         _runs.GetValueOrDefault(name)?.Closed.Task.Wait(CloseMax);
-        return _queue.Ask(() => !_runs.ContainsKey(name) && Store.Records.Find(name) is { End: not null } record && change(record));
+        return _queue.Ask(
+            () => !_runs.ContainsKey(name) && Store.Records.Find(name) is { End: not null } record && change(record));
     }
 
     private bool Delete(RunRecord record, string by)

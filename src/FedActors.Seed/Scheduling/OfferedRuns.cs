@@ -27,7 +27,8 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         if (record.State is LifecycleState.Waiting wait && wait.For != (before.State as LifecycleState.Waiting)?.For)
         {
             _log.Event(LogLevel.Information, wait.For == WaitReason.PrivacyBudget ? "waiting" : "run-waiting",
-                $"run {record.Name} is waiting for {RunAdvice.Whom(wait)}", ("run", record.Name), ("for", RunFilter.WordFor(wait.For)),
+                $"run {record.Name} is waiting for {RunAdvice.Whom(wait)}", ("run", record.Name),
+                ("for", RunFilter.WordFor(wait.For)),
                 ("after", string.Join(", ", wait.Parties)), ("population", run.Plan.Options.Run.Privacy?.Population));
         }
     }
@@ -55,7 +56,8 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         run.Scope.Change(run.Command.Quorum);
         if (by is not null && run.Record.End is null)
         {
-            run.Scope.Log.Event(LogLevel.Information, "next-run", $"starting run {name}, requested by {by}", ("run", name), ("by", by));
+            run.Scope.Log.Event(
+                LogLevel.Information, "next-run", $"starting run {name}, requested by {by}", ("run", name), ("by", by));
         }
     });
 
@@ -96,7 +98,8 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
 
         run.Scope?.Progress.Exports.End(ExportOutcome.Stopped, model: "");
         _log.Event(run.Record.End!.IsResumable ? LogLevel.Error : LogLevel.Information, "run-dropped",
-            $"run {run.Record.Name}: {RunAdvice.CauseOf(run.Record)}", ("run", run.Record.Name), ("outcome", RunFilter.WordFor(run.Record.State)));
+            $"run {run.Record.Name}: {RunAdvice.CauseOf(run.Record)}", ("run", run.Record.Name),
+            ("outcome", RunFilter.WordFor(run.Record.State)));
     }
 
     /// <summary>Releases a run's sites. The task completes when the run has no pending store operations.</summary>
@@ -180,7 +183,9 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         });
     }
 
-    /// <summary>Waits until the sites have evaluated the last model, and returns the exit code. Null if no run has ended.</summary>
+    /// <summary>
+    /// Waits until the sites have evaluated the last model, and returns the exit code. Null if no run has ended.
+    /// </summary>
     public HostExit? AwaitEnd()
     {
         _lastClosed?.WaitForEvaluationsAsync().GetAwaiter().GetResult();
@@ -188,7 +193,8 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
     }
 
     private void ListWaiting() => term.WhileLeading(() =>
-        _seed.Router.SetWaiting([.. term.Runs.Where(run => !run.HoldsPlace).Select(run => run.Lane == lanes.Default ? "" : run.Name)]));
+        _seed.Router.SetWaiting(
+            [.. term.Runs.Where(run => !run.HoldsPlace).Select(run => run.Lane == lanes.Default ? "" : run.Name)]));
 
     private async Task RemoveLaterAsync(SessionHub sessions)
     {

@@ -71,7 +71,8 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
     private async Task<RunScope> LeadAsync(PlannedRun plan, IRunStep step)
     {
         _hasEndedRun = false;
-        RunScope run = await host.LeadAsync(plan with { Asking = options => RegionCentres.Asking(_options, options), OnlyStep = step })
+        RunScope run =
+            await host.LeadAsync(plan with { Asking = options => RegionCentres.Asking(_options, options), OnlyStep = step })
             ?? throw new RunAbandonedException("the run could not be offered to the region's sites");
         if (run.Abandoned is { } abandoned)
         {

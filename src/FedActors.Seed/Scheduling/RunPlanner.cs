@@ -10,7 +10,9 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
     /// <summary>The run in the seed node's settings, or null.</summary>
     public FederationOptions? Own => _seed.Options is { HasRun: true, Upstream: [] } ? _seed.Options.Federation : null;
 
-    /// <summary>Submits the run in the settings if it is new, and reopens it if its file was corrected or a limit was raised.</summary>
+    /// <summary>
+    /// Submits the run in the settings if it is new, and reopens it if its file was corrected or a limit was raised.
+    /// </summary>
     public void SubmitOwn()
     {
         if (Own is not { } own)
@@ -45,7 +47,8 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
         if (isChanged && !hasRounds && ChangedSettings.Between(known, own) is var before)
         {
             _store.Runs.Correct(StartedRuns.Registration(own), _seed.Self, term.Epoch);
-            log.Event(LogLevel.Warning, "corrected", "the run has no committed round yet, so its settings are replaced by this seed "
+            log.Event(
+                LogLevel.Warning, "corrected", "the run has no committed round yet, so its settings are replaced by this seed "
                 + $"node's; previous settings: {before}", ("before", before));
         }
     }
@@ -71,12 +74,14 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
     /// </summary>
     public (PlannedRun Plan, RunRecord Record) Load(RunRecord record)
     {
-        RunRecord Ended(LifecycleState.Ended end) => record.End is null ? record with { State = end, Since = _seed.Clock() } : record;
+        RunRecord Ended(LifecycleState.Ended end) =>
+            record.End is null ? record with { State = end, Since = _seed.Clock() } : record;
         FederationOptions process = _seed.Options.Federation;
         bool isOwn = record.Name == Own?.Name;
         if (!isOwn && Own is not null && record.Owner is null)
         {
-            record = Ended(LifecycleState.Ended.Of(RunEndReason.Stopped) with { IsReplaced = true }) with { Address = RunAddress.None };
+            record = Ended(
+                LifecycleState.Ended.Of(RunEndReason.Stopped) with { IsReplaced = true }) with { Address = RunAddress.None };
         }
 
         // During an upgrade, a leader of an earlier release may have led a run that a standby of this release had registered.
@@ -84,22 +89,27 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             ? Ended(earlier) : record;
         try
         {
-            FederationOptions options = isOwn ? process : StartedRuns.OptionsOf(_store, record.Name) with { Methods = process.Methods };
+            FederationOptions options = isOwn
+                ? process : StartedRuns.OptionsOf(_store, record.Name) with { Methods = process.Methods };
             RegisteredRun known = _store.Runs.Find(record.Name)!;
             FederationOptions begun = known.HasBegun && options.Study is null ? TableTraining.AsBegun(options, known) : options;
             record = record with { Kind = record.End is null ? StartedRuns.KindOf(options) : record.Kind };
-            record = (!isOwn || begun.Configuration == known.Configuration) && StoredEnds.Of(_store, known, begun.Run, _seed.Clock()) is { } end
+            record = (!isOwn || begun.Configuration == known.Configuration)
+                && StoredEnds.Of(_store, known, begun.Run, _seed.Clock()) is { } end
                 ? Ended(LifecycleState.Ended.Of(end.Reason, end.Detail)) : record;
             return (new PlannedRun(record.End is null ? options : begun) { Task = isOwn ? ownTask : null }, record);
         }
         catch (Exception error) when (error is not StoreException)
         {
             string detail = $"it cannot be opened: {HostFailure.MessageOf(error).TrimEnd('.')}";
-            return (new PlannedRun(StartedRuns.Unreadable(record.Name)), Ended(LifecycleState.Ended.Of(RunEndReason.Failed, detail)));
+            return (new PlannedRun(StartedRuns.Unreadable(record.Name)),
+                Ended(LifecycleState.Ended.Of(RunEndReason.Failed, detail)));
         }
     }
 
-    /// <summary>Returns an alarm if the run in the settings has ended and its file has changed since, which has no effect.</summary>
+    /// <summary>
+    /// Returns an alarm if the run in the settings has ended and its file has changed since, which has no effect.
+    /// </summary>
     public Alarm? ChangedFile() => Own is { } own && _store.Records.Find(own.Name)?.End is not null
         && BegunRun.Conflict(_store, TableTraining.AsBegun(own, _store.Runs.Find(own.Name)!)) is { } conflict
         ? new Alarm.RunFile(own.Name, conflict) : null;

@@ -15,7 +15,8 @@ internal static class FewerSites
     {
         string options = (sites < run.MembersMin ? $" --members-min {sites}" : "") + (sites < run.UploadsMin ? $" --uploads-min {sites}" : "");
         return sites < 1 ? null
-            : Obstacle(run, sites) is { } obstacle ? $"{obstacle}, so {(hasModel ? StartAnew : "start a new run with other settings")}"
+            : Obstacle(run, sites) is { } obstacle
+                ? $"{obstacle}, so {(hasModel ? StartAnew : "start a new run with other settings")}"
             : options.Length > 0 ? $"run `fedactors resume{options}` to continue with {Figures.Count(sites, "site")}"
             : null;
     }

@@ -6,14 +6,16 @@ namespace FedActors.Seed.State;
 internal static partial class RunAdvice
 {
     /// <summary>Makes the commands in a piece of advice name their run, so that they cannot act on another one.</summary>
-    public static string For(string run, string advice) => CommandOfRun().Replace(advice, command => $"{command.Value} --run {Quoted(run)}");
+    public static string For(string run, string advice) =>
+        CommandOfRun().Replace(advice, command => $"{command.Value} --run {Quoted(run)}");
 
     /// <summary>Adds a run's record to its status. The record decides wherever the two disagree.</summary>
     /// <param name="options">The run's options with its current quorum; null if they cannot be read.</param>
     public static RunStatus Project(RunStatus status, RunRecord record, FederationOptions? options)
     {
         RunNotice paused = new RunNotice.Paused();
-        status = status is { Phase: "paused" } ? status with { Phase = "waiting", Wish = "run", Detail = null, Next = null } : status;
+        status = status is { Phase: "paused" }
+            ? status with { Phase = "waiting", Wish = "run", Detail = null, Next = null } : status;
         status = RunLife.Add(status, record) with { IsConcurrent = record.IsConcurrent };
         return record.State switch
         {
@@ -49,7 +51,8 @@ internal static partial class RunAdvice
     public static string DetailOf(LifecycleState.Ended end) => end switch
     {
         { Lost: { } lost } => string.Join(". ", lost.GroupBy(site => site.Text ?? site.Site).Select(same =>
-            same.Skip(1).Any() ? $"{string.Join(", ", same.Select(site => site.Site))}: {same.Key}" : SiteDecisions.SentenceOf(same.First()))),
+            same.Skip(1).Any()
+                ? $"{string.Join(", ", same.Select(site => site.Site))}: {same.Key}" : SiteDecisions.SentenceOf(same.First()))),
         { Wait: { } wait } => $"it waited longer than run.wait-max for {Whom(wait)}",
         { IsReplaced: true } => "another run has taken its place in the seed node's settings",
         _ => end.Detail ?? "an operator stopped the run",
@@ -71,7 +74,8 @@ internal static partial class RunAdvice
         _ when record.Kind != RunKind.Training || record.End.Outcome != RunOutcome.Finished || record.IsDeleted => null,
         RunEndReason.BudgetSpent => "The privacy budget that these sites have spent cannot be restored. Raising privacy.epsilon "
             + "weakens the protection of their data and requires a new run",
-        _ when record.Owner is not null => "To train the model further, export it and start a new run with model.from set to the exported file",
+        _ when record.Owner is not null =>
+            "To train the model further, export it and start a new run with model.from set to the exported file",
         RunEndReason.RoundsDone => Raise("raise run.rounds"),
         RunEndReason.TargetReached => Raise("change run.target-accuracy or run.target-loss"),
         RunEndReason.NoImprovement => Raise("raise run.patience"),
@@ -102,7 +106,8 @@ internal static partial class RunAdvice
             { Outcome: RunOutcome.Declined } => $"change the run and start it under a new name, or ask those sites to allow it; {resume}",
             _ => $"if the run file is at fault, correct it and start the run under a new name. Otherwise fix the cause; {resume}",
         };
-        return options is not null && WithFewerSites(end, options, committed) is { } fewer ? $"{fewer}. Alternatively, {again}" : again;
+        return options is not null && WithFewerSites(end, options, committed) is { } fewer
+            ? $"{fewer}. Alternatively, {again}" : again;
     }
 
     private static string? WithFewerSites(LifecycleState.Ended end, FederationOptions options, int committed)
@@ -114,7 +119,8 @@ internal static partial class RunAdvice
             : RunNotice.Without(gone, left + gone.Count, options, hasAnswers: committed > 0);
     }
 
-    private static string Raise(string how) => $"To continue the run, {how} in every seed node's configuration and restart the leader";
+    private static string Raise(string how) =>
+        $"To continue the run, {how} in every seed node's configuration and restart the leader";
 
     private static string Quoted(string run) => run.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.')
         ? run : $"'{run.Replace("'", "'\\''", StringComparison.Ordinal)}'";

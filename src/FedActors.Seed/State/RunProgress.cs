@@ -194,7 +194,8 @@ internal sealed class RunProgress
                 case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
                 case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;
                 case RunEvent.WaitingForMembers { Missing: { } missing } when _cohort is not null:
-                    (_phase, _notice) = ("waiting", new RunNotice.SitesMissing(_cohort.NamesOf(missing), _cohort.Cohort.Count, IsFixed: true, _options));
+                    (_phase, _notice) = ("waiting",
+                        new RunNotice.SitesMissing(_cohort.NamesOf(missing), _cohort.Cohort.Count, IsFixed: true, _options));
                     break;
                 case RunEvent.WaitingForMembers waiting: (_phase, _needed, _notice) = ("waiting", waiting.Needed, Missing(waiting.Members, waiting.Needed)); break;
                 case RunEvent.WaitingForAbove waiting: (_phase, _needed, _notice) = ("waiting", null, new RunNotice.AboveIsBusy(waiting.Round?.Value)); break;
@@ -206,7 +207,8 @@ internal sealed class RunProgress
                     _working.Remove(ended.Client);
                     break;
                 case RunEvent.RoundFailed failed:
-                    (_open, _notTaken, _notice) = (null, null, new RunNotice.AttemptFailed(failed.Round.Value, failed.Attempt, DeclineAdvice.Explain(failed)));
+                    (_open, _notTaken, _notice) = (null, null,
+                        new RunNotice.AttemptFailed(failed.Round.Value, failed.Attempt, DeclineAdvice.Explain(failed)));
                     break;
                 case RunEvent.JournalTrouble trouble: NotTaken(trouble); break;
                 case RunEvent.RoundCommitted committed:
@@ -246,7 +248,8 @@ internal sealed class RunProgress
     /// Returns the run state that is published to cluster members, or null if this seed node is not the leader.
     /// </summary>
     public RunState? RunState(string seed) =>
-        _gate.Read<RunState?>(() => _ledIn is not null ? new RunState(RunId, _phase, _committed ?? 0, _open?.Round.Value, RoundsMax, seed) : null);
+        _gate.Read<RunState?>(() =>
+            _ledIn is not null ? new RunState(RunId, _phase, _committed ?? 0, _open?.Round.Value, RoundsMax, seed) : null);
 
     /// <summary>
     /// Returns the run's status, or null if this seed node is not the leader or has not read the run's journal yet.
@@ -314,7 +317,8 @@ internal sealed class RunProgress
     /// Extends the notice about missing nodes with the name of a node that is connected but cannot take part, if there is one.
     /// </summary>
     private RunNotice WhyMissing(RunNotice missing, IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf) =>
-        objections.Where(objection => objection.RunId == RunId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
+        objections.Where(objection => objection.RunId == RunId).ToArray() is [var first, ..] refusing
+            ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
         : _unfit.Keys.Union(_empty.Keys).ToArray() is [var site, ..] lacking ? new RunNotice.NodesUnfit(missing.Cause, lacking.Length, nameOf?.Invoke(site) ?? $"{site}", LackOf(site)!)
         : missing;
 
@@ -326,7 +330,8 @@ internal sealed class RunProgress
             : $". {string.Join(", ", left.Take(NamedMax))}{(left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "")} {(left.Length == 1 ? "has" : "have")} left";
     }
 
-    private RunNotice Missing(int able, int needed) => needed <= _run.MembersMin || needed > Math.Max(_run.UploadsMin, _run.Encryption is null ? 0 : _run.CohortSize) ? new RunNotice.NodesMissing(able, needed)
+    private RunNotice Missing(int able, int needed) => needed <= _run.MembersMin || needed > Math.Max(
+        _run.UploadsMin, _run.Encryption is null ? 0 : _run.CohortSize) ? new RunNotice.NodesMissing(able, needed)
         : needed > _run.UploadsMin && _run.Encryption is not null ? new RunNotice.MasksNeedMore(able, needed)
         : new RunNotice.QuorumMissing(able, needed);
 
@@ -336,7 +341,8 @@ internal sealed class RunProgress
         if (_ledIn is not null)
         {
             DateTimeOffset since = _notTaken is { } known && known.Round == trouble.Round.Value ? known.Since : TimeProvider.System.GetUtcNow();
-            (_notTaken, _notice) = (new Alarm.StoreTrouble(trouble.Round.Value, trouble.Reason, since, IsConcurrent ? RunId : null), new RunNotice.NotCommitted(trouble.Round.Value));
+            (_notTaken, _notice) = (new Alarm.StoreTrouble(trouble.Round.Value, trouble.Reason, since,
+                IsConcurrent ? RunId : null), new RunNotice.NotCommitted(trouble.Round.Value));
         }
     }
 

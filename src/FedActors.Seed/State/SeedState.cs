@@ -32,10 +32,14 @@ internal sealed class SeedState : IDisposable
         _openExports().Dispose();
     }
 
-    /// <summary>Stands in for the current run while there is none. It has a status only in a region that waits for its parent.</summary>
+    /// <summary>
+    /// Stands in for the current run while there is none. It has a status only in a region that waits for its parent.
+    /// </summary>
     public RunProgress Idle { get; }
 
-    /// <summary>The run that commands refer to by default: the first unfinished queued run, or else the one that ended last.</summary>
+    /// <summary>
+    /// The run that commands refer to by default: the first unfinished queued run, or else the one that ended last.
+    /// </summary>
     public RunProgress Current => _runs.FirstOrDefault(run => run is { IsConcurrent: false, HasEnded: false })
         ?? _runs.Where(run => !run.IsConcurrent).MaxBy(run => run.Record?.Since) ?? Idle;
 

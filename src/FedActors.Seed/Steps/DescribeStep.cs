@@ -62,14 +62,16 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             int needed = Math.Max(membersMin, uploadsMin);
             IReadOnlyList<ReportedTable> sites = tables.Present;
             (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
-            TimeSpan quiet = (needed > 1 || run.Record.SitesAtSubmission > 1 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
+            TimeSpan quiet =
+                (needed > 1 || run.Record.SitesAtSubmission > 1 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
             var need = new SiteNeed([.. sites.Select(site => site.Site)]);
 
             // A run that does not specify its number of sites also waits for sites whose approval is pending.
             string[] undecided = needed == 1 && !run.Progress.IsQuorumGiven ? tables.Decisions.With(Acceptance.Waiting) : [];
             if (Math.Max(needed, QuorumChange.MaskedMin(run.Options.Run)) is var least && sites.Count < least)
             {
-                run.Wait(new RunNotice.TablesMissing(sites.Count, least, uploadsMin > membersMin, [.. tables.Misfits.Take(5)]), need);
+                run.Wait(
+                    new RunNotice.TablesMissing(sites.Count, least, uploadsMin > membersMin, [.. tables.Misfits.Take(5)]), need);
             }
             else if (undecided.Length > 0)
             {
@@ -107,7 +109,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
                 throw new MalformedInputException($"run {run.Name}", error.Message);
             }
 
-            run.Wait(new RunNotice.TablesDiffer(error.Message), new([.. sites.Select(site => site.Site)]) { Obstacle = WaitReason.Tables });
+            run.Wait(new RunNotice.TablesDiffer(error.Message),
+                new([.. sites.Select(site => site.Site)]) { Obstacle = WaitReason.Tables });
             if (error.Message != _conflict)
             {
                 _conflict = error.Message;

@@ -44,7 +44,9 @@ internal sealed class FixCohortStep : IRunStep
         run.Term.WhileLeading(() => run.Lane.Tables.Describe(FixedCohort.DescriptionOf(run.Options, cohort.Promised)));
     }
 
-    /// <summary>Stops a run, before any site is contacted, that began with other settings than this seed node's file has.</summary>
+    /// <summary>
+    /// Stops a run, before any site is contacted, that began with other settings than this seed node's file has.
+    /// </summary>
     private static async Task RequireSettingsAsync(RunScope run)
     {
         if (!run.Options.Run.IsRegion && BegunRun.Conflict(run.Store, run.Options) is { } conflict)
@@ -66,9 +68,11 @@ internal sealed class FixCohortStep : IRunStep
         // Secure aggregation is the default in a federation of three or more sites, whether or not they answer. An outage or a
         // refusal therefore never removes it.
         int masksMin = SecAggSetting.CohortMin;
-        int sites = named.Count > 0 ? named.Count : Math.Max(run.Record.SitesAtSubmission, run.Term.Seed.Sites.Roster().Valid.Count());
+        int sites = named.Count > 0
+            ? named.Count : Math.Max(run.Record.SitesAtSubmission, run.Term.Seed.Sites.Roster().Valid.Count());
         _sitesMax = Math.Max(_sitesMax, sites);
-        bool isMasked = run.Options.Run.Encryption is not null || (run.Options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
+        bool isMasked = run.Options.Run.Encryption is not null
+            || (run.Options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
         int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
         if (promised != _promised)
         {
@@ -78,7 +82,8 @@ internal sealed class FixCohortStep : IRunStep
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
         RunNotice? notice = needed is null ? new RunNotice.SitesNotCounted(here)
-            : named.Except(here).ToArray() is [_, ..] missing ? new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options)
+            : named.Except(here).ToArray() is [_, ..] missing
+                ? new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options)
             : here.Length < promised ? new RunNotice.TooFewSites(here, promised, isMasked ? masksMin : run.Options.Run.UploadsMin)
             : named.Count == 0 && OthersMayCome(run, here) ? new RunNotice.SitesPrepare(here.Length)
             : null;
@@ -103,7 +108,8 @@ internal sealed class FixCohortStep : IRunStep
         _promised = promised;
     });
 
-    private bool OthersMayCome(RunScope run, string[] here) => (!run.Progress.IsQuorumGiven && run.Lane.Tables.Decisions.With(Acceptance.Considering) is [_, ..])
+    private bool OthersMayCome(RunScope run, string[] here) =>
+        (!run.Progress.IsQuorumGiven && run.Lane.Tables.Decisions.With(Acceptance.Considering) is [_, ..])
         || (TimeProvider.System.GetElapsedTime(_began) < SilenceMax
             && Connected(run).Except(here).Except(run.Lane.Tables.Decisions.Objecting).Any());
 

@@ -46,13 +46,15 @@ internal static class MainRounds
                 run.ShowStored(last, wish);
                 if (last is not null)
                 {
-                    run.Log.Event(LogLevel.Information, "resumed", $"the run resumes after round {last.Round}, model {last.NextModel.Short}",
+                    run.Log.Event(LogLevel.Information, "resumed",
+                        $"the run resumes after round {last.Round}, model {last.NextModel.Short}",
                         ("round", last.Round.Value), ("model", last.NextModel.ToString()));
                 }
             },
             Observe = (now, happened) =>
             {
-                happened = happened is RunEvent.RoundFailed failed ? failed with { Reason = run.Lane.WithNames(failed.Reason) } : happened;
+                happened = happened is RunEvent.RoundFailed failed
+                    ? failed with { Reason = run.Lane.WithNames(failed.Reason) } : happened;
                 progress.Hear(happened);
 
                 // The scheduler also pauses the aggregator of a run that has no place, which is not an operator's pause.

@@ -34,7 +34,8 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 run.Log.Event(LogLevel.Information, "connecting", $"waiting for {names} to connect", ("sites", names));
                 break;
             case RunEvent.WaitingForMembers { Missing: { } missing }:
-                LogWait(run, new RunNotice.SitesMissing(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run.Options));
+                LogWait(
+                    run, new RunNotice.SitesMissing(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run.Options));
                 break;
             case RunEvent.RoundStarted started:
                 _purpose = started.Plan.Query!.Purpose;

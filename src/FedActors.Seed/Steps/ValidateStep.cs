@@ -117,12 +117,15 @@ internal sealed class ValidateStep : IRunStep
         await scoring;
     }
 
-    /// <summary>Whether a site that must score has declined or is revoked, or an operator has let the run go on without it.</summary>
+    /// <summary>
+    /// Whether a site that must score has declined or is revoked, or an operator has let the run go on without it.
+    /// </summary>
     private static bool LacksSites(RunScope run, FixedCohort? cohort, int needed)
     {
         SiteRoster roster = run.Term.Seed.Sites.Roster();
         bool skipsAbsent = run.Progress.IsQuorumGiven && run.Record.State is LifecycleState.Waiting;
-        string[] left = [.. roster.Valid.Except(run.Lane.Tables.Decisions.Lost).Where(site => !skipsAbsent || roster.Connected.Contains(site))];
+        string[] left = [.. roster.Valid.Except(run.Lane.Tables.Decisions.Lost)
+            .Where(site => !skipsAbsent || roster.Connected.Contains(site))];
         return cohort is null ? left.Length < needed : cohort.Study.Sites.Except(left).Any();
     }
 

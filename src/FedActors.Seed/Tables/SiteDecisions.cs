@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Tables;
 
-/// <summary>Collects the sites' decisions on one run, which their nodes repeat while they do not take part. Thread-safe.</summary>
+/// <summary>
+/// Collects the sites' decisions on one run, which their nodes repeat while they do not take part. Thread-safe.
+/// </summary>
 /// <param name="excluded">The sites that an earlier leader knew not to take part.</param>
 internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excluded = null)
 {
@@ -41,9 +43,11 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
         {
             // A site that is re-reading its data keeps its earlier refusal.
             SiteVerdict? before = _said.GetValueOrDefault(verdict.Site).Verdict;
-            verdict = verdict.Decision == Acceptance.Considering && before is { Decision: Acceptance.Declined } ? before : verdict;
+            verdict = verdict.Decision == Acceptance.Considering && before is { Decision: Acceptance.Declined }
+                ? before : verdict;
             _said[verdict.Site] = (verdict, time.GetTimestamp());
-            _ = verdict.Objects ? _excluded.Add(verdict.Site) : verdict.Decision == Acceptance.Accepted && _excluded.Remove(verdict.Site);
+            _ = verdict.Objects
+                ? _excluded.Add(verdict.Site) : verdict.Decision == Acceptance.Accepted && _excluded.Remove(verdict.Site);
             if (verdict != before)
             {
                 Changed?.Invoke(verdict);
@@ -79,7 +83,8 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     /// <summary>Whether a site has declined the run and no other site is still deciding.</summary>
     public bool IsDeclined() => Current() is { Length: > 0 } all && all.All(verdict => verdict.Decision == Acceptance.Declined);
 
-    public string[] With(Acceptance decision) => [.. Current().Where(verdict => verdict.Decision == decision).Select(verdict => verdict.Site)];
+    public string[] With(Acceptance decision) =>
+        [.. Current().Where(verdict => verdict.Decision == decision).Select(verdict => verdict.Site)];
 
     /// <summary>Returns a sentence for each site that has not accepted the run. Sites awaiting approval come first.</summary>
     public IReadOnlyList<string> Sentences()
@@ -90,6 +95,7 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     }
 
     private SiteVerdict[] Current() => _gate.Read<SiteVerdict[]>(() => [.. _said.Values
-        .Where(said => said.Verdict.Decision != Acceptance.Accepted && Matters(said.Verdict.Site) && time.GetElapsedTime(said.At) < GoneAfter)
+        .Where(said => said.Verdict.Decision != Acceptance.Accepted && Matters(said.Verdict.Site)
+            && time.GetElapsedTime(said.At) < GoneAfter)
         .Select(said => said.Verdict)]);
 }

@@ -44,7 +44,8 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
         (string Site, SiteFacts Facts)[] changed = _gate.Read(() => _unsaved.Select(site => (site, _sites[site])).ToArray());
         if (changed.Length > 0)
         {
-            store.SiteFacts.Save([.. changed.Select(each => (each.Site, JsonSerializer.Serialize(each.Facts, CohortJson.Default.SiteFacts)))]);
+            store.SiteFacts.Save(
+                [.. changed.Select(each => (each.Site, JsonSerializer.Serialize(each.Facts, CohortJson.Default.SiteFacts)))]);
             _gate.Read(() => changed.Count(each => _sites[each.Site] == each.Facts && _unsaved.Remove(each.Site)));
         }
     }
@@ -57,11 +58,13 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
             foreach ((string site, string serial, bool isConnected) in presence.All)
             {
                 // An attempt with an old, revoked certificate says nothing about a site that has a newer one.
-                Change(site, isConnected || FactsOf(site).Serial is null ? FactsOf(site) with { Serial = serial, HasConnected = true } : null);
+                Change(site, isConnected || FactsOf(site).Serial is null
+                    ? FactsOf(site) with { Serial = serial, HasConnected = true } : null);
                 connected.UnionWith(isConnected ? [site] : []);
             }
 
-            HashSet<string> revoked = [.. _sites.Where(site => site.Value.Serial is { } serial && anchors.IsRevoked(serial)).Select(site => site.Key)];
+            HashSet<string> revoked =
+                [.. _sites.Where(site => site.Value.Serial is { } serial && anchors.IsRevoked(serial)).Select(site => site.Key)];
             return new SiteRoster(_sites.Keys.ToHashSet(), connected, Revoked = revoked);
         }
     }
@@ -77,13 +80,15 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
             string[] before = sets.GetValueOrDefault(dataSet, []);
             sets[dataSet] = [.. before.Union(table.Columns.Select(column => column.Name).Append(table.Label))
                 .Where(name => name.Length is > 0 and <= 200).Take(NamesMax)];
-            Change(site, sets[dataSet].Length > before.Length && sets.Count <= DataSetsMax ? FactsOf(site) with { Columns = sets } : null);
+            Change(site,
+                sets[dataSet].Length > before.Length && sets.Count <= DataSetsMax ? FactsOf(site) with { Columns = sets } : null);
         }
     }
 
     /// <summary>Returns the known columns of each known data set, over all sites.</summary>
     public ILookup<string, string> Columns() => _gate.Read(() => _sites.Values.SelectMany(site => site.Columns ?? [])
-        .SelectMany(set => set.Value.Select(column => (set.Key, column))).Distinct().ToLookup(each => each.Key, each => each.column));
+        .SelectMany(set => set.Value.Select(column => (set.Key, column))).Distinct()
+        .ToLookup(each => each.Key, each => each.column));
 
     /// <summary>Earlier releases kept a site's certificate only with its receipts.</summary>
     private Dictionary<string, string> SerialsOfReceipts(FederationStore store)
@@ -95,7 +100,8 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
             found.Add((anchors.Examine(bytes)?.Identity?.Name, certificate.SerialNumber, certificate.NotBefore));
         }
 
-        return found.GroupBy(each => each.Site ?? "").ToDictionary(site => site.Key, site => site.MaxBy(each => each.From).Serial);
+        return found.GroupBy(each => each.Site ?? "")
+            .ToDictionary(site => site.Key, site => site.MaxBy(each => each.From).Serial);
     }
 
     private SiteFacts FactsOf(string site) => _sites.GetValueOrDefault(site) ?? new SiteFacts();

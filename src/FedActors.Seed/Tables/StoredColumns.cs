@@ -13,7 +13,8 @@ internal static class StoredColumns
     public static FederationStatistics? StatisticsOf(string run, FederationStore store)
     {
         List<FederationStatistics> published = [];
-        foreach (string earlier in SubRuns.OfColumns(store).Reverse().Select(sums => sums.Record!.Parent!).Distinct().TakeWhile(name => name != run))
+        foreach (string earlier in SubRuns.OfColumns(store).Reverse().Select(sums => sums.Record!.Parent!).Distinct()
+            .TakeWhile(name => name != run))
         {
             if (TotalsOf(earlier, store) is { } totals)
             {
@@ -49,14 +50,17 @@ internal static class StoredColumns
     /// unchanged. The totals must be reused because sites help to unmask at most two sums that start from the same model.
     /// </summary>
     public static ModelVector? SumsBefore(FederationOptions sums, Sha256Digest first, FederationStore store) =>
-        Alike(sums, store, entry => entry.Committed == ColumnLayout.Rounds && RecordOf(store, entry.Run.RunId, 1)?.NextModel == first)
+        Alike(sums, store,
+            entry => entry.Committed == ColumnLayout.Rounds && RecordOf(store, entry.Run.RunId, 1)?.NextModel == first)
             .Select(run => SumsOf(store, run)).FirstOrDefault(vector => vector is not null);
 
-    private static IEnumerable<RegisteredRun> Alike(FederationOptions sums, FederationStore store, Func<RunEntry, bool> isCandidate)
+    private static IEnumerable<RegisteredRun> Alike(
+        FederationOptions sums, FederationStore store, Func<RunEntry, bool> isCandidate)
     {
         string wanted = TextOf(sums.Data.AgreedSchema!);
         return SubRuns.OfColumns(store).Where(isCandidate).Select(entry => entry.Run).Where(run => run.RunId != sums.Name
-            && OptionsOf(run) is { Data.AgreedSchema: { } draft } options && options.Run.ExamplesMax == sums.Run.ExamplesMax && TextOf(draft) == wanted);
+            && OptionsOf(run) is { Data.AgreedSchema: { } draft } options && options.Run.ExamplesMax == sums.Run.ExamplesMax
+            && TextOf(draft) == wanted);
     }
 
     private static string TextOf(Schema schema) => JsonSerializer.Serialize(schema, AgreementJson.Default.Schema);

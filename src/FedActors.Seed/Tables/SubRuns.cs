@@ -20,6 +20,7 @@ internal static class SubRuns
     public static RunRecord? FromName(string name) =>
         SumsRun.RunOf(name) is { } summed ? new(name, RunKind.ColumnSums) { Parent = summed }
         : ScoresRun.Of(name) is var (scored, round) ? new(name, RunKind.Scores) { Parent = scored, ParentRound = round }
-        : ValidationRuns.Of(name) is var (validated, fold, _) ? new(name, fold is null ? RunKind.FoldScores : RunKind.Fold) { Parent = validated }
+        : ValidationRuns.Of(name) is var (validated, fold, _)
+            ? new(name, fold is null ? RunKind.FoldScores : RunKind.Fold) { Parent = validated }
         : null;
 }

@@ -67,7 +67,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
         string what = brief.Description.Study is null ? "cross-validated scores" : "analyses";
         Decisions.Hear(new SiteVerdict(
-            node.Name, Acceptance.Declined, DeclineCause.Unavailable, $"its node runs an earlier release, which cannot compute {what}; upgrade it"));
+            node.Name, Acceptance.Declined, DeclineCause.Unavailable,
+            $"its node runs an earlier release, which cannot compute {what}; upgrade it"));
         return new Refusal(Reasons.NotInCohort,
             $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this "
             + "node to take part; until then, the node will wait for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
@@ -200,8 +201,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             }
 
             // A site that has been told of the run's end has nothing left to decide.
-            DeclineCause? cause = decision == Acceptance.Declined ? position.Cause ?? LegacyDecisions.CauseOf(position.Flaw ?? "") : null;
-            decisions.Hear(new SiteVerdict(node.Name, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, cause, position.Flaw));
+            DeclineCause? cause = decision == Acceptance.Declined
+                ? position.Cause ?? LegacyDecisions.CauseOf(position.Flaw ?? "") : null;
+            decisions.Hear(new SiteVerdict(
+                node.Name, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, cause, position.Flaw));
             if (decision is Acceptance.Waiting or Acceptance.Declined)
             {
                 // The site's earlier description no longer applies.
@@ -281,9 +284,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private (byte[]? Answer, Problem? Problem) Answer(RunBrief? brief, string site)
     {
         brief = brief is { Schema: not null } or { IsRefused: true } && Decisions.Excludes(site)
-            ? new RunBrief(brief.Description?.Run ?? brief.Run, RunStage.Describe) { Version = brief.Version, Description = brief.Description }
+            ? new RunBrief(brief.Description?.Run ?? brief.Run,
+                RunStage.Describe) { Version = brief.Version, Description = brief.Description }
             : brief;
-        return brief is null ? (null, NotLeading()) : (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
+        return brief is null
+            ? (null, NotLeading()) : (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
     }
 
     /// <summary>Deserialises a message, or returns null if it is of another type.</summary>

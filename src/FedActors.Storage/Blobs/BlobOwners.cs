@@ -58,7 +58,8 @@ internal sealed class BlobOwners
         {
             lock (_turns.Of(digest))
             {
-                if (_owners.TryGetValue(digest, out HashSet<string>? owners) && owners.RemoveWhere(names.Contains) > 0 && owners.Count == 0)
+                if (_owners.TryGetValue(digest, out HashSet<string>? owners) && owners.RemoveWhere(names.Contains) > 0
+                    && owners.Count == 0)
                 {
                     _owners.TryRemove(digest, out _);
                 }

@@ -4,7 +4,8 @@ namespace FedActors.Storage.Sql;
 internal sealed class SqlEarlierRuns(ISqlDatabase database)
 {
     // All runs up to the ordinal under this key have a record. The mark lags, because PostgreSQL can commit out of order.
-    private const string MarkKey = "records-until", Mark = $"coalesce((select cast(value as bigint) from store where key = '{MarkKey}'), 0)";
+    private const string MarkKey = "records-until",
+    Mark = $"coalesce((select cast(value as bigint) from store where key = '{MarkKey}'), 0)";
     private const int Lag = 64;
 
     /// <summary>Whether the store has so many recorded runs that searches skip most of them.</summary>
@@ -32,8 +33,10 @@ internal sealed class SqlEarlierRuns(ISqlDatabase database)
     public bool IsConcurrent(string run) => Read($"concurrent {run}") is not null;
 
     /// <summary>Returns the end of a concurrent run or the failure of a queued analysis. Other ends were not stored.</summary>
-    public LifecycleState.Ended? EndOf(string run) => Read($"concurrent {run}") is { Length: > 0 } json && JsonElement.Parse(json) is var end
-        ? LifecycleState.Ended.Of(Enum.Parse<RunEndReason>(end.GetProperty("reason").GetString()!), end.GetProperty("detail").GetString())
+    public LifecycleState.Ended? EndOf(string run) =>
+        Read($"concurrent {run}") is { Length: > 0 } json && JsonElement.Parse(json) is var end
+        ? LifecycleState.Ended.Of(
+            Enum.Parse<RunEndReason>(end.GetProperty("reason").GetString()!), end.GetProperty("detail").GetString())
         : Read($"failure {run}") is { } failure ? LifecycleState.Ended.Of(RunEndReason.Failed, failure) : null;
 
     private string? Read(string key) =>

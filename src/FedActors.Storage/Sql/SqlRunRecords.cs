@@ -10,11 +10,13 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
 
     /// <summary>Registers a new run. Any seed node may do so. Returns false if the name is taken.</summary>
     public bool TryAdd(RegisteredRun run, RunRecord record) =>
-        database.Together($"adding run {run.RunId}", session => SqlRuns.Insert(session, run) && Write(session, record, isActive: true));
+        database.Together(
+            $"adding run {run.RunId}", session => SqlRuns.Insert(session, run) && Write(session, record, isActive: true));
 
     /// <summary>Writes the record of an active run. Returns false, and writes nothing, if the epoch is over.</summary>
     public bool Save(RunRecord record, SeedIncarnation holder, Epoch epoch) => database.Together(
-        $"recording the state of run {record.Name}", session => Leads(session, holder, epoch) && Write(session, record, isActive: true));
+        $"recording the state of run {record.Name}",
+        session => Leads(session, holder, epoch) && Write(session, record, isActive: true));
 
     /// <summary>Writes the final records of runs, each with the blobs to keep for it.</summary>
     /// <returns>False if the epoch is over, in which case nothing is written.</returns>
@@ -30,7 +32,8 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
             {
                 Write(session, record, isActive: false);
                 session.Execute("delete from run_blobs where run_id = $1", record.Name);
-                Array.ForEach(blobs, blob => session.Execute("insert into run_blobs (digest, run_id) values ($1, $2)", blob, record.Name));
+                Array.ForEach(
+                    blobs, blob => session.Execute("insert into run_blobs (digest, run_id) values ($1, $2)", blob, record.Name));
                 if (record.IsDeleted)
                 {
                     SqlSiteReports.Delete(session, record.Name);
@@ -49,7 +52,8 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
     public RunRecord? Find(string run) => Select("where run_id = $1", run).SingleOrDefault();
 
     /// <summary>Returns the queued run that was archived last.</summary>
-    public RunRecord? LastArchived() => Select("where run_id = (select value from store where key = $1)", CurrentKey).SingleOrDefault();
+    public RunRecord? LastArchived() =>
+        Select("where run_id = (select value from store where key = $1)", CurrentKey).SingleOrDefault();
 
     /// <summary>Returns a run's sub-runs, newest first.</summary>
     public IReadOnlyList<RunRecord> ChildrenOf(string run) =>
@@ -84,7 +88,8 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
     public bool IsKept(Sha256Digest blob) => Names("select run_id from run_blobs where digest = $1 limit 1", blob) is [_];
 
     public IReadOnlyList<Sha256Digest> BlobsOf(string run) => database.Do($"listing the blobs of run {run}", session =>
-        session.Rows(row => new Sha256Digest(row.GetFieldValue<byte[]>(0)), "select digest from run_blobs where run_id = $1", run));
+        session.Rows(
+            row => new Sha256Digest(row.GetFieldValue<byte[]>(0)), "select digest from run_blobs where run_id = $1", run));
 
     public IReadOnlyList<RunEntry> List(RunFilter filter)
     {
@@ -127,10 +132,12 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
     }
 
     private bool Leads(SqlSession session, SeedIncarnation holder, Epoch epoch) =>
-        session.Scalar($"select 1 from lease where holder = $1 and epoch = $2{database.Dialect.ForShare}", $"{holder}", epoch.Value) is not null;
+        session.Scalar($"select 1 from lease where holder = $1 and epoch = $2{database.Dialect.ForShare}", $"{holder}",
+            epoch.Value) is not null;
 
     private List<RunRecord> Select(string clause, params object?[] values) => database.Do(
-        "reading the state of runs", session => session.Rows(row => Read(row.GetString(0)), $"select record from run_records {clause}", values));
+        "reading the state of runs",
+        session => session.Rows(row => Read(row.GetString(0)), $"select record from run_records {clause}", values));
 
     private List<string> Names(string sql, params object?[] values) =>
         database.Do("listing runs", session => session.Rows(row => row.GetString(0), sql, values));
@@ -144,7 +151,8 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
         on conflict (run_id) do update set kind = excluded.kind, state = excluded.state, active = excluded.active,
             kept_since = excluded.kept_since, record = excluded.record
         """,
-        record.Name, record.Parent, RunFilter.WordFor(record.Kind), record.Owner, RunFilter.WordFor(record.State), isActive ? 1 : 0,
+        record.Name, record.Parent, RunFilter.WordFor(record.Kind), record.Owner, RunFilter.WordFor(record.State),
+        isActive ? 1 : 0,
         isActive || record.IsDeleted || record.Parent is not null ? null : record.Since.Microseconds,
         JsonSerializer.Serialize(record, RunRecordJson.Default.RunRecord)) > 0;
 }

@@ -109,7 +109,8 @@ internal sealed class SqliteStore : FederationStore
         }
 
         HasRecords = !_options.ReadOnly
-            || _database.Do("reading the schema", session => session.Scalar("select 1 from sqlite_schema where name = 'run_records'")) is not null;
+            || _database.Do("reading the schema",
+                session => session.Scalar("select 1 from sqlite_schema where name = 'run_records'")) is not null;
         if (!_options.ReadOnly)
         {
             _database.Together("creating the tables", session => session.Execute(StoreSchema.Sqlite));

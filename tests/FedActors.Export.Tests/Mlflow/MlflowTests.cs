@@ -184,7 +184,8 @@ public sealed class MlflowTests
     private static Func<string, string?> Of(MlflowMock server, params (string Name, string Value)[] more) =>
         name => name == "MLFLOW_TRACKING_URI" ? server.Address : more.FirstOrDefault(variable => variable.Name == name).Value;
 
-    private static void Export(MlflowMock server, ToldRun run, int rounds, Func<string, string?> environment, ExportOutcome outcome = ExportOutcome.Done)
+    private static void Export(
+        MlflowMock server, ToldRun run, int rounds, Func<string, string?> environment, ExportOutcome outcome = ExportOutcome.Done)
     {
         using RunExports exports = RunExports.Of(new ExportOptions(), environment, trouble => Assert.Fail(trouble));
         exports.Begin(run.Exported());

@@ -49,7 +49,8 @@ public sealed class AdviceTests
     }
 
     private static object? Sample(Type type) => type == typeof(string) ? "no route to host" : type == typeof(IReadOnlyList<string>) ? Array.Empty<string>()
-        : type == typeof(RunEnd) ? new RunEnd(RunEndReason.RoundsDone, 4, default, "all 4 rounds are committed") : type == typeof(Configuration.Options.FederationOptions) ? null
+        : type == typeof(RunEnd) ? new RunEnd(RunEndReason.RoundsDone, 4, default, "all 4 rounds are committed")
+        : type == typeof(Configuration.Options.FederationOptions) ? null
         : type.IsValueType ? Activator.CreateInstance(type) : throw new NotSupportedException($"{type}");
 
     private static void IsClause(string text)

@@ -20,7 +20,8 @@ public sealed class KeptModelsTests
 
     [Fact]
     public void A_model_that_is_there_is_no_problem() =>
-        Assert.Null(KeptModels.Missing(_run, 3, Records.Digest("model 3"), new Rounds(5), new HashSet<Sha256Digest> { Records.Digest("model 3") }.Contains));
+        Assert.Null(KeptModels.Missing(
+            _run, 3, Records.Digest("model 3"), new Rounds(5), new HashSet<Sha256Digest> { Records.Digest("model 3") }.Contains));
 
     [Fact]
     public void A_model_that_is_gone_is_told_with_those_that_are_kept()

@@ -106,7 +106,8 @@ public sealed class SeedStateTests : IDisposable
     {
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
-        _state.Current.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "0 of 2 selected sites delivered. First reason given, by client-1: policy: chain"));
+        _state.Current.Hear(new RunEvent.RoundFailed(
+            new RoundNumber(1), 1, "0 of 2 selected sites delivered. First reason given, by client-1: policy: chain"));
         Assert.EndsWith("give it another name, or delete the file memory.json in each node's state directory (node.state)", Status().Run!.Detail, StringComparison.Ordinal);
     }
 

@@ -199,8 +199,10 @@ public sealed class SeedViewTests : IDisposable
 
         using var secret = new SeedState(() => new Instant(0), NoRun.Federation);
         var privacy = new ClientPrivacy { PopulationSize = 3, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 1e-2 };
-        secret.Add(NoRun.Federation with { Run = NoRun.Federation.Run with { RunId = "trial", Privacy = privacy } }, record: null);
-        Assert.Equal([(1, null, null), (4, null, null), (5, null, null)], Told(new SeedView(NoRun, secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System)));
+        secret.Add(
+            NoRun.Federation with { Run = NoRun.Federation.Run with { RunId = "trial", Privacy = privacy } }, record: null);
+        Assert.Equal([(1, null, null), (4, null, null), (5, null, null)],
+            Told(new SeedView(NoRun, secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System)));
     }
 
     [Fact]

@@ -102,7 +102,8 @@ public sealed class SeveralRunsTests : IDisposable
 
     [Fact]
     public void Starts_at_the_same_moment_do_not_exceed_the_limit() =>
-        Assert.Equal(2, Enumerable.Range(0, 12).AsParallel().WithDegreeOfParallelism(12).Count(number => Start($"run-{number}") is null));
+        Assert.Equal(
+            2, Enumerable.Range(0, 12).AsParallel().WithDegreeOfParallelism(12).Count(number => Start($"run-{number}") is null));
 
     [Fact]
     public void A_name_that_a_step_of_another_run_would_have_is_refused()
