@@ -39,7 +39,7 @@ internal static class SoakBench
         List<Figure> samples = [];
         for (int pair = 0; pair < size / 2; pair++)
         {
-            // Blocks of the same parity have the same mix. The quick form has one mix in all, with denser faults.
+            // The second and last hundred have the same mix. The quick form spreads one mix, with more faults, over its blocks.
             (int step, int period) = report.IsQuick ? ((block * size / 2) + pair, 2) : (pair, 5);
             int? victim = (block, pair) switch { (_, 0) => SoakCluster.LastNodeIndex, (0, 2) => SoakCluster.SeedIndex, _ => null };
             bool isFaulty = step % period == period - 1, isNow = block % 2 == 0;
