@@ -99,7 +99,7 @@ internal static class SeedReader
     public static bool DescribesRun(ConfigSection root) =>
         ((string[])["name", "data", "model", "run", "training", "strategy", "aggregation", "privacy", "validation", "analysis",
             "analyses"])
-            .Any(root.HasValue) || root.Section("seed-node").Strings("upstream").Count > 0;
+            .Any(root.HasValue) || SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults).Upstream.Count > 0;
 }
 
 internal static class SeedSettings

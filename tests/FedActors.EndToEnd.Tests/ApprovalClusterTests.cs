@@ -151,7 +151,6 @@ public sealed class ApprovalClusterTests
         // The site repeats its decision until it learns of the next run, for which it reports no decision.
         int decisions = seed.Said("decision").Length;
         Start("sixth");
-        OperatorCommand.Run("stop", "--kit", kit, "--yes");
         seed.Until("run-ended", _ => seed.Said("run-ended").Count(ended => ended.Int("rounds") == 2) == 5);
         Assert.Equal(decisions, seed.Said("decision").Length);
     }

@@ -64,6 +64,8 @@ public sealed partial class PageTests
         Assert.Equal(HttpStatusCode.Forbidden, (await browser.SendAsync(wish, Stop)).StatusCode);
         Assert.True((await browser.PostAsJsonAsync(new Uri(data, "/v1/runs/trial/wish"), new { wish = "pause" }, Stop)).IsSuccessStatusCode);
         seed.Until("paused");
+        Assert.True((await browser.PostAsJsonAsync(new Uri(data, "/v1/runs/trial/wish"), new { wish = "run" }, Stop))
+            .IsSuccessStatusCode);
         told = await browser.GetFromJsonAsync<JsonElement>(new Uri(data, "/v1/page/next-run"), Stop);
         Assert.True((await browser.PostAsJsonAsync(new Uri(data, "/v1/runs"), told, Stop)).IsSuccessStatusCode);
         told = await UntilAsync(browser, data, page => page.GetProperty("queued").GetArrayLength() > 0);

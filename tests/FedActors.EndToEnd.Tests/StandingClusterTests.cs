@@ -167,6 +167,21 @@ public sealed class StandingClusterTests
     }
 
     [Fact]
+    public void A_run_whose_rounds_keep_failing_lets_others_pass_and_ends_if_the_sites_refuse_its_tasks()
+    {
+        using var federation = new StandingCluster(2);
+        federation.Seed();
+        const string Policy = "node.policy { runs = [\"*\"], models = [3], metrics = [examples, columns, column-sums] }";
+        _ = (federation.Node(0, Policy), federation.Node(1, Policy));
+
+        federation.Start("diverging", $"{Diverging}, run.attempts-max = 100");
+        federation.Run("sound", Training);
+        federation.Run("large", $"{Training}, model.kind = mlp, run.attempts-max = 100", "declined");
+
+        Assert.Equal("""{"reason":"sites","parties":["node-0","node-1"]}""", Text(federation.Await("diverging", "waiting"), "waitsFor"));
+    }
+
+    [Fact]
     public void A_run_with_a_damaged_round_record_fails_alone()
     {
         using var federation = new StandingCluster(2);

@@ -36,7 +36,8 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
     /// <param name="isMain">False for a sub-run, without whose cohort the run can still continue.</param>
     public Action<Instant, RunEvent> Watch(QueryOptions? cohort, bool isMain)
     {
-        HashSet<ClientId> members = [], unfit = [], empty = [];
+        HashSet<ClientId> members = [], unfit = [], empty = [], failing = [];
+        SiteNeed? retrying = null;
         return (_, happened) =>
         {
             using Lock.Scope turn = _gate.EnterScope();
@@ -62,13 +63,36 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                         ? new SiteNeed(ready) { Required = isMain ? names : [], Awaited = isMain ? [] : names } : null;
                     Refresh();
                     break;
-                case RunEvent.RoundStarted or RunEvent.WaitingForAbove:
+                case RunEvent.SlotEnded { Outcome: SlotOutcome.Counted } slot when failing.Remove(slot.Client):
+                    lane.Tables.Decisions.Join(lane.NameOf(slot.Client));
+                    break;
+                case RunEvent.SlotEnded { Outcome: not SlotOutcome.Counted } slot when cohort is null:
+                    failing.Add(slot.Client);
+                    if (isMain && slot.Outcome == SlotOutcome.Declined && RefusesRun(TaskRefusal.Decode(slot.Detail ?? "")))
+                    {
+                        lane.Tables.Decisions.Hear(
+                            new(lane.NameOf(slot.Client), Acceptance.Declined, DeclineCause.Policy, slot.Detail));
+                    }
+
+                    break;
+                case RunEvent.RoundFailed { Attempt: > 1 } when failing.Count > 0:
+                    // Retries can go on for minutes, so the run waits for the failing sites until a round commits.
+                    Stall(retrying = new SiteNeed([.. failing.Select(lane.NameOf)]) { Obstacle = WaitReason.Sites });
+                    break;
+                case RunEvent.RoundStarted { Plan.Attempt: > 1 } when retrying is not null:
+                    Stall(retrying);
+                    break;
+                case RunEvent.RoundStarted or RunEvent.RoundCommitted or RunEvent.WaitingForAbove:
                     (_isUnderWay ? null : tell)?.Invoke(new LifecycleInput.Progressed(run));
-                    (_ofAggregator, _told, _isUnderWay) = (null, null, true);
+                    (_ofAggregator, _told, _isUnderWay, retrying) = (null, null, true, null);
                     break;
             }
         };
     }
+
+    /// <summary>Whether the refusal of a task concerns the whole run. The other rules limit a site that takes part.</summary>
+    private static bool RefusesRun(TaskRefusal? refusal) =>
+        refusal is { IsOfPolicy: true, Detail: not ("chain" or "rounds-per-day" or "total-epsilon-max" or "approval") };
 
     private void Tell(SiteNeed? need)
     {

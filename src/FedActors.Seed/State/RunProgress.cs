@@ -330,8 +330,9 @@ internal sealed class RunProgress
             : $". {string.Join(", ", left.Take(NamedMax))}{(left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "")} {(left.Length == 1 ? "has" : "have")} left";
     }
 
-    private RunNotice Missing(int able, int needed) => needed <= _run.MembersMin || needed > Math.Max(
-        _run.UploadsMin, _run.Encryption is null ? 0 : _run.CohortSize) ? new RunNotice.NodesMissing(able, needed)
+    private RunNotice Missing(int able, int needed) =>
+        needed <= _run.MembersMin || needed > Math.Max(_run.UploadsMin, QuorumChange.MaskedMin(_run))
+            ? new RunNotice.NodesMissing(able, needed)
         : needed > _run.UploadsMin && _run.Encryption is not null ? new RunNotice.MasksNeedMore(able, needed)
         : new RunNotice.QuorumMissing(able, needed);
 

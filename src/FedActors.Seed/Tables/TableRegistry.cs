@@ -12,7 +12,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private static readonly TimeSpan NewsMax = TimeSpan.FromSeconds(2), GoneAfter = TimeSpan.FromSeconds(6);
 
     // The time that a node is given to start polling. A node that is still in a run, for example after a seed node restart,
-    // opens a session before it polls.
+    // opens a session before it polls. A node that has polled before gets much longer.
     private static readonly TimeSpan MaySpeakFor = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
@@ -45,7 +45,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public IReadOnlyList<string> Misfits => _gate.Read<IReadOnlyList<string>>(() => [.. _told.Values.Where(told => told.Flaw is not null).Select(told => $"{told.Site}: {told.Flaw}")]);
 
     /// <summary>The sites that are present, ordered by client number.</summary>
-    public IReadOnlyList<ReportedTable> Present => _gate.Read<IReadOnlyList<ReportedTable>>(() => [.. _told.Values.Where(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter && (told.ReadsSchema || time.GetElapsedTime(told.SinceAt, told.HeardAt) >= MaySpeakFor))]);
+    public IReadOnlyList<ReportedTable> Present => _gate.Read<IReadOnlyList<ReportedTable>>(() =>
+        [.. _told.Values.Where(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter && (told.ReadsSchema
+            || time.GetElapsedTime(
+                told.SinceAt, told.HeardAt) >= (_askers.Contains(told.Client) ? GoneAfter * 5 : MaySpeakFor)))]);
 
     /// <summary>The number of nodes that are polling this registry because no run admits them yet.</summary>
     public int Waiting => _gate.Read<int>(() => _brief is { Stage: RunStage.Wait } ? _told.Values.Count(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter) : 0);
@@ -97,6 +100,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             foreach (ClientId client in _told.Where(told => told.Value.ReadsSchema && !(isAgain && told.Value.Flaw is not null)).Select(told => told.Key).ToArray())
             {
                 _told.Remove(client);
+            }
+
+            // Nodes that knocked while no run asked for their tables have had no chance to describe them.
+            foreach ((ClientId client, ReportedTable knocked) in _told.ToArray())
+            {
+                _told[client] = knocked with { SinceAt = time.GetTimestamp() };
             }
 
             Tell(brief);
@@ -160,7 +169,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         {
             ReportedTable? known = _told.GetValueOrDefault(node.Client!.Value);
             long now = time.GetTimestamp();
-            _told[node.Client.Value] = known is { ReadsSchema: true } ? known with { HeardAt = now } : new ReportedTable(node.Name, null, now, ReadsSchema: false) { SinceAt = known?.SinceAt ?? now };
+            _told[node.Client.Value] = known is { ReadsSchema: true } ? known with { HeardAt = now } : new ReportedTable(
+                node.Name, null, now, ReadsSchema: false) { SinceAt = known?.SinceAt ?? now, Client = node.Client.Value };
         }
 
         Heard?.Invoke();

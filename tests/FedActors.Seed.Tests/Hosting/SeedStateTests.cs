@@ -18,7 +18,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void A_leader_tells_of_its_run()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
         _state.Current.Hear(new RunEvent.Paused());
@@ -32,7 +32,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void A_new_leader_tells_what_the_journal_says_and_nothing_before_it_has_read_it()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         Assert.Null(Status().Run);
         _state.Current.Resume(new Epoch(2), null, RunWish.Run);
         Assert.Null(Status().Run);
@@ -44,7 +44,7 @@ public sealed class SeedStateTests : IDisposable
     public void A_member_that_fell_silent_is_suspected_while_its_connection_stands()
     {
         (ClientId client, Incarnation first, Incarnation second) = (new ClientId(4), new Incarnation(1), new Incarnation(2));
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         Assert.Equal("connected", _state.Current.StateOf(client, first));
         _state.Current.Hear(new RunEvent.MemberJoined(client, first, 1));
         Assert.Equal("idle", _state.Current.StateOf(client, first));
@@ -57,7 +57,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void A_run_that_is_over_says_why()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         Assert.False(_state.Current.HasEnded);
         _state.Current.End(new RunEnd(RunEndReason.Stopped, 7, default, "an operator stopped it"));
         Assert.Equal(("it has ended: an operator stopped it", true), (Status().Run!.Detail, _state.Current.HasEnded));
@@ -66,7 +66,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void What_a_run_waits_for_and_why_it_makes_no_headway_is_told_until_a_round_is_committed()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.WaitingForMembers(1, 2));
         Assert.Equal("waiting for nodes: 1 of 2 can take part", Status().Run!.Detail);
@@ -88,7 +88,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void A_quorum_above_the_nodes_is_told_with_those_that_can_deliver()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.WaitingForMembers(0, 5));
         _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
@@ -104,17 +104,20 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void Nodes_that_remember_more_than_the_store_are_explained()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.RoundFailed(
-            new RoundNumber(1), 1, "0 of 2 selected sites delivered. First reason given, by client-1: policy: chain"));
+            new RoundNumber(1), 1, "0 of 2 selected sites delivered. First reason given, by client-1: policy: chain")
+        {
+            Refusal = Core.TaskRefusal.Chain,
+        });
         Assert.EndsWith("give it another name, or delete the file memory.json in each node's state directory (node.state)", Status().Run!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_follower_names_the_leader_and_no_run()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.NotLead(("seed-2", "https://seed-2:7443"), new Epoch(4));
         SeedStatus status = Status();
         Assert.Equal(("following", 4L, "seed-2", null, null), (status.Standing, status.Epoch, status.Leader, status.Members, status.Run));
@@ -135,7 +138,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void A_round_that_the_store_does_not_take_is_an_alarm_until_it_is_committed()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         _state.Current.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
@@ -151,7 +154,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void What_the_store_refuses_a_leader_that_has_stepped_down_is_no_alarm()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
         _state.NotLead(null, null);
         _state.Current.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
@@ -159,7 +162,14 @@ public sealed class SeedStateTests : IDisposable
     }
 
     private static Configuration.Options.FederationOptions Options(string name) =>
-        Configuration.FederationReader.ReadText($"name = {name}, run {{ rounds = 10, cohort = 1, members-min = 2 }}", "run.conf");
+        Configuration.FederationReader.ReadText(
+            $"name = {name}, run {{ rounds = 10, cohort = 5, members-min = 2, uploads-min = 5 }}", "run.conf");
+
+    private void Lead()
+    {
+        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        _state.Add(Options("trial"), record: null);
+    }
 
     private static RoundPlan Plan(int attempt) => new()
     {
@@ -178,7 +188,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void A_run_whose_model_nodes_refuse_names_the_mismatch_to_operators_only()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.WaitingForMembers(0, 2));
         RunStatus Told() => _state.Current.Status(
@@ -193,8 +203,9 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void The_next_run_begins_without_members()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
+        _state.Current.End(new RunEnd(RunEndReason.Stopped, 1, default, "enough"));
         _state.Add(Options("second"), record: null);
         Assert.Equal(0, Status().Members);
     }
@@ -202,7 +213,7 @@ public sealed class SeedStateTests : IDisposable
     [Fact]
     public void A_member_without_examples_is_named_and_not_counted_until_it_has_some()
     {
-        _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.WaitingForMembers(0, 2));
         _state.Current.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
