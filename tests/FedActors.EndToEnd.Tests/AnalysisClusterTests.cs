@@ -106,7 +106,7 @@ public sealed class AnalysisClusterTests
         JsonElement status = OperatorCommand.Ask("status", "--kit", kit).GetProperty("run");
         Assert.DoesNotContain("node-3", status.GetProperty("detail").GetString());
         Assert.StartsWith("waiting for node-1,", status.GetProperty("detail").GetString());
-        Assert.Contains("`fedactors resume --without node-1`", status.GetProperty("next").GetString());
+        Assert.Contains("`fedactors resume --run wards --without node-1`", status.GetProperty("next").GetString());
         Assert.NotEqual(0, CommandLine.Run(["resume", "--members-min", "2", "--kit", kit]));
         Assert.NotEqual(0, CommandLine.Run(["results", "--kit", kit]));
 

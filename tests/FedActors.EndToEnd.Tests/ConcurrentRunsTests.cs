@@ -105,7 +105,7 @@ public sealed class ConcurrentRunsTests
         Assert.Contains("it cannot be opened", seed.Await("run-ended").Sentence, StringComparison.Ordinal);
         OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=second", "--set", "run.rounds=2", "--kit", kit);
         seed.Until("run-ended", line => line.GetProperty("rounds").GetInt32() == 2);
-        Assert.Equal(["Failed", "RoundsDone"], seed.Said("run-ended").Select(line => line.Text("reason")));
+        Assert.Equal([0, 3, 2], seed.Said("run-ended").Select(line => line.Int("rounds")));
         Assert.False(seed.HasSaid("resumed"));
         Assert.Single(seed.Said("leads"));
     }

@@ -37,7 +37,7 @@ public sealed partial class ExitTests
         [typeof(SiteTable)] = "CellMin Classes Columns GivesSums IsSmall Label Lacks Magnitude MissingWords Parts Picture RowsMagnitude",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",
         [typeof(JudgedModel)] = "CellMin Classes HasMetrics Outputs",
-        [typeof(SiteDecision)] = "Decision Flaw HasOwnData Run Threshold",
+        [typeof(SiteDecision)] = "Cause Decision Flaw HasOwnData Run Threshold",
     };
 
     [Fact]

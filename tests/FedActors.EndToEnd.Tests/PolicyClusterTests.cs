@@ -16,7 +16,7 @@ public sealed class PolicyClusterTests
     private const string Run = """
         name = allowed
         seed = 7
-        run { rounds = 3, cohort = 4, uploads-min = 3, members-min = 4, deadline = 60 s, receipts = required }
+        run { rounds = 3, cohort = 4, uploads-min = 3, members-min = 3, deadline = 60 s, receipts = required }
         training { epochs = 2, batch-size = 10, learning-rate = 0.01 }
         data { source = blobs, centres = 4, blobs { features = 8, classes = 4, examples = 200, test-examples = 50 } }
         """;
@@ -27,9 +27,9 @@ public sealed class PolicyClusterTests
         using var cluster = new Cluster(Run);
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
         Site strict = cluster.Node(0, "node.exit-when-run-ends=true", "node.policy.runs=[\"*\"]", "node.policy.cohort-min=4");
+        string trouble = strict.Await("decision").Sentence;
         Site[] others = [.. Enumerable.Range(1, Nodes - 1).Select(node => cluster.Node(
             node, "node.exit-when-run-ends=true", "node.policy.runs=[allowed]", "node.policy.cohort-min=3", "node.policy.metrics=[examples]", "node.policy.receipts-required=true"))];
-        string trouble = strict.Await("decision").Sentence;
         seed.Until("run-ended");
         Assert.Equal((0, ""), seed.End());
         Assert.All(others.Append(strict), node => Assert.Equal((0, ""), node.End()));

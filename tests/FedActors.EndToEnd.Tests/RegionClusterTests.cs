@@ -179,7 +179,7 @@ public sealed class RegionClusterTests
         using var top = new Cluster(Run(asked: 3));
         using Cluster north = top.Region("north", 10, Run(asked: 2));
         top.Seed();
-        Site region = north.Seed(setting);
+        Site region = north.Seed(setting, "seed-node.exit-when-run-ends=true");
         Assert.Contains(words, region.Until("stopping").GetProperty("reason").GetString(), StringComparison.Ordinal);
         Assert.Equal((3, ""), region.End());
     }

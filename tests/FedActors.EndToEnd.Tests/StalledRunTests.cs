@@ -66,12 +66,13 @@ public sealed class StalledRunTests
         using var cluster = new Cluster($"{PatientTables.Run("none", sites: 2)}\nrun.uploads-min = 2");
         string table = Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, "rows.csv");
         File.WriteAllLines(table, ["age,marker,outcome", .. Enumerable.Range(20, 60).Select(age => string.Create(CultureInfo.InvariantCulture, $"{age},{age % 7},{(age < 50 ? "no" : "yes")}"))]);
-        Site seed = cluster.Seed();
+        Site seed = cluster.Seed("seed-node.sites=[node-0, node-1]");
         cluster.Node(0, PatientTables.Data(table));
         cluster.Node(1, [.. PatientTables.Data(table), "node.policy.runs=[another]", "node.policy.metrics=[examples, columns, column-sums]"]);
 
         seed.Until("decision");
-        seed.Until("columns", line => line.TryGetProperty("rows", out JsonElement rows) && rows.GetInt32() == 60);
+        Assert.Equal("declined", seed.Until("run-ended").GetProperty("outcome").GetString());
+        Assert.False(seed.HasSaid("columns"));
         Assert.Contains("node-1 has declined the run: policy: runs", RunOf(cluster.Operator()).GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Equal(["message"], SiteLog.Read(Path.Combine(cluster.KitOf("node-1"), "state")).Where(entry => entry.Event == SiteLogEvent.Release).Select(entry => entry.Kind).Distinct());
     }

@@ -22,7 +22,13 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         }
 
         run.Record = record;
-        run.Scope?.Progress.Record = record;
+        if (record is { IsConcurrent: true, Address: RunAddress.None, End: null } && _seed.State.Find(record.Name) is null)
+        {
+            // The status lists every concurrent run, even before its turn.
+            term.WhileLeading(() => _seed.State.Add(run.Plan.Options, record).Resume(term.Epoch, null, run.Command.Wish));
+        }
+
+        (run.Scope?.Progress ?? (record.IsConcurrent ? _seed.State.Find(record.Name) : null))?.Record = record;
         term.NotifyChanged();
         if (record.State is LifecycleState.Waiting wait && wait.For != (before.State as LifecycleState.Waiting)?.For)
         {
@@ -97,9 +103,13 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         }
 
         run.Scope?.Progress.Exports.End(ExportOutcome.Stopped, model: "");
-        _log.Event(run.Record.End!.IsResumable ? LogLevel.Error : LogLevel.Information, "run-dropped",
-            $"run {run.Record.Name}: {RunAdvice.CauseOf(run.Record)}", ("run", run.Record.Name),
-            ("outcome", RunFilter.WordFor(run.Record.State)));
+        _seed.State.Forget(run.Record.Name);
+        (RunRecord record, LifecycleState.Ended end) = (run.Record, run.Record.End!);
+        RunEnd last = StoredEnds.AtLastRound(_seed.Store, record.Name, end.Reason, RunAdvice.DetailOf(end));
+        _log.Event(end.IsResumable ? LogLevel.Error : LogLevel.Information,
+            end.Outcome == RunOutcome.Stopped && !record.IsConcurrent ? "run-dropped" : "run-ended",
+            $"run {record.Name}: {RunAdvice.CauseOf(record)}", ("run", record.Name), ("rounds", last.CommittedRounds),
+            ("model", $"{last.Model}"), ("reason", $"{end.Reason}"), ("detail", last.Detail), ("outcome", RunFilter.WordFor(end)));
     }
 
     /// <summary>Releases a run's sites. The task completes when the run has no pending store operations.</summary>
