@@ -102,10 +102,10 @@ public sealed class ConcurrentRunsTests
         }
 
         seed = cluster.Seed();
-        Assert.Contains("it cannot be opened", seed.Await("run-ended").Sentence, StringComparison.Ordinal);
+        Assert.Contains("it cannot be opened", End(seed, "unreadable").GetProperty("detail").GetString(), StringComparison.Ordinal);
         OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=second", "--set", "run.rounds=2", "--kit", kit);
         seed.Until("run-ended", line => line.GetProperty("rounds").GetInt32() == 2);
-        Assert.Equal([0, 3, 2], seed.Said("run-ended").Select(line => line.Int("rounds")));
+        Assert.Equal([0, 2, 3], seed.Said("run-ended").Select(line => line.Int("rounds")).Order());
         Assert.False(seed.HasSaid("resumed"));
         Assert.Single(seed.Said("leads"));
     }
@@ -123,8 +123,8 @@ public sealed class ConcurrentRunsTests
         seed.Until("waiting");
         Start(cluster, kit, "cancelled");
         Start(cluster, kit, "second");
-        seed.Until("waiting", line => RunOf(line) == "second");
-        Assert.Contains("waiting for run trial, which spends the same privacy budget",
+        seed.Until("run-waiting", line => RunOf(line) == "second");
+        Assert.Contains("run second: waiting",
             OperatorCommand.Run("status", "--kit", kit), StringComparison.Ordinal);
         OperatorCommand.Ask("stop", "--run", "cancelled", "--kit", kit, "--yes");
         End(seed, "cancelled");

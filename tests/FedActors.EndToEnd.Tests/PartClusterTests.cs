@@ -21,7 +21,7 @@ public sealed class PartClusterTests
     public void The_model_is_exported_whole_and_a_node_with_another_rest_is_refused()
     {
         using var cluster = new Cluster(Run);
-        Site seed = cluster.Seed(), other = cluster.Node(1, "seed=8");
+        Site seed = cluster.Seed(), other = cluster.Node(1, "seed=8", "node.exit-when-run-ends=true");
         Assert.Contains("the untrained tensors differ", other.Until("stopping").GetProperty("reason").GetString());
         Assert.NotEqual(0, other.End().Code);
 

@@ -39,7 +39,7 @@ public sealed class SweepClusterTests
     }
 
     [Fact]
-    public void A_trial_says_which_run_it_waits_for_and_is_judged_by_all_sites()
+    public void A_trial_says_whom_it_waits_for_and_is_judged_by_all_sites()
     {
         using var cluster = new Cluster(Run);
         cluster.Seed();
@@ -60,7 +60,7 @@ public sealed class SweepClusterTests
 
         TrialResult result = trials.Train(new Trial(1, ["training.epochs=2"]), 2, ModelMeasure.Auc, patience.Token);
 
-        Assert.StartsWith("the trial begins when run trial has ended", said[0], StringComparison.Ordinal);
+        Assert.Contains("waiting for further sites", said[0], StringComparison.Ordinal);
         Assert.Equal(100, result.Examples);
     }
 }

@@ -50,16 +50,18 @@ internal sealed class UpMonitor(
                     onServing();
                 }
 
-                if (Poll(status, exits) && exits)
-                {
-                    return _hasFailedRun || processes.IsRunFileChanged ? ExitCode.Failed : ExitCode.Done;
-                }
+                bool isOver = Poll(status, exits);
 
-                if (exits && status.Run is { IsDeclined: true } run && _waits.GetValueOrDefault(run.RunId).IsShown)
+                if (exits && status.Run is { IsDeclined: true } run && (isOver || _waits.GetValueOrDefault(run.RunId).IsShown))
                 {
                     ErrorLine.Print($"run {run.RunId} cannot begin, because a site declined it. Correct the run or the site's "
                         + $"settings, then run: {CommandText.Of("up", federation.Root)}");
                     return ExitCode.Failed;
+                }
+
+                if (exits && isOver)
+                {
+                    return _hasFailedRun || processes.IsRunFileChanged ? ExitCode.Failed : ExitCode.Done;
                 }
             }
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })

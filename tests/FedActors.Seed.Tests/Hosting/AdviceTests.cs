@@ -40,6 +40,17 @@ public sealed class AdviceTests
             new Network.Admin.RunStatus("a", "run", "ended", 4, 4, null, null, null),
             new RunRecord("a", RunKind.Training) { State = LifecycleState.Ended.Of(reason, "enough") }, options: null).Next!));
 
+    [Fact]
+    public void A_run_that_waits_for_a_privacy_budget_names_the_run_that_holds_it()
+    {
+        var record = new RunRecord("a", RunKind.Training) { State = new LifecycleState.Waiting(WaitReason.PrivacyBudget, ["trial"]) };
+
+        Network.Admin.RunStatus status = RunAdvice.Project(new("a", "run", "waiting", 0, 4, null, null, null), record, options: null);
+
+        Assert.Equal("waiting for run trial, which spends the same privacy budget", status.Detail);
+        Assert.Contains("`fedactors stop --run trial --yes`", RunAdvice.For("a", status.Next!), StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> KindsOf(Type all) => all.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(kind => kind.IsSubclassOf(all)).Select(kind => kind.Name);
 
     private static T Make<T>(string kind)
