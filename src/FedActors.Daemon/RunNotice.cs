@@ -8,9 +8,9 @@ internal abstract record RunNotice
 {
     private const string WhoIsAway = "`fedactors members` shows which sites are disconnected, and why";
 
-    private const string DifferencingRule = "a site that has already answered under secure aggregation must then approve the "
-        + "change, manually or with \"changed-sites\" in node.policy.permissions, because comparing the two sums would reveal "
-        + "the removed sites' data";
+    private const string DifferencingRule = "a site that has answered this or an earlier run under secure aggregation must then "
+        + "approve the change, because comparing the two sums would reveal the removed sites' data. It approves manually, or "
+        + "restarts its node with \"changed-sites\" in node.policy.permissions";
 
     /// <summary>The advice for sites that have not accepted the run.</summary>
     public const string AskTheSites = "contact these sites: they can see the request with `fedactors site pending`, and the "
@@ -62,10 +62,12 @@ internal abstract record RunNotice
     /// <param name="hasAnswers">Whether sites may already have answered queries.</param>
     public static string? Without(IReadOnlyList<string> sites, int all, FederationOptions? run, bool hasAnswers)
     {
-        bool losesMasks = all - sites.Count < SecAggSetting.CohortMin && run?.ForStudyOf(all).Run.Encryption is not null;
+        bool isMasked = run?.ForStudyOf(all).Run.Encryption is not null;
+        bool losesMasks = isMasked && all - sites.Count < SecAggSetting.CohortMin;
         return sites.Count == all || (losesMasks && !run!.MasksByDefault) ? null
             : $"`fedactors resume {string.Join(' ', sites.Select(site => $"--without {site}"))}` restarts the run with the remaining sites"
-                + (losesMasks ? ", which are too few for secure aggregation" : "") + (hasAnswers ? $"; {DifferencingRule}" : "");
+                + (losesMasks ? ", which are too few for secure aggregation" : "")
+                + (hasAnswers || isMasked ? $"; {DifferencingRule}" : "");
     }
 
     private static string Ready(IReadOnlyList<string> sites) =>

@@ -99,6 +99,7 @@ public sealed class StandingClusterTests
         (int code, string errors) =
             federation.Start("typo", $"{Glm}, run {{ sites = [node-0, ndoe-1], wait-max = 1 s }}", "--wait");
         Assert.Equal(5, code);
+        Assert.DoesNotContain("no effect", errors, StringComparison.Ordinal);
         Assert.Contains("no site named ndoe-1 has ever connected, so the run will wait for it. Did you mean node-1?", errors,
             StringComparison.Ordinal);
         Assert.Contains(

@@ -88,6 +88,7 @@ internal static class DecisionCommands
     }
 
     private static UsageException Refusal(string problem, IReadOnlyList<RequestStatus> choices) => new(SafeText.Line(problem)
-        + (choices.Count == 0 ? " This site has not received any requests."
+        + (choices.Count == 0
+            ? " This site has not received any requests. A node records them only with node.policy.approval = manual."
             : string.Concat(choices.Select(choice => $"\n  {RequestText.Title(choice)}"))));
 }

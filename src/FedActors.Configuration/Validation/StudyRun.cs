@@ -18,7 +18,7 @@ internal static class StudyRun
     [
         "aggregation.encryption", "run.sites", "run.members-min", "run.uploads-min", "run.deadline", "run.receipts",
         "run.attempts-max", "run.retry-delay", "run.resend-interval", "run.silence-max", "run.suspicion", "run.reconnect-grace",
-        "run.time-budget", "run.started-by",
+        "run.time-budget", "run.started-by", "run.wait-max",
     ];
 
     public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TreeSettings.AreIn(root);

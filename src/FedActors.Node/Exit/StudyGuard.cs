@@ -71,7 +71,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
         if (!MayChangeSites)
         {
             throw new QueryRefusedException($"policy: permissions: {danger}. Use the same sites as the earlier run "
-                + $"({string.Join(", ", earlier.Sites)}), or ask each site to add \"changed-sites\" to node.policy.permissions");
+                + $"({string.Join(", ", earlier.Sites)}), or ask each site to add \"changed-sites\" to node.policy.permissions "
+                + "and restart its node");
         }
 
         log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that "

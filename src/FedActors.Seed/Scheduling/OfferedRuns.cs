@@ -161,7 +161,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         if (!_isDefaultUsed && last?.Invoke() is var (plan, record))
         {
             var run = new LoadedRun(plan) { Record = record with { Address = RunAddress.Default } };
-            if (record is { Owner: { } by, End.IsResumable: false })
+            if (record.Owner is { } by)
             {
                 _log.Event(LogLevel.Information, "last-run", $"run {record.Name} is over, but remains the current run because no "
                     + "other run has started since", ("run", record.Name), ("by", by));

@@ -102,6 +102,8 @@ internal static partial class RunAdvice
         string resume = $"`fedactors resume` then continues with round {committed + 1}";
         string again = end switch
         {
+            { Wait.For: WaitReason.Sites } =>
+                $"correct any mistyped name in run.sites and start a new run, or start the missing nodes; {resume}",
             { Outcome: RunOutcome.Expired } => $"remove the cause of the wait; {resume}",
             { Outcome: RunOutcome.Declined } => $"change the run and start it under a new name, or ask those sites to allow it; {resume}",
             _ => $"if the run file is at fault, correct it and start the run under a new name. Otherwise fix the cause; {resume}",
