@@ -13,7 +13,7 @@ public sealed class StandingClusterTests
     private const string Diverging = $"{Training}, training.learning-rate = 1e30, run.attempts-max = 1";
 
     [Fact]
-    public void Thirty_runs_with_mistakes_a_revocation_and_a_killed_seed_all_end_truthfully()
+    public async Task Thirty_runs_with_mistakes_a_revocation_and_a_killed_seed_all_end_truthfully()
     {
         using var federation = new StandingCluster(4);
         HostProcess seed = federation.Leading(federation.Cluster.SeedProcess(federation.Sites));
@@ -65,6 +65,17 @@ public sealed class StandingClusterTests
         Assert.Equal(["run-5 declined", "run-15 declined"], federation.Listed("--state", "declined", "--before", "run-25"));
         Assert.Equal(["run-24 finished"], federation.Listed("--kind", "trees", "--limit", "1"));
         Assert.All(nodes[..3], node => Assert.True(node.IsRunning));
+
+        // The dashboard can show each kind of ended run. The second request for a run is answered from memory.
+        using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(federation.Cluster.Operator())));
+        var dashboard = new SeedClient(transport, [federation.Cluster.Address(1)]);
+        foreach (int number in Enumerable.Range(0, kinds.Length).Append(0))
+        {
+            SeedAnswer page = await dashboard.PassOnAsync(
+                HttpMethod.Get, $"{AdminPaths.PageData}?show=run-{number}", null, TestContext.Current.CancellationToken);
+            JsonElement shown = JsonElement.Parse(page.Body).GetProperty("run");
+            Assert.Equal(expected[number], $"{Text(shown, "runId")} {Text(shown, "outcome")}");
+        }
 
         federation.Cluster.Revoke("node-2");
         nodes[2].End();

@@ -59,7 +59,8 @@ internal sealed class InactiveRuns(RunCatalog catalog)
         };
     }
 
-    private RunProgress Load(RunEntry entry) => Find(entry.Run.RunId) is { Record: { } known } run && entry.Record is { } now
+    private RunProgress Load(RunEntry entry) =>
+        _loaded.GetValueOrDefault(entry.Run.RunId) is { Record: { } known } run && entry.Record is { } now
         && (known.Since, known.IsDeleted) == (now.Since, now.IsDeleted) && (now.End is not null || known.State == now.State)
             ? run : _loaded[entry.Run.RunId] = catalog.Load(entry.Run.RunId)!;
 
