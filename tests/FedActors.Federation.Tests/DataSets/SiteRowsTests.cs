@@ -68,17 +68,28 @@ public sealed partial class SiteRowsTests : IDisposable
 
     [Theory]
     [InlineData("where = \"age > 500\"")]
-    [InlineData("where = \"wart = icu\"")]
-    [InlineData("ignored = [stai]")]
+    [InlineData("where = \"wart = icu\"", "ward")]
+    [InlineData("ignored = [stai]", "stay")]
     [InlineData("label = age")]
     [InlineData("label = name, regression = true")]
-    public void The_operator_hears_only_the_words_of_a_request_that_cannot_be_met(string request)
+    public void The_operator_hears_only_the_words_of_a_failed_request_and_the_nearest_name(string request, string? near = null)
     {
         DataRequest asked = Texts.Options($"data {{ source = declared, {request} }}").Data.Request;
 
         string told = Assert.Throws<DataRequestException>(() => SiteRows.Open(_wards.Source(), asked)).ForOperator;
 
-        Assert.All(["ward", "stay", "died", "90", "P0", "surgery"], word => Assert.DoesNotContain(word, told, StringComparison.Ordinal));
+        Assert.All(["ward", "stay", "died", "90", "P0", "surgery"],
+            word => Assert.Equal(word == near, told.Contains(word, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void An_excluded_column_is_never_suggested()
+    {
+        DataOptions source = _wards.Source("csv { label = died, ignored = [ward] }");
+
+        string told = Assert.Throws<DataRequestException>(() => SiteRows.Open(source, new() { Where = "wart = icu" })).ForOperator;
+
+        Assert.DoesNotContain("ward", told, StringComparison.Ordinal);
     }
 
     [Fact]
