@@ -65,8 +65,9 @@ public sealed class HostReaderTests
     public void References_give_the_built_in_defaults()
     {
         SeedOptions seed = SeedReader.Read(Texts.Section("", "a/b/seed.conf")), written = SeedReader.Read(Texts.Section(ReferenceConfiguration.Seed.Text, "a/b/seed.conf"));
-        Assert.Equal(seed with { Federation = written.Federation, Seeds = written.Seeds, Upstream = written.Upstream, Ineffective = written.Ineffective }, written);
+        Assert.Equal(seed with { Federation = written.Federation, Seeds = written.Seeds, Upstream = written.Upstream, Sites = written.Sites, Ineffective = written.Ineffective }, written);
         Assert.Equal(seed.Upstream, written.Upstream);
+        Assert.Equal(seed.Sites, written.Sites);
         NodeOptions node = NodeReader.Read(Texts.Section(Seeds)), explained = NodeReader.Read(Texts.Section(ReferenceConfiguration.Node.Text + "\n" + Seeds));
         Assert.Equal(node with { Federation = explained.Federation, Seeds = explained.Seeds, DataSets = explained.DataSets, Ineffective = explained.Ineffective }, explained);
         Assert.Empty(written.Ineffective.Concat(explained.Ineffective));
