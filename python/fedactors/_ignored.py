@@ -44,7 +44,7 @@ def check_settings(
     required += ["optimizer"] * (options["optimizer"] != "sgd") + ["learning_rate"] * options["has_correction"]
     for name in filter(is_ignored, required):
         raise ShareableError(f"{said(name)}. Pass it to the optimizer or the loss, or remove the setting")
-    if 0 < options["steps_max"] < steps and not read & {"batches", "steps_max"}:
+    if 0 < options["steps_max"] < steps and not read & {"batches", "steps_max"} and not options.get("is_cut_short"):
         raise ShareableError(f"{said('steps_max')}. Loop over task.batches(), or remove the setting")
 
     # Only warn about these three: they have defaults, and a script may legitimately use its own values.

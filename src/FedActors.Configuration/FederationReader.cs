@@ -9,7 +9,7 @@ internal static class FederationReader
     private static readonly string[] ScriptTraining = ["learning-rate", "epochs", "batch-size"];
 
     public static IReadOnlyList<string> SimulatorSections { get; } =
-        ["cluster", "devices", "network", "membership", "faults", "concurrent", "table"];
+        ["cluster", "devices", "network", "membership", "faults", "concurrent", "table", "fleet"];
 
     /// <summary>
     /// Reads a configuration that contains only a run. Simulator sections are skipped and unknown settings are rejected.
@@ -117,6 +117,7 @@ internal static class FederationReader
         {
             StatedTraining = [.. ScriptTraining.Where(name => root.HasValue($"training.{name}")).Select(name => name.Replace('-', '_'))],
         };
+        options = PacedRun.Of(root, options, isNode);
         Contradictions.Refuse(root, options, isNode);
         options.Run.Validated();
         return options;
@@ -124,7 +125,9 @@ internal static class FederationReader
 
     /// <summary>Caps the default cohort size at the number of sites.</summary>
     private static FederationOptions WithCohort(ConfigSection root, FederationOptions options) =>
-        root.Section("run").HasValue("cohort") || options.Data.Centres >= options.Run.CohortSize ? options : options with { Run = options.Run with { CohortSize = options.Data.Centres } };
+        options.Run.SelectsAll ? options with { Run = options.Run with { CohortSize = options.Data.Centres } }
+            : root.Section("run").HasValue("cohort") || options.Data.Centres >= options.Run.CohortSize
+                ? options : options with { Run = options.Run with { CohortSize = options.Data.Centres } };
 
     /// <summary>
     /// Computes the digest of the initial weights and adopts the schema stored with them. The weights are valid only for the

@@ -35,6 +35,8 @@ internal sealed record NodeOptions
 
     public int TrainingSlots { get; init; } = 1;
 
+    public MachineProfile Emulate { get; init; } = new();
+
     /// <summary>
     /// The rules for the data in <see cref="Federation"/>. They are also the default rules of the <see cref="DataSets"/>.
     /// </summary>
@@ -154,6 +156,9 @@ internal static class NodeSettings
         .Set("receipts-max", Whole(0, 10_000_000), o => o.ReceiptsMax,
             "The maximum number of update receipts kept in the state directory, one file each. The oldest is deleted first. 0 "
             + "keeps none.")
+        .Section("emulate", MachineSettings.Section, o => o.Emulate,
+            "Slows this node down, to rehearse stragglers. Periods count from the node's first task in a run. Only the node's "
+            + "own configuration can set this.")
         .With(DataSetSettings.Rules, o => o.Rules)
         .Several(DataSetSettings.Read, (_, _) => [], () => [DataSetSettings.Entry])
         .Section("log", HostSettings.Log, o => o.Log);

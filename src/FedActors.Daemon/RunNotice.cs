@@ -66,6 +66,7 @@ internal abstract record RunNotice
         bool losesMasks = isMasked && all - sites.Count < SecAggSetting.CohortMin;
         return sites.Count == all || (losesMasks && !run!.MasksByDefault) ? null
             : $"`fedactors resume {string.Join(' ', sites.Select(site => $"--without {site}"))}` restarts the run with the remaining sites"
+                + (run?.Study?.TrainsTrees == true ? ", and keeps the trees grown so far" : "")
                 + (losesMasks ? ", which are too few for secure aggregation" : "")
                 + (hasAnswers || isMasked ? $"; {DifferencingRule}" : "");
     }
@@ -257,6 +258,15 @@ internal abstract record RunNotice
 
         public override string Next => "the round is retried, up to run.attempts-max attempts. "
             + $"{char.ToUpperInvariant(WhoIsAway[0])}{WhoIsAway[1..]}";
+    }
+
+    /// <summary>Automatic pacing is waiting for sites that are still working.</summary>
+    public sealed record SlowSites(string Sites, TimeSpan Left) : RunNotice
+    {
+        public override string Cause =>
+            $"waiting for {Sites} to finish a slow task, for at most {Figures.Seconds(Left.TotalSeconds)}";
+
+        public override string Next => "no action is needed; `fedactors steer --deadline-max 1m` shortens such waits";
     }
 
     public sealed record NotCommitted(int Round) : RunNotice

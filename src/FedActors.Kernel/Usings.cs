@@ -10,6 +10,7 @@ global using FedActors.Core.Identity;
 global using FedActors.Core.Leadership;
 global using FedActors.Core.Membership;
 global using FedActors.Core.Metrics;
+global using FedActors.Core.Pacing;
 global using FedActors.Core.Payloads;
 global using FedActors.Core.Policy;
 global using FedActors.Core.Privacy;

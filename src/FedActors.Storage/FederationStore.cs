@@ -36,7 +36,7 @@ internal abstract class FederationStore : IDisposable
 
     public SqlEarlierRuns EarlierRuns => field ??= new SqlEarlierRuns(Database);
 
-    internal SqlQuorums Quorums => field ??= new SqlQuorums(Database);
+    internal SqlSteering Steering => field ??= new SqlSteering(Database);
 
     public SqlCohorts Cohorts => field ??= new SqlCohorts(Database);
 

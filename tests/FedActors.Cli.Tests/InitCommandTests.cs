@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using FedActors.Cli.Failures;
 using FedActors.Cli.Local;
+using FedActors.Cli.Processes;
 using FedActors.Configuration.Options;
 using FedActors.Learning.Predictions;
 using Shared;

@@ -67,6 +67,14 @@ public sealed class TutorialTests : IDisposable
     }
 
     [Fact]
+    public async Task Unequal_nodes_are_launched_steered_simulated_and_compared()
+    {
+        Assert.Contains(
+            "run.deadline-min = 2 s", await RunAsync(Tutorial.Commands(Page("unequal-nodes"))), StringComparison.Ordinal);
+        Assert.Contains("<svg", Read("runs/unequal/policies/index.html"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_flower_app_trains()
     {
         string[] steps = Steps("flower-pytorch")[..3];

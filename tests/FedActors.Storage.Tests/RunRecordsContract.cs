@@ -21,7 +21,7 @@ public abstract class RunRecordsContract
     {
         RunRecord[] added = [.. ((string[])["z", "a \"b\"\n%", "m"]).Select(name => Add(name))];
         StoreOfA.Runs.SetWish("z", RunWish.Pause);
-        StoreOfA.Quorums.Change("z", new QuorumChange(2, null));
+        StoreOfA.Steering.Change("z", new Steering(2, null));
         Assert.True(StoreOfA.Archive([added[2] with { State = Failed }], SomeSeeds.A, Lead(SomeSeeds.A), keptMax: 2));
 
         Assert.Equal(

@@ -34,7 +34,7 @@ internal static class FilledStore
         RunRecord record = store.Records.Find(Original)!;
         byte[] model = File.ReadAllBytes(store.Blobs.Find(rounds[^1].NextModel)!);
         RunRecord[] records = [.. Enumerable.Range(0, runs).Select(number => record with { Name = $"stored-{number}" })];
-        Parallel.For(1, runs, number =>
+        Parallel.For(1, runs, new ParallelOptions { MaxDegreeOfParallelism = 4 }, number =>
         {
             string name = records[number].Name;
             Require(store.Records.TryAdd(

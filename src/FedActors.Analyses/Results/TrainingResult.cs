@@ -27,7 +27,7 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
 /// <summary>The completed and the planned iterations of a run that ended without a final result.</summary>
 internal sealed record PartialTrees(int Trees, int TreesMax)
 {
-    public string Notice() => $"This model is partial: its run ended after {Trees} of {TreesMax} trees.";
+    public string Notice() => $"This model is partial: it was saved after {Trees} of {TreesMax} trees.";
 }
 
 /// <param name="Share">The feature's fraction of the total gain of all features.</param>

@@ -50,7 +50,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             Metrics = [.. Disclosures.Metrics(update?.Note, tested, _run, _rules.Metrics)],
             RoundSeconds = seconds,
             IsEstimated = trainer.SecondsLeft > 0,
-            DeadlineSeconds = _run.Deadline.TotalSeconds,
+            DeadlineSeconds = _run.TaskTimeMax.TotalSeconds,
             Warnings = [.. _warnings.Distinct()],
             Problems = _problems,
         };
@@ -119,7 +119,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
 
     private LocalUpdate.Ready? Train(ITrainer trainer, TimeSpan limit)
     {
-        TimeSpan patience = TimeSpan.FromSeconds(Math.Max(limit.TotalSeconds * PatienceFactor, Math.Min(300, _run.Deadline.TotalSeconds)));
+        TimeSpan patience =
+            TimeSpan.FromSeconds(Math.Max(limit.TotalSeconds * PatienceFactor, Math.Min(300, _run.TaskTimeMax.TotalSeconds)));
         using CancellationTokenSource enough = new(limit), cancelled = new(patience);
         var asked = new TrainingTask(_run.Seed, new RoundNumber(1), centre, _run.Local with { ClipNorm = ClipNorm }) { Enough = enough.Token };
         var local = new LocalCentre(trainer) { Strategies = site.Options.Strategy.Catalogue };
@@ -131,7 +132,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         }
         catch (OperationCanceledException)
         {
-            bool isLate = patience >= _run.Deadline;
+            bool isLate = patience >= _run.TaskTimeMax;
             Note(isLate, $"the task did not finish within {Figures.Seconds(patience.TotalSeconds)}"
                 + (isLate ? ", so it would miss run.deadline. Raise run.deadline or train less in each round."
                     : " and could not be stopped early; only a loop over task.batches() can be interrupted. Allow more time "
@@ -191,7 +192,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     private void CheckTime(double? seconds, double spent)
     {
         const string Fix = "Raise run.deadline, or lower training.epochs or training.steps-max.";
-        double deadline = _run.Deadline.TotalSeconds, least = seconds ?? spent;
+        double deadline = _run.TaskTimeMax.TotalSeconds, least = seconds ?? spent;
         string found = $"a round takes {(seconds is null ? "more than" : "about")} {Figures.Seconds(least)} here";
         if (least > deadline && !_run.TaskSizing.Enabled)
         {

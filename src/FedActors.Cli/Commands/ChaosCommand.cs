@@ -24,10 +24,12 @@ internal static class ChaosCommand
         Option<bool> lifecycle = Options.Flag(
             "--lifecycle", "Test the life cycle of runs instead of their rounds: submissions, site decisions, revocations, "
                 + "commands and failovers.");
+        Option<bool> pacing =
+            Options.Flag("--pacing", "Use run.deadline = auto, and change deadline, quorum and pacing during each run.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, runs, analyses, lifecycle, Options.Json,
+            seeds, seed, runs, analyses, lifecycle, pacing, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -55,17 +57,25 @@ internal static class ChaosCommand
                 throw new UsageException("--lifecycle chooses its own runs; remove --runs and --analyses.");
             }
 
+            if (parsed.GetValue(pacing)
+                && (parsed.GetValue(lifecycle) || parsed.GetValue(analyses) || parsed.GetValue(runs) is not null))
+            {
+                throw new UsageException("--pacing simulates one training run; remove --lifecycle, --runs and --analyses.");
+            }
+
             return Run(
-                first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.GetValue(lifecycle), parsed.WantsJson);
+                first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.GetValue(lifecycle),
+                parsed.GetValue(pacing), parsed.WantsJson);
         });
     }
 
     private static int Run(
-        ulong first, int count, int? runs, bool computes, bool lifecycle, bool wantsJson) => Session.Interruptible(stop =>
+        ulong first, int count, int? runs, bool computes, bool lifecycle, bool pacing, bool wantsJson) => Session.Interruptible(stop =>
     {
         Screen screen = Screen.For(wantsJson);
         int done = 0;
-        string[] sameRuns = lifecycle ? ["--lifecycle"] : computes ? ["--analyses"] : runs is null ? [] : ["--runs", $"{runs}"];
+        string[] sameRuns = pacing ? ["--pacing"] : lifecycle ? ["--lifecycle"] : computes ? ["--analyses"] : runs is null
+            ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
         stop.SayGoodbye = () => screen.SayAfterAll(
             $"stopped; {done} of {count} simulations were run. To resume: "
@@ -84,7 +94,8 @@ internal static class ChaosCommand
 
         Action<string>? describe = count == 1 && !wantsJson ? text => Console.Out.WriteLine(Screen.Printable(text)) : null;
         ChaosSummary summary = ChaosRunner.Run(
-            first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes, lifecycle: lifecycle);
+            first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes, lifecycle: lifecycle,
+            pacing: pacing);
         if (wantsJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(summary, ChaosJson.Default.ChaosSummary));

@@ -13,7 +13,7 @@ internal static class DemoCommand
         Option<string?> output = Options.Text("--out", "DIR", "The directory for the model and the process logs; an earlier "
             + "demo's files are replaced. Default: runs/demo.");
         return new DocumentedCommand("demo",
-            "Run a real cluster on this machine for half a minute. Two runs continue while one node joins, another node is "
+            "Run a real cluster on this machine for half a minute. Two runs continue while one node straggles, one joins, another node is "
             + "killed, and the seed node is killed.", "fedactors demo") { output, Options.Json }
             .Does(parsed => Run(parsed.GetValue(output) ?? Path.Combine("runs", "demo"), parsed.WantsJson));
     }
@@ -29,7 +29,7 @@ internal static class DemoCommand
         using var demo = new DemoRun(output, board);
         string ending = new DemoDisplay(screen, board).Show(() => demo.Execute(stop.Token));
         board.Close();
-        Print(board, demo.ModelPath, ending, wantsJson, Stopwatch.GetElapsedTime(began));
+        Print(board, demo.ModelPath, demo.Participation, ending, wantsJson, Stopwatch.GetElapsedTime(began));
         return ExitCode.Done;
     });
 
@@ -50,7 +50,8 @@ internal static class DemoCommand
         }
     }
 
-    private static void Print(DemoBoard board, string model, string ending, bool wantsJson, TimeSpan took)
+    private static void Print(
+        DemoBoard board, string model, IReadOnlyList<SiteShare>? shares, string ending, bool wantsJson, TimeSpan took)
     {
         if (wantsJson)
         {
@@ -87,6 +88,7 @@ internal static class DemoCommand
                     + $"{Figures.Loss(study.Loss)}"),
                 .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, {site.Counted} updates "
                     + $"counted{(site.State == "killed" ? ", killed during the run" : "")}"),
+                .. ParticipationReport.Findings(shares).Select(site => site.Finding!),
                 $"model file {model}",
                 "",
                 "Next:",

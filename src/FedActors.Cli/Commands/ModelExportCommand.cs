@@ -140,7 +140,9 @@ internal static class ModelExportCommand
     private static void ExportResult(ParseResult parsed, string file, string format)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
-        (StudyResult result, StudyFacts facts) = ClusterResults.Fetch(connection, connection.RunOf(parsed), waits: false);
+        string run = connection.RunOf(parsed);
+        (StudyResult result, StudyFacts facts) =
+            connection.Ask(client => client.ResultSoFarAsync(run, StoredStudyJson.Default.StoredStudy));
         if (TreeModelFile.Of(result) is { } trees)
         {
             Export(trees, facts.Run, file, format, parsed.WantsJson);

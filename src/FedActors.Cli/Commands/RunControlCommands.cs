@@ -88,7 +88,7 @@ internal static class RunControlCommands
             }
         }
 
-        QuorumChange change = wish == RunWish.Run ? new(parsed.GetValue(MembersMin), parsed.GetValue(UploadsMin)) : QuorumChange.None;
+        Steering change = wish == RunWish.Run ? new(parsed.GetValue(MembersMin), parsed.GetValue(UploadsMin)) : Steering.None;
         var wanted = new WishOrder(wish.ToString().ToLowerInvariant(), change.MembersMin, change.UploadsMin);
         WishOrder order = connection.Ask(client => client.WishAsync(run, wanted));
         if (order != wanted)
@@ -103,7 +103,7 @@ internal static class RunControlCommands
         }
         else
         {
-            Console.Out.WriteLine(Screen.Printable($"run {run} {outcome}{(change == QuorumChange.None ? "" : $" with {change}")}"));
+            Console.Out.WriteLine(Screen.Printable($"run {run} {outcome}{(change == Steering.None ? "" : $" with {change}")}"));
         }
     });
 }

@@ -5,8 +5,12 @@ namespace FedActors.Cli.Commands;
 /// </summary>
 internal static class SimulateCommand
 {
-    public static Command Build()
+    /// <param name="playLive">Plays a scenario on real processes, given its path, its overrides and the output directory.</param>
+    public static Command Build(Func<ParseResult, string, ScenarioOverrides, string?, int> playLive)
     {
+        Option<bool> live = Options.Flag("--live", "Play the scenario on real processes on this machine, with the dashboard.");
+        Option<string?> output =
+            Options.Text("--out", "DIR", "With --live: where logs, model and measured scenario go. Default: runs/NAME-live.");
         Argument<string> file = Options.ConfigurationFile("SCENARIO.conf");
         var changes = new ChangeOptions(
             "Override the random seed, which determines the whole run.", "Override the data set's directory. Any IDX data set "
@@ -14,14 +18,26 @@ internal static class SimulateCommand
         return new DocumentedCommand("simulate", "Simulate a run in virtual time, reproducibly from one random seed.",
             "fedactors simulate hocon/scenarios/stragglers.conf",
             "fedactors simulate hocon/scenarios/quickstart.conf --seed 7 --rounds 50 --report runs/quickstart-report",
+            "fedactors simulate hocon/scenarios/fleet.conf --live",
             "fedactors simulate hocon/scenarios/concurrent-runs.conf",
             "fedactors simulate hocon/scenarios/byzantine.conf --report runs/byzantine")
         {
-            file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard,
+            file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard, live, output,
+            PageCommand.NoBrowser,
         }.Does(parsed =>
         {
             string path = ConfigurationFile.Require(parsed.GetValue(file)!);
             ScenarioOverrides overrides = changes.Of(parsed);
+            if (parsed.GetValue(live))
+            {
+                return playLive(parsed, path, overrides, parsed.GetValue(output));
+            }
+
+            if (parsed.GetValue(output) is not null || parsed.GetValue(PageCommand.NoBrowser))
+            {
+                throw new UsageException("--out and --no-browser apply only with --live. For a report, use --report DIR.");
+            }
+
             ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
             if (StudyRun.IsIn(root))
             {
@@ -43,7 +59,7 @@ internal static class SimulateCommand
         });
     }
 
-    private static Scenario Load(string path, ScenarioOverrides overrides)
+    public static Scenario Load(string path, ScenarioOverrides overrides)
     {
         SettingWarnings.Print(Scenario.Ineffective(path, overrides));
         foreach (ScenarioRunOptions run in Scenario.ReadRuns(path, overrides))

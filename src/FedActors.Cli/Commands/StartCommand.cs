@@ -67,13 +67,22 @@ internal static class StartCommand
             ResultsCommand.Print(
                 parsed, ClusterResults.Fetch(connection, started.RunId, waits: true), written: [], ended.Outcome);
         }
-        else if (parsed.WantsJson)
+        else
         {
-            JsonAnswer.Print(ended, AdminJson.Default.RunStatus);
+            PrintEnd(parsed, ended, connection.Ask(client => client.CentresAsync(started.RunId)).Participation);
+        }
+    }
+
+    private static void PrintEnd(ParseResult parsed, RunStatus ended, IReadOnlyList<SiteShare>? shares)
+    {
+        if (parsed.WantsJson)
+        {
+            JsonAnswer.Print(ended with { Participation = shares }, AdminJson.Default.RunStatus);
         }
         else
         {
-            Console.Out.WriteLine(Screen.Printable(string.Join('\n', StatusCommand.RunLines(ended, centres: null, best: null))));
+            Console.Out.WriteLine(Screen.Printable(string.Join(
+                '\n', StatusCommand.RunLines(ended, centres: null, best: null).Concat(ParticipationReport.Lines(shares)))));
         }
     }
 

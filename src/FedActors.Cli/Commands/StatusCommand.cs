@@ -33,6 +33,7 @@ internal static class StatusCommand
     private static RunStatus WithFigures(RunStatus run, CentresSummary? centres) => run with
     {
         Metrics = centres?.Metrics, MetricsRound = centres?.MetricsRound, ExportedRound = centres?.ExportedRound, Leak = centres?.Leak,
+        Participation = centres?.Participation,
         NamedMetrics = (centres?.NamedMetrics?.ToArray() ?? []).Concat((run.Measured?.Named).Trained().ByLabel()?.ToArray() ?? [])
             .DistinctBy(metric => metric.Key).ToDictionary() is { Count: > 0 } named ? named : null,
         NamedMetricsRound = centres?.NamedMetricsRound,
@@ -45,7 +46,7 @@ internal static class StatusCommand
     {
         try
         {
-            return status is { Run: { Committed: > 0, IsStudy: false } run, Store.IsReachable: true } ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
+            return status is { Run: { IsStudy: false } and ({ Committed: > 0 } or { IsFailing: true }) and var run, Store.IsReachable: true } ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
         }
         catch (ProblemException)
         {
@@ -128,6 +129,22 @@ internal static class StatusCommand
         if (centres?.MeasuredOn is not null)
         {
             yield return $"sites: {SiteScoreText.Line(centres)}";
+        }
+
+        if (run.Steering is { Pacing.By: { } by } steering)
+        {
+            yield return $"steered by {by}: {steering}";
+        }
+
+        if (centres?.Participation is { Count: <= 10 } shares && run.Committed > 0)
+        {
+            yield return "share of data / work: " + string.Join(", ", shares.Select(
+                site => $"{site.Name} {Figures.Percent(site.DataShare)} / {Figures.Percent(site.WorkShare)}"));
+        }
+
+        foreach (string line in ParticipationReport.Lines(centres?.Participation))
+        {
+            yield return line;
         }
 
         if (centres?.Leak is { } leak)

@@ -9,7 +9,6 @@ internal static class SweepCommand
         Option<string[]> tries = Options.Several("--try", "path=VALUES", "A setting and the values to try: "
             + "path=value,value,... or a range path=low..high, such as 1..5 or 2s..60s. Append :log to sample a range "
             + "logarithmically.");
-        (tries.Required, tries.DefaultValueFactory) = (true, null);
         Option<string?> search = Options.Text("--search", "HOW", "The search method: \"grid\" tries every combination; "
             + "\"random\" samples combinations; \"halving\" trains many trials briefly, then continues with the best third. "
             + "Default: \"random\" if a range or --trials is given, otherwise \"grid\".");
@@ -26,13 +25,34 @@ internal static class SweepCommand
         return new DocumentedCommand("sweep", "Search for the best settings, in simulation or on a running cluster.",
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.01,0.1,1 --try training.epochs=1,5",
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.001..1:log --search halving --trials 27 --report runs/rates",
+            "fedactors sweep hocon/scenarios/fleet.conf --policy auto --policy wait --policy run.deadline=3s --report runs/policies",
             "fedactors sweep second.conf --try training.learning-rate=0.01,0.1 --kit kits/olga")
         {
-            file, tries, search, trials, by, changes.Chosen, kit, Options.Json, Options.Report, Options.TensorBoard,
+            file, tries, search, trials, by, PolicySession.Policies, PolicySession.Seeds, PolicySession.Target, changes.Chosen,
+            kit, Options.Json, Options.Report, Options.TensorBoard,
         }.Does(parsed =>
         {
             string path = ConfigurationFile.Require(parsed.GetValue(file)!);
             ScenarioOverrides overrides = changes.Of(parsed);
+            IEnumerable<string> rest = parsed.Tokens.Select(token => token.Value)
+                .SkipWhile(word => word != parsed.GetValue(file)).Skip(1);
+            (string[] policies, string[] tried) = (parsed.GetValue(PolicySession.Policies) ?? [], parsed.GetValue(tries) ?? []);
+            (int? seeds, string? target) = (parsed.GetValue(PolicySession.Seeds), parsed.GetValue(PolicySession.Target));
+            if (policies.Length + tried.Length == 0)
+            {
+                throw new UsageException("--try is required, or --policy to compare policies.");
+            }
+
+            if (policies.Length > 0 || seeds is not null || target is not null)
+            {
+                return ((Option[])[search, trials, by, kit, Options.TensorBoard]).FirstOrDefault(
+                    option => parsed.GetResult(option) is { Implicit: false }) is { } idle
+                    ? throw new UsageException(
+                        $"{idle.Name} does not apply to a comparison of policies, which runs in virtual time. Remove it.")
+                    : new PolicySession(parsed, path, overrides, CommandText.Of(["sweep", path, .. rest]))
+                        .Execute(policies, tried, seeds, target);
+            }
+
             ModelMeasure? measure = parsed.GetValue(by) is { } name ? (ModelMeasure)ModelMeasures.Names.ToList().IndexOf(name) : null;
             string? cluster = parsed.GetValue(kit);
             SweepPlan plan = SweepPlan.Of(
@@ -53,7 +73,6 @@ internal static class SweepCommand
             SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Ineffective(
                 plan, path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] },
                     cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
-            IEnumerable<string> rest = parsed.Tokens.Select(token => token.Value).SkipWhile(word => word != parsed.GetValue(file)).Skip(1);
             var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. rest]), isOnCluster: cluster is not null);
             if (plan.IsOfTrees)
             {

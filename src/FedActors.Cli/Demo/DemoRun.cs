@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json;
 
 namespace FedActors.Cli.Demo;
 
@@ -10,8 +11,8 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 {
     public const string ModelFile = "model.safetensors";
 
-    private const string Seed = "seed-1", Fifth = "node-e", Victim = "node-c";
-    private static readonly string[] First = ["node-a", "node-b", Victim, "node-d"];
+    private const string Seed = LocalFederation.SeedName, Straggler = "node-d", Fifth = "node-e", Victim = "node-c";
+    private static readonly string[] First = ["node-a", "node-b", Victim, Straggler];
 
     // Timeouts that prevent the demo from stalling on a slow machine.
     private static readonly TimeSpan JoiningMax = TimeSpan.FromSeconds(6), MissingMax = TimeSpan.FromSeconds(5),
@@ -23,9 +24,12 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     public static readonly TimeSpan TrainingMin = TimeSpan.FromSeconds(18);
     private static readonly TimeSpan ContinuingMax = TimeSpan.FromSeconds(90);
 
-    private readonly DemoFederation _federation = new();
-    private readonly Dictionary<string, ChildProcess> _processes = [];
-    private readonly HashSet<string> _killed = [];
+    private readonly TemporaryFederation _federation = new("demo", output, DemoFederation.FirstSettings, [.. First, Fifth]);
+
+    private LocalProcesses Processes => field ??= new(_federation.Local, Hear) { StopMax = StopMax, Format = null };
+
+    /// <summary>Each site's share of the first run's data and work.</summary>
+    public IReadOnlyList<SiteShare>? Participation { get; private set; }
 
     public string ModelPath => Path.Combine(output, ModelFile);
 
@@ -33,14 +37,12 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     {
         board.Say($"starting a seed node at {_federation.Address} and four nodes of different sizes: {First.Length + 1} "
             + "processes over mutual TLS, with a private certificate authority");
-        StartSeed();
-        foreach ((int number, string name) in First.Index())
-        {
-            StartNode(name, number);
-        }
+        Processes.Start(Seed);
+        Array.ForEach(First, StartNode);
+        board.Say($"demo: {Straggler} is a straggler, slowed down on purpose; run.deadline = auto shortens its tasks");
 
         SiteKit kit = SiteKit.Load(
-            OperatorReader.Read(ConfigurationLoader.Load(Path.Combine(_federation.OperatorKit, "operator.conf"), [])).Kit);
+            OperatorReader.Read(ConfigurationLoader.Load(Path.Combine(_federation.Local.OperatorKit, "operator.conf"), [])).Kit);
         using var transport = new PeerTransport(new SiteCredentials(kit));
         var seeds = new SeedClient(transport, [_federation.Address]);
         using (new ClusterWatch(seeds, board))
@@ -50,19 +52,18 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             board.Say($"demo: starting run {board.Second.Name} alongside run {board.First.Name}, as with fedactors start --now");
             Ask(() => seeds.StartNowAsync(DemoFederation.SecondSettings, stop), stop);
             board.Say($"demo: starting {Fifth} while the runs continue");
-            StartNode(Fifth, First.Length);
+            StartNode(Fifth);
             Until(() => Site(Fifth) is { Counted: > 0, Cluster: "up" } && board.Second.Round > 0, JoiningMax, stop);
 
             board.Say($"demo: killing {Victim} with kill -9");
             board.Kill(Victim);
-            Kill(Victim);
+            Processes.Kill(Victim);
             Until(() => Site(Victim).Cluster == "away", MissingMax, stop);
 
             board.Say($"demo: killing {Seed}, the leader, with kill -9 and restarting it, as a service manager would");
-            Kill(Seed);
-            _processes[Seed].WaitForLastLine();
+            Processes.Kill(Seed);
             board.KillSeed();
-            StartSeed();
+            Processes.Start(Seed);
             Until(() => board.Studies.All(run => run.RoundsAfterKill > 0 || run.Ended.IsCompleted), ContinuingMax, stop);
             Until(() => false, TrainingMin - Stopwatch.GetElapsedTime(began), stop);
         }
@@ -79,6 +80,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             throw new DemoFailedException($"run {unended.Name} did not stop when requested. The logs are in {output}.");
         }
 
+        Participation = Ask(() => seeds.CentresAsync(board.First.Name, stop), stop).Participation;
         ModelPlace place = Ask(() => seeds.ModelAsync(board.First.Name, cancellation: stop), stop);
         seeds.ExportAsync(place, ModelPath).GetAwaiter().GetResult();
         ClusterCard.OfAsync(seeds, place).GetAwaiter().GetResult().CopyTo(ModelPath, ModelPath);
@@ -87,61 +89,28 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 
     public void Dispose()
     {
-        foreach (ChildProcess process in _processes.Values.Where(process => process.IsRunning))
-        {
-            process.AskToStop();
-        }
-
-        foreach (ChildProcess process in _processes.Values)
-        {
-            process.End(StopMax);
-            process.Dispose();
-        }
-
+        Processes.Dispose();
         _federation.Dispose();
     }
 
     private DemoSite Site(string name) => board.Sites.Single(site => site.Name == name);
 
-    private void StartSeed() =>
-        Start(Seed, "FedActors.Seed", _federation.SeedKit, "seed-node",
-        [$"seed-node.listen=\"127.0.0.1:{new Uri(_federation.Address).Port}\"",
-        $"seed-node.advertise=\"{_federation.Address}\""]);
-
-    private void StartNode(string name, int number)
+    private void StartNode(string name)
     {
         board.Start(name);
-        Start(name, "FedActors.Node", _federation.NodeKit(name, number), "node", []);
+        Processes.Start(name, name == Straggler ? ["node.emulate.speed=300", "node.training-slots=2"] : []);
     }
 
-    private void Start(string name, string program, string kit, string section, string[] settings)
+    private void Hear(string process, JsonElement line)
     {
-        IEnumerable<string> set = settings.Prepend($"{section}.log.format=json")
-            .SelectMany(setting => new[] { "--set", setting });
-        if (_processes.Remove(name, out ChildProcess? before))
+        if (process == Seed)
         {
-            before.Dispose();
-            _killed.Remove(name);
+            board.HearSeed(line);
         }
-
-        _processes[name] =
-            new ChildProcess(name, HostProgram.Start(program, ["--kit", kit, .. set]), RecordOf(name), (process, line) =>
+        else
         {
-            if (section == "node")
-            {
-                board.HearNode(process.Name, line);
-            }
-            else
-            {
-                board.HearSeed(line);
-            }
-        });
-    }
-
-    private void Kill(string name)
-    {
-        _killed.Add(name);
-        _processes[name].Kill();
+            board.HearNode(process, line);
+        }
     }
 
     /// <summary>Waits for a condition or a timeout. Fails if a process exits without having been killed by the demo.</summary>
@@ -151,9 +120,9 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         {
             stop.WaitHandle.WaitOne(Look);
             stop.ThrowIfCancellationRequested();
-            if (_processes.Values.FirstOrDefault(process => !_killed.Contains(process.Name) && !process.IsRunning) is { } broken)
+            if (Processes.FindFailure() is { } failure)
             {
-                throw new DemoFailedException(broken.DescribeExit(RecordOf(broken.Name)));
+                throw new DemoFailedException(failure);
             }
         }
     }
@@ -185,8 +154,6 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             }
         }
     }
-
-    private string RecordOf(string name) => Path.Combine(output, $"{name}.log");
 }
 
 /// <summary>Polls the demo's seed node for the members of the Akka.NET cluster, as <c>fedactors status</c> does.</summary>

@@ -10,7 +10,9 @@ internal sealed class InitPlan
     public const string DefaultTable = "data.csv";
 
     private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
-    private static readonly string[] Quorum = ["run.cohort", "run.members-min", "run.uploads-min"];
+    private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
+    private static readonly string[] FixedCohort =
+        ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
 
     private static readonly string[] Generated =
         ["data.source=synthetic", "data.synthetic.examples-max=2000", "training.epochs=5", "training.learning-rate=0.01"];
@@ -118,9 +120,9 @@ internal sealed class InitPlan
             yield break;
         }
 
-        foreach (string setting in Quorum.Any(stated.HasValue) ? ["run.members-min"] : Quorum)
+        foreach (string setting in Pacing(stated))
         {
-            yield return $"{setting}={Sites.Count}";
+            yield return setting;
         }
 
         yield return $"data.centres={Sites.Count}";
@@ -128,6 +130,31 @@ internal sealed class InitPlan
             ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
         {
             yield return setting;
+        }
+    }
+
+    /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>
+    private IEnumerable<string> Pacing(ConfigSection stated)
+    {
+        int sites = Sites.Count, least = stated.String("aggregation.encryption", "none") == "none" ? 1 : SecAggSetting.CohortMin;
+        least = Math.Max(least, HoconText.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1));
+        yield return $"run.members-min={sites}";
+        bool hasRounds = stated.String("run.mode", "rounds") == "rounds";
+        if (hasRounds && !FixedPacing.Any(path => stated.Bool(path, false)))
+        {
+            yield return "run.deadline=auto";
+        }
+
+        if (hasRounds && !FixedCohort.Any(stated.HasValue))
+        {
+            int majority = Math.Min(Math.Min(sites - 1, (sites / 2) + 1), stated.Int("run.members-min", sites));
+            yield return "run.cohort=all";
+            yield return $"run.uploads-min={Math.Min(sites, Math.Max(least, majority))}";
+        }
+        else if (!((string[])["run.cohort", "run.members-min", "run.uploads-min"]).Any(stated.HasValue))
+        {
+            yield return $"run.cohort={sites}";
+            yield return $"run.uploads-min={sites}";
         }
     }
 

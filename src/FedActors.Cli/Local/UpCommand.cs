@@ -53,10 +53,11 @@ internal static class UpCommand
         Console.Out.WriteLine(Screen.Printable($"Starting the seed node at {LocalFederation.AddressOf(port)} and the nodes of "
             + $"{string.Join(", ", federation.Sites)}. Logs: {federation.Logs}. Ctrl-C stops them."));
         int code;
-        using (var processes = new LocalProcesses(federation, new UpProgress(Console.Out, TimeProvider.System, stop.Token)))
+        var progress = new UpProgress(Console.Out, TimeProvider.System, stop.Token);
+        using (var processes = new LocalProcesses(federation, progress.Show) { Closing = progress.Close })
         {
-            processes.Start();
-            var monitor = new UpMonitor(federation, connection, processes, stop.Token);
+            federation.Sites.Prepend(LocalFederation.SeedName).ToList().ForEach(name => processes.Start(name));
+            var monitor = new UpMonitor(federation, connection, processes, progress, stop.Token);
             code = monitor.Run(exits, onServing: () => Show(dashboard, parsed));
         }
 

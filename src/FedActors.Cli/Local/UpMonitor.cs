@@ -6,7 +6,7 @@ namespace FedActors.Cli.Local;
 /// Polls a local federation: reports why a run is waiting, saves the results of ended runs, and detects failures.
 /// </summary>
 internal sealed class UpMonitor(
-    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
+    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, UpProgress progress, CancellationToken stop)
 {
     // The key under which waiting for the seed node is tracked. The other keys are run names, which are never empty.
     private const string Seed = "";
@@ -33,8 +33,8 @@ internal sealed class UpMonitor(
         {
             // Wait briefly before reporting a failure: after Ctrl-C, a child may exit before this process has handled the
             // signal.
-            if (processes.FindFailure(_revoked) is not null && !stop.WaitHandle.WaitOne(2 * Interval)
-                && processes.FindFailure(_revoked = Revoked()) is { } failure)
+            if (FindFailure(_revoked) is not null && !stop.WaitHandle.WaitOne(2 * Interval)
+                && FindFailure(_revoked = Revoked()) is { } failure)
             {
                 ErrorLine.Print($"{failure}\nStopping the federation. Committed rounds are kept; to resume: "
                     + CommandText.Of("up", federation.Root));
@@ -61,7 +61,7 @@ internal sealed class UpMonitor(
 
                 if (exits && isOver)
                 {
-                    return _hasFailedRun || processes.IsRunFileChanged ? ExitCode.Failed : ExitCode.Done;
+                    return _hasFailedRun || progress.IsRunFileChanged ? ExitCode.Failed : ExitCode.Done;
                 }
             }
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
@@ -126,7 +126,7 @@ internal sealed class UpMonitor(
     {
         bool resumes = exits
             && status.Run is { Owner: null, Phase: "ended", IsFailing: true, IsDeleted: false, Wish: not "stop" } run
-            && run.Since < status.StartedAt && !processes.IsRunFileChanged;
+            && run.Since < status.StartedAt && !progress.IsRunFileChanged;
         if (resumes)
         {
             connection.Ask(client => client.WishAsync(status.Run!.RunId, RunWish.Run));
@@ -140,6 +140,8 @@ internal sealed class UpMonitor(
         _hasPolled = true;
         return resumes;
     }
+
+    private string? FindFailure(IReadOnlyList<string> revoked) => processes.FindFailure(revoked) ?? progress.Resignation;
 
     private IReadOnlyList<string> Revoked()
     {
@@ -168,7 +170,7 @@ internal sealed class UpMonitor(
         }
         else if (!_finished.Contains(run.RunId))
         {
-            if (run.Owner is not null || !processes.IsRunFileChanged)
+            if (run.Owner is not null || !progress.IsRunFileChanged)
             {
                 _results.Show(run, isStaying: !exits);
             }

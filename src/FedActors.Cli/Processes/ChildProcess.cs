@@ -60,9 +60,6 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
-    /// <summary>Waits until the process has exited and all its output has been read.</summary>
-    public void WaitForLastLine() => _process.WaitForExit();
-
     public void AskToStop() => _process.StandardInput.Close();
 
     public void End(TimeSpan patience)

@@ -77,7 +77,7 @@ internal static class FederationJob
             Contributions = contributions,
             Personal = new PersonalModels(options.Run, end.CommittedRounds, stored.MemoryOf),
             WithholdsSiteScores = options.Run.WithholdsLosses,
-        };
+        }.WithShares(options.Run, log.Sites.Fleet);
     }
 
     public static void SayWhatIsIgnored(FederationRequest request, ConfigSection root)

@@ -122,6 +122,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
 
     private static RunSummary Run(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run) => screen.Progress switch
     {
+        _ when job.ShowsProgress => run(),
         ProgressKind.Live => new LiveDisplay(screen.ProgressConsole, job, log, TimeProvider.System).Show(run),
         ProgressKind.Lines => new PlainDisplay(screen.Out, job, log).Show(run),
         _ => run(),

@@ -50,6 +50,7 @@ internal static class RunEnding
         if (summary.Centres is { } centres)
         {
             Say(SiteScoreText.Line(centres));
+            ParticipationReport.Lines(centres.Participation).ToList().ForEach(Say);
             ContributionsTable(centres)?.Write(console);
             if (centres.RoundsMissed is > 0 and { } missed)
             {

@@ -18,6 +18,9 @@ internal sealed record TrainingJob
 
     public required bool IsVirtualTime { get; init; }
 
+    /// <summary>Whether <see cref="Train"/> prints its own progress.</summary>
+    public bool ShowsProgress { get; init; }
+
     public string? PartitionSvg { get; init; }
 
     public IReadOnlyList<string> DataLines { get; init; } = [];

@@ -115,6 +115,15 @@ internal sealed class SettingSection<TOptions>
     public SettingSection<TOptions> CountsAlways() => CountsWhen(_ => true);
 
     /// <summary>
+    /// Writes the latest setting only if it differs from its default, so that earlier releases can read the rest.
+    /// </summary>
+    public SettingSection<TOptions> OmittedIfUsual()
+    {
+        _steps[^1] = _steps[^1] with { IsOmittedIfUsual = true };
+        return this;
+    }
+
+    /// <summary>
     /// Excludes the most recently declared setting from the run identity. The setting must not affect committed rounds, because
     /// a run can resume with a different value.
     /// </summary>
@@ -163,7 +172,7 @@ internal sealed class SettingSection<TOptions>
                     json[name] = each?.DeepClone();
                 }
             }
-            else if (!isIdentity || step.Counts(options) == true || !IsUsual(value, () => step.Write(defaults, defaults, isIdentity)))
+            else if (!(isIdentity || step.IsOmittedIfUsual) || step.Counts(options) == true || !IsUsual(value, () => step.Write(defaults, defaults, isIdentity)))
             {
                 json[step.Name] = value;
             }
@@ -212,5 +221,7 @@ internal sealed class SettingSection<TOptions>
         /// differs from the default.
         /// </summary>
         public Func<TOptions, bool?> Counts { get; init; } = _ => null;
+
+        public bool IsOmittedIfUsual { get; init; }
     }
 }

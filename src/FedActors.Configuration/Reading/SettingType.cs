@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FedActors.Hocon.Reading;
 
 namespace FedActors.Configuration.Reading;
 
@@ -61,6 +62,22 @@ internal static class SettingType
         where T : struct, Enum => new(
         string.Join(", ", Enum.GetValues<T>().Select(Kebab)), (section, name, usual) => section.Choice(name, usual),
         value => Kebab(value), value => Kebab(value));
+
+    /// <summary>Also accepts a keyword, which is read as null.</summary>
+    public static SettingType<T?> Or<T>(this SettingType<T> type, string keyword, T example)
+        where T : struct => new(
+            $"{type.Words}, or {keyword}",
+            (section, name, usual) => section.Json(name) switch
+            {
+                null => usual,
+                var json when json == $"\"{keyword}\"" => null,
+                var json when Names.Nearest(json.Trim('"'), [keyword]) is not null
+                    && char.IsLetter(json.Trim('"').FirstOrDefault()) =>
+                    throw section.Error(name, $"found {json}. Did you mean {keyword}?"),
+                _ => type.Read(section, name, example),
+            },
+            value => value is { } given ? type.Json(given) : keyword,
+            value => value is { } given ? type.Text(given) : keyword);
 
     /// <summary>Makes a setting type nullable.</summary>
     /// <param name="example">The example value shown in error messages.</param>

@@ -105,7 +105,9 @@ internal static class DataSettings
         .Set("examples", Long(1, 1_000_000_000), o => o.Examples, "The minimum number of examples per site.").CountsAlways()
         .Set("spread", Number(0, 2), o => o.Spread,
             "How much site sizes vary. 0 makes them equal; higher values, up to 2, give a power law with a heavier tail.")
-            .CountsAlways();
+        .CountsAlways()
+        .Set("sizes", Wholes(1, int.MaxValue), o => o.Sizes, "The exact number of examples of each of the first sites.")
+        .OmittedIfUsual();
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("source", OneOf<DataSource>(), o => o.Source,

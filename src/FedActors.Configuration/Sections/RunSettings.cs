@@ -28,6 +28,7 @@ internal static class RunSettings
 
     private static readonly SettingScope Adaptive = When("run.adaptive-deadline.enabled = true", o => o.Run.AdaptiveDeadline.Enabled);
 
+    private static readonly SettingScope Paced = When("run.deadline = auto", o => o.Run.IsAutoPaced);
     private static readonly SettingScope Sized = When("run.task-sizing.enabled = true", o => o.Run.TaskSizing.Enabled);
 
     private static readonly SettingSection<AdaptiveDeadlineOptions> AdaptiveDeadline = new SettingSection<AdaptiveDeadlineOptions>()
@@ -82,9 +83,11 @@ internal static class RunSettings
             + "only evaluates the model.from file at every site.")
             .CountsWhen(o => o.IsEvaluation)
             .In(TheRun)
-        .Set("cohort", Whole(1, Roster.PopulationMax), o => o.CohortSize,
+        .Set("cohort", Whole(1, Roster.PopulationMax).Or("all", 10), o => o.SelectsAll ? null : o.CohortSize,
+            (o, v) => o with { SelectsAll = v is null, CohortSize = v ?? o.CohortSize },
             "The number of updates per round; the round closes as soon as this many have arrived. The value must not exceed "
-            + "the number of sites. In a region, the default is the number of sites in the region.")
+            + "the number of sites. all selects every site that is present, newcomers included; run.members-min then applies "
+            + "only to the first round. In a region, the default is the number of sites in the region.")
             .CountsAlways().In(RunOrRegion)
         .Set("over-selection", Number(1, 100), o => o.OverSelection,
             "The number of sites selected per required update. For example, 1.3 selects 13 sites for a cohort of 10, so that "
@@ -95,10 +98,17 @@ internal static class RunSettings
             "The quorum: a round with fewer updates is retried instead of committed. The value must not exceed run.cohort. The "
             + "default is raised to the minimum that a robust aggregation.rule needs, and to at least 2 in a region.")
             .CountsAlways().In(RunOrRegion)
-        .Set("deadline", Wait, o => o.Deadline,
+        .Set("deadline", Wait.Or("auto", Defaults.Deadline), o => o.IsAutoPaced ? null : o.Deadline,
+            (o, v) => o with { IsAutoPaced = v is null, Deadline = v ?? o.Deadline },
             "How long a round waits for slow sites. After the deadline, the round closes with the updates received, provided "
-            + "that there are at least run.uploads-min of them.")
-            .CountsAlways().In(RunOrRegion)
+            + "that there are at least run.uploads-min of them. auto paces rounds and shortens tasks by the sites' measured "
+            + "speeds (docs/PACING.md); outside the simulator, the model then depends on timing.")
+        .CountsAlways().In(RunOrRegion)
+        .Set("deadline-min", Wait, o => o.DeadlineMin, "With deadline = auto, the duration below which no task is shortened.")
+        .OmittedIfUsual().In(RunOrRegion & Paced)
+        .Set("deadline-max", Wait, o => o.DeadlineMax,
+            "With deadline = auto, the longest that one task can keep the run waiting, whatever its node reports.")
+        .OmittedIfUsual().In(RunOrRegion & Paced)
         .Section("adaptive-deadline", AdaptiveDeadline, o => o.AdaptiveDeadline,
             "Derives the deadline from the sites' recent response times, so that a failed site delays a round by seconds "
             + "instead of by the full run.deadline, which remains the upper limit.")
@@ -110,7 +120,8 @@ internal static class RunSettings
             .In(RunOrRegion)
         .Set("late", OneOf<LateUpdatePolicy>(), o => o.Late,
             "How to handle updates that arrive after their round has closed. refuse: the slow site's task is cancelled. carry: "
-            + "the update counts in the next round, with less weight.")
+            + "the update counts in the next round, with less weight. With deadline = auto, it keeps its weight, and carry "
+            + "is the default wherever the other settings allow it.")
             .CountsAlways().In(TheRun)
         .Set("staleness-max", Whole(1, 1000), o => o.StalenessMax,
             "With late = carry, the maximum number of rounds by which an update may be late.")
@@ -212,7 +223,7 @@ internal static class RunSettings
         .Set("started-by", TextOrNull, o => o.StartedBy,
             "Written to the store by seed nodes: the operator who started the run with \"fedactors start\".").CountsNever()
             .In(Stored)
-        .Then((section, o) => o.UploadsMin <= o.CohortSize
+        .Then((section, o) => o.SelectsAll || o.UploadsMin <= o.CohortSize
             ? o
             : throw section.Error("uploads-min",
                 $"found {o.UploadsMin}, more than the cohort of {o.CohortSize}, so no round could be committed; expected 1 to "

@@ -91,6 +91,7 @@ internal static class StudyRun
                 Local = usual.Run.Local,
                 RoundsMax = usual.Run.RoundsMax,
                 CohortSize = usual.Run.CohortSize,
+                SelectsAll = false,
                 Selection = usual.Run.Selection,
             },
         };

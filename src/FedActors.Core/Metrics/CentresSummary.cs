@@ -117,6 +117,10 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RoundsMissed { get; init; }
 
+    /// <summary>Each site's share of the data and of the work; null if it is secret or was not measured.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SiteShare>? Participation { get; init; }
+
     /// <summary>One row per site, ordered by site number; empty if there are too many sites.</summary>
     public IReadOnlyList<CentreRow> Rows { get; init; } = [];
 

@@ -47,6 +47,7 @@ internal static class LocalRound
             trained = trained with { Examples = Math.Clamp(tested?.Examples ?? 1, 1, trained.Examples) };
         }
 
+        Compensate(strategy, task, trained.Steps, model.Shape, update);
         if (centre.ClipNorm is { } own)
         {
             NormClip.Clip(update, own);
@@ -99,6 +100,25 @@ internal static class LocalRound
         CancellationToken cancellation) =>
         strategy.Personalise(new CentreWork(
             strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
+
+    /// <summary>
+    /// Scales up the update of a shortened task, so that fewer steps do not mean less weight. FedNova divides by the steps, but
+    /// early steps move a model furthest, so this uses a lower power of their ratio. Clipping comes afterwards.
+    /// </summary>
+    private static void Compensate(Strategy strategy, TrainingTask task, int steps, ModelShape shape, Span<float> update)
+    {
+        const double FactorMax = 4, Exponent = 0.75;
+        if ((task.IsCutShort || task.Enough.IsCancellationRequested) && steps > 0 && task.StepsExpected > steps
+            && strategy is { SharedVectors.Count: 0, SharedNumbers.Count: 0, HasGlobalModel: true })
+        {
+            var factor = (float)Math.Min(FactorMax, Math.Pow((double)task.StepsExpected / steps, Exponent));
+            foreach (TensorShape tensor in shape.Tensors.Where(tensor => !tensor.IsBuffer))
+            {
+                Span<float> values = update.Slice(tensor.Offset, tensor.Length);
+                TensorPrimitives.Multiply(values, factor, values);
+            }
+        }
+    }
 
     /// <summary>Creates the strategy that the task names, or the default strategy if the task names none.</summary>
     private static Strategy? StrategyOf(LocalCentre centre, TrainingTask task, out string? refusal)

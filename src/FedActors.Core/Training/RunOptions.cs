@@ -128,6 +128,21 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     internal override bool TakesRegionSums => Queries is null && RegionOptions.ValidateSums(this) is null;
 
+    /// <summary>A site's secret shares must fit in one message, which limits the growth of a masked cohort.</summary>
+    internal override int SelectedMax => SelectsAll && Encryption is not null ? Math.Max(SlotsMax, 400) : base.SelectedMax;
+
+    internal override PacingFreedom Freedom =>
+        Privacy is not null || Local.ExamplePrivacy is not null ? PacingFreedom.Wait
+            : Local.GradientOnly || IsEvaluation ? PacingFreedom.CloseEarly
+            : SitesKeepState ? PacingFreedom.ShortenKnownTasks : PacingFreedom.ShortenTasks;
+
+    /// <summary>The change that gives another run this run's pacing.</summary>
+    internal PacingChange Pacing =>
+        new(SteeredBy, IsAutoPaced, Deadline, DeadlineMin, DeadlineMax, AdaptiveDeadline.Enabled, TaskSizing.Enabled);
+
+    internal override RunOptions With(PacingChange change) =>
+        (RunOptions)base.With(change) with { TaskSizing = TaskSizing with { Enabled = change.SizesTasks ?? TaskSizing.Enabled } };
+
     internal override RoundRules CreateRules() => Queries is null ? new TrainingRules(this) : new QueryRules(this, IsRegion);
 
     /// <remarks>
@@ -197,6 +212,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     public override RunOptions Validated()
     {
         base.Validated();
+        Require(!SelectsAll || this is { Privacy: null, Rule: null, Versions: null }, "cohort", "all",
+            "a number with differential privacy, a robust rule or an asynchronous mode");
         Require(TaskSizing.Target is > 0 and <= 1, "task-sizing.target", TaskSizing.Target, "above 0, at most 1");
         Require(TaskSizing.StepsMin >= 1, "task-sizing.steps-min", TaskSizing.StepsMin, "1 or more");
         Require(TargetAccuracy is null or (> 0 and <= 1), "target accuracy", TargetAccuracy ?? 0, "above 0, at most 1");

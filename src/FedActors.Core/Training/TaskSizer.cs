@@ -25,7 +25,10 @@ internal sealed class TaskSizer(RunOptions options)
 
     private readonly Dictionary<ClientId, Pace> _paces = [];
 
-    private bool IsOn => options.TaskSizing.Enabled && !options.Local.GradientOnly;
+    public bool IsOn { get; set; } = IsWanted(options);
+
+    public static bool IsWanted(RunOptions run) =>
+        run is { TaskSizing.Enabled: true, Local.GradientOnly: false, IsAutoPaced: false };
 
     /// <summary>Restores the task sizes of the last committed round.</summary>
     public void Recall(RoundRecord last)

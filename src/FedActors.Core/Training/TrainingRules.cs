@@ -7,7 +7,12 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 {
     private readonly TaskSizer _sizer = new(options);
 
-    public override bool LearnsTimes => options.TaskSizing.Enabled;
+    public override bool LearnsTimes => _sizer.IsOn;
+
+    public override void Steer(RoundOptions changed) => _sizer.IsOn = TaskSizer.IsWanted((RunOptions)changed);
+
+    public override double UploadSeconds(Capabilities? node) =>
+        options.Demand?.UploadSeconds(node, options.Local.Compression) ?? 0;
 
     public override string? Missing(Capabilities node) => options.Demand?.Missing(node);
 

@@ -114,6 +114,8 @@ internal sealed record DeclaredOptions
 /// <summary>Options for the simulated example counts reported by sites that have no real data.</summary>
 internal sealed record ExampleCountOptions
 {
+    public IReadOnlyList<int> Sizes { get; init; } = [];
+
     /// <summary>
     /// The minimum number of examples per site, at least 1. All sites have exactly this number if <see cref="Spread"/> is 0.
     /// </summary>

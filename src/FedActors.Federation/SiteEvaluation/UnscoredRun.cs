@@ -7,12 +7,24 @@ internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, R
 {
     public ParticipationBook Participation { get; init; } = Log.Participation;
 
+    /// <summary>Null if the sites were not measured, which is the case behind regions.</summary>
+    public ParticipationReport? Shares { get; init; }
+
     public ContributionMeter? Contributions { get; init; }
 
     public PersonalModels? Personal { get; init; }
 
     /// <summary>Whether to omit the scores of each site, which secure aggregation does not protect.</summary>
     public bool WithholdsSiteScores { get; init; }
+
+    /// <summary>Adds the participation report.</summary>
+    /// <param name="nameOf">Returns a site's name in the scenario, or null.</param>
+    public UnscoredRun WithShares(RunOptions run, FleetEstimate fleet, Func<int, string?>? nameOf = null) => this with
+    {
+        Shares = new(
+            fleet with { Dimension = Task.Shape.Dimension }, run,
+            site => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site] ?? $"site {site}"),
+    };
 
     /// <summary>Returns the summary with the model's scores on the pooled test examples and at each site.</summary>
     public RunSummary Score()
@@ -25,7 +37,11 @@ internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, R
         ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
         return (test?.Metrics(Task.ClassNames) is { } metrics ? Summary.Measured(metrics, "test") : Summary)
             .With(CentreSurvey.Take(
-                Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal))
+                Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal) with
+            {
+                Participation = Shares?.Shares(
+                    Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
+            })
             .WithNotesOn(Task.Card, Model);
     }
 }

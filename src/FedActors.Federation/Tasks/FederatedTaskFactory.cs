@@ -229,12 +229,10 @@ internal static class FederatedTaskFactory
     {
         ExampleCountOptions none = options.Data.None;
         long most = options.Run.ExamplesMax;
-        if (none.Spread == 0)
-        {
-            return _ => Math.Min(none.Examples, most);
-        }
-
-        return client => (long)Math.Min(most, SeededRandom.ParetoOf(
-            SeededRandom.FirstDouble(options.Seed, 0, client.Value, RandomPurpose.DataGeneration), none.Examples, 1 / none.Spread));
+        return client =>
+            Math.Min(most, client.Value < none.Sizes.Count ? none.Sizes[client.Value] : none.Spread == 0 ? none.Examples
+            : (long)Math.Min(most, SeededRandom.ParetoOf(
+                SeededRandom.FirstDouble(options.Seed, 0, client.Value, RandomPurpose.DataGeneration), none.Examples,
+                1 / none.Spread)));
     }
 }

@@ -50,6 +50,6 @@ internal sealed class SyntheticTrainer(long examples) : ITrainer
             update[i] = (((random.NextUInt32() >> 8) * (2f / (1 << 24))) - 1) * Magnitude;
         }
 
-        return new TrainingOutcome.Trained(examples, 0, null, null);
+        return new TrainingOutcome.Trained(examples, task.IsCutShort ? task.Local.StepsMax : 0, null, null);
     }
 }

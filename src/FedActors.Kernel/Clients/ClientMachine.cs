@@ -205,7 +205,11 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             return;
         }
 
-        Send(new AggregatorMessage.Hello(Rules.Announce(_examples), Task, _self.Tell(isFirst)) { Region = _region });
+        Send(new AggregatorMessage.Hello(Rules.Announce(_examples), Task, _self.Tell(isFirst))
+        {
+            Region = _region,
+            IsTransferring = Phase is ClientPhase.Fetching or ClientPhase.Uploading,
+        });
         if (_heartbeat > TimeSpan.Zero)
         {
             Emit(new ClientEffect.SetTimer(ClientTimer.Heartbeat, _heartbeat));
@@ -316,7 +320,11 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         _retries = 0;
         Enter(ClientPhase.Training);
         RegionTask? forRegion = IsRegion ? RegionTask.Of(_task) : null;
-        var training = new TrainingTask(_task.RunSeed, _task.TrainedFor, client, _task.Local) { Region = forRegion };
+        var training = new TrainingTask(_task.RunSeed, _task.TrainedFor, client, _task.Local)
+        {
+            Region = forRegion,
+            StepsExpected = _task.StepsExpected,
+        };
         Emit(new ClientEffect.Train(Work, fetched.Model, training, _task.LastCounted) { Asked = _task });
         if (_isTrainingTimeOver)
         {

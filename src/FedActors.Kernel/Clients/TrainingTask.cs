@@ -19,6 +19,12 @@ public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Cli
     /// </summary>
     internal IReadOnlyList<TensorShape>? Buffers { get; init; }
 
+    /// <summary>Whether the step limit stands in for <see cref="Enough"/> on a simulated machine.</summary>
+    internal bool IsCutShort { get; init; }
+
+    /// <inheritdoc cref="ClientMessage.TrainTask.StepsExpected"/>
+    internal int? StepsExpected { get; init; }
+
     /// <summary>An additional term that training minimises along with the loss, or null if there is none.</summary>
     public LocalObjective? Objective { get; init; }
 

@@ -27,6 +27,13 @@ public sealed record Capabilities(
     [DefaultValue(false)]
     public bool MasksMetrics { get; init; }
 
+    /// <summary>The lowest quorum that the site's policy or its approval of the run allows; null if it is not stated.</summary>
+    public int? UploadsMin { get; init; }
+
+    /// <summary>Whether the site's policy would refuse to repeat this analysis with other sites.</summary>
+    [DefaultValue(false)]
+    public bool RefusesChangedSites { get; init; }
+
     /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     public string? Validate() =>
         Cores is < 1 or > CoresMax ? $"{Cores} cores were reported; 1 to {CoresMax} are allowed"

@@ -59,6 +59,12 @@ public abstract record ClientMessage
         public string? Trace { get; init; }
 
         /// <summary>
+        /// The steps that would keep this site level with the cohort. A site that <see cref="TrainFor"/> stops earlier scales
+        /// its update up. Null for no scaling.
+        /// </summary>
+        public int? StepsExpected { get; init; }
+
+        /// <summary>
         /// Returns the commit message for the preceding round, or null if the task does not identify that round's record. The
         /// record's hash is computed from this task's model and round number, which binds the task to the record.
         /// </summary>
@@ -168,6 +174,10 @@ public abstract record AggregatorMessage
     {
         /// <summary>The number of sites in a region and their weights; null for a single site.</summary>
         public RegionSize? Region { get; init; }
+
+        /// <summary>Whether the client is downloading a model or uploading an update.</summary>
+        [System.ComponentModel.DefaultValue(false)]
+        public bool IsTransferring { get; init; }
     }
 
     /// <summary>The client is leaving the run and abandoning its task.</summary>

@@ -88,6 +88,9 @@ public sealed record RoundRecord
     [JsonInclude, JsonPropertyName("sized")]
     internal IReadOnlyList<SizedSlot>? SizedOrNone { get => Sized.Count > 0 ? Sized : null; init => Sized = value ?? []; }
 
+    [JsonInclude]
+    internal RoundPacing? Pacing { get; init; }
+
     /// <summary>The round's privacy cost; null if the run has no client-level privacy.</summary>
     public PrivacyCharge? Privacy { get; init; }
 

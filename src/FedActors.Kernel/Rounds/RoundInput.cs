@@ -32,7 +32,13 @@ public abstract record RoundInput
     /// <param name="Examples">The number of examples that the member currently reports.</param>
     /// <param name="IsBack">Whether the member is returning after a restart, a failure or a lost session.</param>
     public sealed record Greeted(ClientId Client, Incarnation Incarnation, long Examples, TaskKey? Working, bool IsBack)
-        : RoundInput;
+        : RoundInput
+    {
+        internal bool IsTransferring { get; init; }
+    }
+
+    /// <summary>These slots must stop training and send the work that they have done.</summary>
+    internal sealed record TrainingDue(IReadOnlyList<int> Slots) : RoundInput;
 
     /// <summary>A member left or timed out.</summary>
     public sealed record MemberLost(ClientId Client, Incarnation Incarnation) : RoundInput;

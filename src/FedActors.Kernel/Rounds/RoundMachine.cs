@@ -99,6 +99,7 @@ public sealed class RoundMachine
 
             // The remaining inputs are used only by optional features.
             case RoundInput.ForSum: _sum.Step(input); break;
+            case RoundInput.TrainingDue due: OnTrainingDue(due.Slots); break;
             case RoundInput.CarriedUpdate late: Carried.Admit(late, isVersion: _buffer is not null); break;
             case RoundInput.Invited invited: _buffer!.Invite(invited.Slots); break;
             case RoundInput.NobodyLeft: _buffer!.OnNobodyLeft(); break;
@@ -129,6 +130,18 @@ public sealed class RoundMachine
         }
 
         Emit(new RoundEffect.SetTimer(RunTimer.Resend, _setting.Options.ResendInterval));
+    }
+
+    /// <summary>Repeats the tasks with no training time left, which nodes of every release understand.</summary>
+    private void OnTrainingDue(IReadOnlyList<int> due)
+    {
+        PlannedSlot[] slots = [.. Plan.Slots];
+        Plan = Plan with { Slots = slots };
+        foreach (int slot in due)
+        {
+            slots[slot] = slots[slot] with { Budget = new SlotBudget(Now, 0) };
+            Send(slot, _tasks.For(Plan, slot, Now));
+        }
     }
 
     private void OnAccepted(RoundInput.Accepted input)
@@ -208,6 +221,7 @@ public sealed class RoundMachine
         else if (isOpen || outcome == SlotOutcome.Folding)
         {
             Rebind(slot, input);
+            Slots.CountHeartbeat(slot, input.IsTransferring);
             bool isAtWork = !isRestarted && input.Working == Plan.KeyOf(slot);
             switch (outcome)
             {
@@ -594,7 +608,10 @@ public sealed class RoundMachine
     {
         Slots.End(slot, outcome, detail);
         SiteScore? score = outcome == SlotOutcome.Counted && !_sum.HidesUpdates ? Slots.NoteOf(slot)?.Score : null;
-        Report(new RunEvent.SlotEnded(Plan.KeyOf(slot), Plan.Slots[slot].Client, outcome, detail) { Score = score });
+        var task = new TaskFacts(
+            Slots.NoteOf(slot)?.Steps ?? 0, Plan.Slots[slot].Budget?.TrainUntil, Slots.WasTransferring(slot),
+            outcome == SlotOutcome.Straggler && _setting.Options.Late == LateUpdatePolicy.Carry);
+        Report(new RunEvent.SlotEnded(Plan.KeyOf(slot), Plan.Slots[slot].Client, outcome, detail) { Score = score, Task = task });
     }
 
     private void CancelTimers()

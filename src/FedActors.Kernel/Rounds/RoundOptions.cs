@@ -37,6 +37,27 @@ public record RoundOptions
     /// <summary>How long a round waits for stragglers, measured from its start.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>Whether deadlines and task sizes follow the sites' measured speeds (<c>run.deadline = auto</c>).</summary>
+    public bool IsAutoPaced { get; init; }
+
+    /// <summary>With automatic pacing, the duration below which no task is shortened.</summary>
+    public TimeSpan DeadlineMin { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>With automatic pacing, the longest that any task can keep the run waiting.</summary>
+    public TimeSpan DeadlineMax { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>Whether each round selects every available site. <see cref="CohortSize"/> is then the expected number.</summary>
+    public bool SelectsAll { get; init; }
+
+    /// <summary>Whether <see cref="MembersMin"/> applies only to the first round.</summary>
+    internal bool StartsWithMembersMin { get; init; }
+
+    /// <summary>Who last changed the pacing or the quorum; null if nobody has.</summary>
+    internal string? SteeredBy { get; init; }
+
+    /// <summary>The longest that a round waits for an update.</summary>
+    internal TimeSpan TaskTimeMax => IsAutoPaced ? DeadlineMax : Deadline;
+
     /// <summary>Adapts the deadline to the observed update durations. <see cref="Deadline"/> is then the maximum.</summary>
     public AdaptiveDeadlineOptions AdaptiveDeadline { get; init; } = new();
 
@@ -170,6 +191,25 @@ public record RoundOptions
     /// <summary>Whether a region sends the sum of its sites' updates. If false, a region acts as a single site.</summary>
     internal virtual bool TakesRegionSums => Versions is null && Late == LateUpdatePolicy.Refuse;
 
+    /// <summary>The largest number of sites that a round selects.</summary>
+    internal virtual int SelectedMax => SelectsAll ? Roster.PopulationMax : SlotsMax;
+
+    /// <summary>What automatic pacing may do about a slow site.</summary>
+    internal virtual PacingFreedom Freedom => PacingFreedom.CloseEarly;
+
+    /// <summary>A run that selects all sites needs its minimum number of members only in order to begin.</summary>
+    internal int MembersNeeded(bool hasRounds) => (SelectsAll || StartsWithMembersMin) && hasRounds ? 1 : MembersMin;
+
+    internal virtual RoundOptions With(PacingChange change) => this with
+    {
+        SteeredBy = change.By,
+        IsAutoPaced = change.IsAuto ?? IsAutoPaced,
+        Deadline = change.Deadline ?? Deadline,
+        DeadlineMin = change.DeadlineMin ?? DeadlineMin,
+        DeadlineMax = change.DeadlineMax ?? DeadlineMax,
+        AdaptiveDeadline = AdaptiveDeadline with { Enabled = change.IsAdaptive ?? AdaptiveDeadline.Enabled },
+    };
+
     /// <summary>Creates the round rules for this kind of run.</summary>
     internal virtual RoundRules CreateRules() => new(this);
 
@@ -191,6 +231,11 @@ public record RoundOptions
         Require(UploadsMin >= 1 && UploadsMin <= CohortSize,
             "uploads-min (quorum)", UploadsMin, $"1 to the cohort size {CohortSize}");
         RequireWait("deadline", Deadline);
+        RequireWait("deadline-min", DeadlineMin);
+        RequireWait("deadline-max", DeadlineMax);
+        Require(DeadlineMin <= DeadlineMax, "deadline-min", DeadlineMin, "at most deadline-max");
+        Require(
+            !IsAutoPaced || Versions is null, "deadline", "auto", "a duration in an asynchronous run, which waits for no site");
         Require(AdaptiveDeadline.Percentile is > 0 and <= 1, "adaptive-deadline.percentile", AdaptiveDeadline.Percentile,
             "above 0, at most 1");
         Require(AdaptiveDeadline.Factor is >= 1 and <= 1000, "adaptive-deadline.factor", AdaptiveDeadline.Factor, "1 to 1000");
@@ -237,4 +282,18 @@ public record RoundOptions
     private static void RequireWait(string setting, TimeSpan found, string? zeroMeans = null) => Require(
         (found > TimeSpan.Zero || (found == TimeSpan.Zero && zeroMeans is not null)) && found <= WaitMax, setting, found,
         zeroMeans is null ? "more than zero, at most 40 days" : $"zero ({zeroMeans}) to 40 days");
+}
+
+/// <summary>The measures that a run allows against slow sites. Each level includes the ones before it.</summary>
+internal enum PacingFreedom
+{
+    /// <summary>Only wait. Under differential privacy, one site's timing must not affect what the others contribute.</summary>
+    Wait,
+
+    CloseEarly,
+
+    /// <summary>Shorten a site's tasks once it has finished a full one. Only a script knows how many steps that takes.</summary>
+    ShortenKnownTasks,
+
+    ShortenTasks,
 }

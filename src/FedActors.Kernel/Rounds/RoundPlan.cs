@@ -57,6 +57,9 @@ public sealed record RoundPlan
     /// </summary>
     internal IRoundEnding? Ending { get; init; }
 
+    /// <summary>The duration that automatic pacing aims at; null with a fixed deadline, and until speeds are known.</summary>
+    internal TimeSpan? Pace { get; init; }
+
     /// <summary>The random seed of the tasks; null to use the run's random seed.</summary>
     internal ulong? Seed { get; init; }
 

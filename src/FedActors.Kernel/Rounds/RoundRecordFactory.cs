@@ -44,6 +44,12 @@ internal static class RoundRecordFactory
             Stragglers = [.. slots.Where(outcome => outcome == SlotOutcome.Straggler)],
             Dropouts = [.. slots.Where(outcome => outcome is SlotOutcome.DroppedOut or SlotOutcome.Declined)],
             Refused = [.. slots.Where(outcome => outcome == SlotOutcome.Refused)],
+            Pacing = setting.Options is { IsAutoPaced: true } or { SteeredBy: not null }
+                ? new RoundPacing(
+                    setting.Options.IsAutoPaced, plan.Pace ?? plan.Deadline - plan.StartedAt,
+                    plan.Slots.Any(slot => slot.Budget is not null), plan.UploadsMin, setting.Options.MembersMin,
+                    setting.Options.SteeredBy)
+                : null,
             Privacy = privacy,
             Metrics = new RoundMetrics(UpdateNorm: result.UpdateNorm),
             Previous = setting.Previous,

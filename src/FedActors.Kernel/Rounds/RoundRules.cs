@@ -18,6 +18,14 @@ internal class RoundRules(RoundOptions options)
     /// </summary>
     public virtual double LinkSeconds(Capabilities? node) => 0;
 
+    /// <summary>The upload's part of <see cref="LinkSeconds"/>.</summary>
+    public virtual double UploadSeconds(Capabilities? node) => 0;
+
+    /// <summary>Adopts the options that an operator has changed.</summary>
+    public virtual void Steer(RoundOptions changed)
+    {
+    }
+
     /// <summary>Adjusts the amount of work in one slot's task to the member's capabilities.</summary>
     public virtual PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline) =>
         slot;

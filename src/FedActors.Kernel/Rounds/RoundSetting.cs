@@ -44,6 +44,7 @@ public sealed record RoundSetting(
     /// <summary>
     /// Returns an update's weight in the sum, with its example count capped. A late update's weight is divided by sqrt(1 +
     /// staleness), with a minimum of 1. In an asynchronous run, only staleness determines the weight.
+    /// Automatic pacing applies no discount, because it bounds the staleness and must keep slow sites in the model.
     /// </summary>
     /// <remarks>
     /// The discount is the polynomial function with exponent 1/2 from C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated
@@ -51,5 +52,5 @@ public sealed record RoundSetting(
     /// </remarks>
     public long WeightOf(long examples, int staleness = 0) =>
         Options.Versions?.WeightOf(staleness, Options.FullWeight)
-        ?? Math.Max(1, (long)(Options.WeightOf(Strategy, examples) / Math.Sqrt(1 + staleness)));
+        ?? Math.Max(1, (long)(Options.WeightOf(Strategy, examples) / (Options.IsAutoPaced ? 1 : Math.Sqrt(1 + staleness))));
 }

@@ -127,6 +127,10 @@ internal sealed class RoundSlots
         _slots[slot].DeliveredBy = deliveredBy;
     }
 
+    public void CountHeartbeat(int slot, bool isTransferring) => _slots[slot].TransferBalance += isTransferring ? 1 : -1;
+
+    public bool WasTransferring(int slot) => _slots[slot].TransferBalance > 0;
+
     public void SetLost(int slot, bool isLost) => _slots[slot].IsLost = isLost;
 
     public void SetNote(int slot, UpdateNote note) => _slots[slot].Note = note;
@@ -158,8 +162,11 @@ internal sealed class RoundSlots
         // If the privacy guarantee relies on the sample being secret, the message must not reveal which sites were sampled.
         bool isSecret = plan.Privacy?.Mechanism == PrivacyMechanism.Central;
         string first = declined < 0 ? "" : $" First reason given{(isSecret ? "" : $", by {plan.Slots[declined].Client}")}: {_slots[declined].Detail}";
-        string late = Array.Exists(_slots, slot => slot.Outcome == SlotOutcome.Straggler)
-            ? " Stragglers are sites that missed the deadline; if training needs more time, raise run.deadline." : "";
+        string names =
+            string.Join(", ", Where(outcome => outcome == SlotOutcome.Straggler).Take(5).Select(slot => plan.Slots[slot].Client));
+        string late = names.Length == 0 ? ""
+            : $" {(isSecret ? "Some sites" : names)} missed the deadline; if training needs more time, raise run.deadline"
+                + (plan.Pace is null ? " or set it to auto." : "-max.");
         return $"Slots: {string.Join(", ", counts)}.{late}{first}";
     }
 
@@ -182,5 +189,6 @@ internal sealed class RoundSlots
         public Instant AskedAt;
         public Instant EndedAt;
         public int TimesAsked;
+        public int TransferBalance;
     }
 }

@@ -13,6 +13,7 @@ internal sealed class RoundTasks(RoundSetting setting, RunTerms terms)
             trainFor, plan.Masked, terms, planned.Deferred, LastCounted: planned.LastCounted)
         {
             After = setting.Link,
+            StepsExpected = planned.Budget?.StepsExpected,
             Query = plan.Query,
             Region = planned.Region is not { } region ? null
                 : new RegionOrder(plan.Scale, planned.ExamplesMax, region.WeightTotal),

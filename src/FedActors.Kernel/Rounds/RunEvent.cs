@@ -62,6 +62,8 @@ public abstract record RunEvent
         /// The client's score for the round's starting model; null if the client reported no score or updates are masked.
         /// </summary>
         public SiteScore? Score { get; init; }
+
+        internal TaskFacts Task { get; init; }
     }
 
     /// <summary>A client that had dropped out returned in time, so its slot is open again.</summary>
@@ -87,5 +89,18 @@ public abstract record RunEvent
     public sealed record Resumed : RunEvent;
 
     /// <summary>An update arrived after its round had closed.</summary>
-    public sealed record UpdateLate(TaskKey Key, ClientId Client, bool Counted) : RunEvent;
+    public sealed record UpdateLate(TaskKey Key, ClientId Client, bool Counted) : RunEvent
+    {
+        internal int Steps { get; init; }
+    }
+
+    /// <summary>Automatic pacing has been waiting unusually long for these sites, and will do so until the given time.</summary>
+    internal sealed record Held(IReadOnlyList<ClientId> Sites, Instant Until) : RunEvent;
 }
+
+/// <summary>What a round observed of a task.</summary>
+/// <param name="Steps">The steps that the site reported; 0 if it reported none.</param>
+/// <param name="TrainUntil">When the site had to stop training; null for no limit.</param>
+/// <param name="WasTransferring">Whether most of the site's heartbeats were sent during a transfer.</param>
+/// <param name="MayArrive">Whether a straggler's update can still count in a later round.</param>
+internal readonly record struct TaskFacts(int Steps, Instant? TrainUntil, bool WasTransferring, bool MayArrive);

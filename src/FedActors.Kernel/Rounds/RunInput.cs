@@ -58,9 +58,9 @@ public abstract record RunInput
     public sealed record SetWish(RunWish Wish) : RunInput;
 
     /// <summary>
-    /// An operator has changed the number of sites that the run waits for. A round that is already open keeps its quorum.
+    /// An operator has changed the quorum or the pacing. A round that is already open keeps its quorum.
     /// </summary>
-    internal sealed record SetQuorum(QuorumChange Change) : RunInput;
+    internal sealed record Steer(Steering Change) : RunInput;
 
     /// <summary>
     /// Another aggregator has taken over. Stop without notifying the clients, so that their work for the open round remains

@@ -35,4 +35,7 @@ public enum RunTimer
 
     /// <summary>When this timer fires, a region that has not been able to start a round declines the parent run's task.</summary>
     TaskAbove,
+
+    /// <summary>When this timer fires, automatic pacing reconsiders whom the run waits for.</summary>
+    Pace,
 }

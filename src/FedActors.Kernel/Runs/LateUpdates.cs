@@ -87,7 +87,7 @@ internal sealed class LateUpdates(RoundOptions options)
         {
             _waiting[same] = late.WasCounted ? late : _waiting[same];
         }
-        else if (late.WasCounted || _waiting.Count < options.SlotsMax)
+        else if (late.WasCounted || _waiting.Count < options.SelectedMax)
         {
             _waiting.Add(late);
         }

@@ -33,7 +33,8 @@ internal static class RoundPlanner
             Slots = slots,
             // With Poisson sampling, the round waits for every sampled client. Closing early, on the first updates to arrive,
             // would invalidate the privacy accounting.
-            UploadsWanted = options.Selection.Kind != SelectionKind.Poisson ? Math.Min(options.CohortSize, slots.Length)
+            UploadsWanted = options.Selection.Kind != SelectionKind.Poisson && !options.SelectsAll
+                ? Math.Min(options.CohortSize, slots.Length)
                 : slots.Length,
             UploadsMin = options.UploadsMin,
             StartedAt = now,

@@ -14,6 +14,7 @@ public sealed class RunMachine
     private RoundNumber _firstAfterTakeOver;
     private bool _hasReportedWaiting;
     private string? _stopReason;
+    private int _tracked;
 
     /// <summary>Creates a state machine that is idle until it receives <see cref="RunInput.Start"/>.</summary>
     /// <param name="strategy">Determines the weight of each update.</param>
@@ -54,7 +55,12 @@ public sealed class RunMachine
 
     internal CohortSelector Cohorts { get; }
 
-    internal AdaptiveDeadline Deadlines { get; }
+    internal AdaptiveDeadline Deadlines { get; private set; }
+
+    /// <summary>The measured speeds of the sites. They are kept only with automatic pacing.</summary>
+    internal SiteTracker Sites { get; private set; } = new();
+
+    internal int MembersMin => Options.MembersNeeded(Committed.Value > 0);
 
     /// <summary>The effects of the current step.</summary>
     internal List<RoundEffect> Effects { get; private set; } = [];
@@ -80,7 +86,7 @@ public sealed class RunMachine
     /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
     public void Step(Instant now, RunInput input, List<RoundEffect> effects)
     {
-        Effects = effects;
+        (Effects, _tracked) = (effects, effects.Count);
         if (End is not null)
         {
             return;
@@ -102,9 +108,22 @@ public sealed class RunMachine
         }
 
         _schedule.OnStepEnded(now);
+        Track(now);
         if (IsRunning && Round is null)
         {
             StopOrStartRound(now);
+            Track(now);
+        }
+    }
+
+    private void Track(Instant now)
+    {
+        for (; Options.IsAutoPaced && _tracked < Effects.Count; _tracked++)
+        {
+            if (Effects[_tracked] is RoundEffect.Report report)
+            {
+                Sites.Hear(now, report.Event);
+            }
         }
     }
 
@@ -119,7 +138,7 @@ public sealed class RunMachine
             case RunInput.TimerDue timer: OnTimer(now, timer.Timer); break;
             case RunInput.ForRound round: StepRound(now, round.Input); break;
             case RunInput.SetWish desired: OnDesiredState(desired.Wish); break;
-            case RunInput.SetQuorum quorum: OnQuorum(quorum.Change); break;
+            case RunInput.Steer steer: OnSteer(now, steer.Change); break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
             case RunInput.StopRequested stop: OnStop(stop.Reason); break;
             default: throw new InvariantBrokenException($"A run cannot handle {input.GetType().Name}.");
@@ -196,7 +215,7 @@ public sealed class RunMachine
             case RunTimer.Retry: WaitsForRetry = false; break;
 
             // These timers need no handling here, because their deadlines are checked at the end of every step.
-            case RunTimer.Budget or RunTimer.Reconvene: break;
+            case RunTimer.Budget or RunTimer.Reconvene or RunTimer.Pace: break;
         }
     }
 
@@ -305,13 +324,13 @@ public sealed class RunMachine
         }
 
         _hasReportedWaiting = true;
-        int needed = Math.Max(Options.UploadsMin, Options.MembersMin);
+        int needed = Math.Max(Options.UploadsMin, MembersMin);
         while (needed < Options.CohortSize && !CanSum(needed))
         {
             needed++;
         }
 
-        int present = Roster.Count < Options.MembersMin ? Roster.Count : available;
+        int present = Roster.Count < MembersMin ? Roster.Count : available;
         Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(present, needed)));
     }
 
@@ -499,7 +518,10 @@ public sealed class RunMachine
         }
 
         bool isNew = outcome != JoinOutcome.StillHere;
-        StepRound(now, new RoundInput.Greeted(client, incarnation, hello.Examples, hello.Working, IsBack: isNew || wasAway));
+        StepRound(now, new RoundInput.Greeted(client, incarnation, hello.Examples, hello.Working, IsBack: isNew || wasAway)
+        {
+            IsTransferring = hello.IsTransferring,
+        });
 
         // A member is busy if the round is waiting for its update. A member whose heartbeat names no task is free, even if it
         // is a straggler that has lost its task.
@@ -604,8 +626,18 @@ public sealed class RunMachine
         }
     }
 
-    private void OnQuorum(QuorumChange change) =>
-        (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(Options).Validated() }, false);
+    private void OnSteer(Instant now, Steering change)
+    {
+        RoundOptions before = Options;
+        (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(before).Validated() }, false);
+        Setting.Rules.Steer(Options);
+        Sites = Options.IsAutoPaced == before.IsAutoPaced ? Sites : new SiteTracker();
+        if ((Options.TaskTimeMax, Options.AdaptiveDeadline) != (before.TaskTimeMax, before.AdaptiveDeadline))
+        {
+            Deadlines = new AdaptiveDeadline(Options);
+            _schedule.OnDeadlineChanged(now);
+        }
+    }
 
     /// <summary>
     /// Steps down without notifying the clients. The next aggregator resends the same tasks, and the clients answer with the

@@ -54,6 +54,11 @@ internal abstract class Schedule(RunMachine run)
     {
     }
 
+    /// <summary>Called after an operator has changed the deadline.</summary>
+    public virtual void OnDeadlineChanged(Instant now)
+    {
+    }
+
     /// <summary>Called after the open round has processed its deadline.</summary>
     public virtual void OnDeadline()
     {

@@ -8,6 +8,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     // How long to wait for all sites to join. Nodes poll for the next run every five seconds.
     private static readonly TimeSpan PopulationWait = TimeSpan.FromSeconds(10);
 
+    private readonly RoundPacer _pacer = new(run);
     private Reconvening? _reconvening;
     private bool _hasWaitedForPopulation;
 
@@ -27,12 +28,31 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         }
     }
 
+    public override void OnCollecting(Instant now, RoundMachine round)
+    {
+        if (Run.Options.IsAutoPaced)
+        {
+            _pacer.Watch(now, round);
+        }
+    }
+
+    /// <summary>Moves the open round's deadline, unless a parent run has set it.</summary>
+    public override void OnDeadlineChanged(Instant now)
+    {
+        if (Run.Round is { Phase: RoundPhase.Collecting, Plan: { Ending: null } plan } open)
+        {
+            Instant due = plan.StartedAt + Run.Options.TaskTimeMax;
+            open.Plan = plan with { Deadline = due > now ? due : now };
+            Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.Deadline, open.Plan.Deadline - now));
+        }
+    }
+
     /// <summary>
     /// Selects the cohort and builds the plan of the next attempt. Returns null while the run is waiting for members.
     /// </summary>
     protected RoundPlan? PlanRound(Instant now)
     {
-        if (IsReconvening(now))
+        if (IsReconvening(now) || (Run.Options.IsAutoPaced && _pacer.HoldsNextRound(now)))
         {
             return null;
         }
@@ -55,9 +75,10 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         }
 
         int attempt = Run.NextAttempt();
-        TimeSpan deadline = Run.Deadlines.Next();
+        TimeSpan deadline = options.IsAutoPaced ? options.DeadlineMax : Run.Deadlines.Next();
         PlannedSlot[] cohort = Run.Cohorts.Select(Run.Setting, available, slots, attempt, now, deadline);
-        return RoundPlanner.Plan(Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline);
+        RoundPlan plan = RoundPlanner.Plan(Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline);
+        return options.IsAutoPaced ? _pacer.Pace(plan) : plan;
     }
 
     /// <summary>
@@ -66,8 +87,8 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     protected int SlotsFor(int available)
     {
         RoundOptions options = Run.Options;
-        int slots = Math.Min(options.SlotsMax, available);
-        return Run.Roster.Count >= options.MembersMin && available >= options.UploadsMin && Run.CanSum(slots) ? slots : 0;
+        int slots = Math.Min(options.SelectedMax, available);
+        return Run.Roster.Count >= Run.MembersMin && available >= options.UploadsMin && Run.CanSum(slots) ? slots : 0;
     }
 
     protected bool IsReconvening(Instant now) => _reconvening?.Waits(Run.Roster, now) == true;

@@ -108,6 +108,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             Beta2 = local.AdamBeta2,
             Epsilon = local.AdamEpsilon,
             StepsMax = local.StepsMax,
+            IsCutShort = task.IsCutShort,
             GradientOnly = local.GradientOnly,
             ClassWeights = local.ClassWeights is not { } weights ? null : examples is null ? [.. weights.Numbers.Select(weight => (float)weight)] : ClassWeighting.Of(weights, examples, local),
             Proximal = task.Objective?.Proximal ?? 0,

@@ -270,6 +270,10 @@ public static class TrainerMessage
         /// <summary>The maximum number of steps; 0 sets no limit.</summary>
         public int StepsMax { get; init; }
 
+        /// <summary>Whether <see cref="StepsMax"/> stands for a simulated time limit, which a trainer may ignore.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsCutShort { get; init; }
+
         /// <summary>Whether the trainer should return the mean gradient instead of taking steps and returning a model.</summary>
         public bool GradientOnly { get; init; }
 

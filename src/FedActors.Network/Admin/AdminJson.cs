@@ -12,6 +12,7 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(ModelPlace))]
 [JsonSerializable(typeof(ConcurrentRunList))]
 [JsonSerializable(typeof(WishOrder))]
+[JsonSerializable(typeof(Steering))]
 [JsonSerializable(typeof(CentreReport))]
 [JsonSerializable(typeof(CentresSummary))]
 [JsonSerializable(typeof(HealthReport))]

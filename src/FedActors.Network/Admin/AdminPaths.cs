@@ -55,6 +55,10 @@ internal static class AdminPaths
 
     public static string Restart(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/restart";
 
+    public static string Steering(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/steering";
+
+    public static string Scenario(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/scenario";
+
     public static string Wish(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/wish";
 
     public static string Delete(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/delete";

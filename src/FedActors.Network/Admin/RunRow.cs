@@ -75,6 +75,10 @@ internal sealed record RoundRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 
+    /// <inheritdoc cref="RoundPacing"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RoundPacing? Pacing { get; init; }
+
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
         record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt),
         record.Cohort.Count, record.Accepted.Count,
@@ -82,6 +86,7 @@ internal sealed record RoundRow(
         record.Metrics.EvaluatedAccuracy, record.Metrics.UpdateNorm, record.NextModel.ToString(), record.Hash.ToString(), record.Privacy?.Epsilon, record.CentresBehind)
     {
         Problem = record.Metrics.Problem,
+        Pacing = record.Pacing,
     };
 }
 

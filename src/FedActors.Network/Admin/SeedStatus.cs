@@ -147,6 +147,14 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     /// <inheritdoc cref="CentresSummary.Leak"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
+
+    /// <inheritdoc cref="CentresSummary.Participation"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SiteShare>? Participation { get; init; }
+
+    /// <summary>The changes that operators have made to the quorum and the pacing; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Steering? Steering { get; init; }
 }
 
 /// <summary>A round in progress.</summary>

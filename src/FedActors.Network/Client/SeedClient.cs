@@ -98,6 +98,16 @@ internal sealed class SeedClient
     public Task<T> ResultAsync<T>(string? run, bool waits, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.ResultOf(run, waits), type, cancellation);
 
+    /// <summary>Returns the result of a run, or the trees that it has grown so far.</summary>
+    public Task<T> ResultSoFarAsync<T>(string run, JsonTypeInfo<T> type) =>
+        AskAsync($"{AdminPaths.ResultOf(run, waits: false)}&partial=true", type, default);
+
+    public Task<Steering> SteerAsync(string run, Steering change) => AskAsync(
+        Seeds, HttpMethod.Post, AdminPaths.Steering(run), JsonSerializer.SerializeToUtf8Bytes(change, AdminJson.Default.Steering),
+        AdminJson.Default.Steering, default);
+
+    public Task<RunOrder> ScenarioAsync(string run) => AskAsync(AdminPaths.Scenario(run), AdminJson.Default.RunOrder, default);
+
     /// <summary>Stops an analysis run and restarts it without the given sites.</summary>
     public Task<RunRow> RestartAsync(string run, RestartOrder order, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.Restart(run), JsonSerializer.SerializeToUtf8Bytes(order, AdminJson.Default.RestartOrder),

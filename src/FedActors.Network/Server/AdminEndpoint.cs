@@ -106,7 +106,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     {
         string? run = context.Request.Query[WirePaths.RunQuery];
         Task<Problem?> Answer() => Ask(
-            context, () => view.Result(run, out Problem? problem) is { } result ? (result, null) : (null, problem ?? NoSuchRun(run)),
+            context, () => view.Result(run, out Problem? problem, context.Request.Query["partial"] == "true")
+                is { } result ? (result, null) : (null, problem ?? NoSuchRun(run)),
             AdminJson.Default.JsonDocument);
         Task changed = view.RunsChanged;
         Problem? first = await Answer();
@@ -186,11 +187,19 @@ internal sealed class AdminEndpoint(ISeedView view)
         ? await Ask(context, () => (view.Start(settings, NameOf(context), out Problem? problem, isConcurrent), problem), AdminJson.Default.RunRow)
         : Malformed("The request body must be {\"settings\": \"...\"} with the run's configuration as a string.");
 
+    internal async Task<Problem?> Steer(HttpContext context) => await Read(context, AdminJson.Default.Steering) is { } change
+        ? await Ask(context, () => (view.Steer(RunOf(context), change, NameOf(context), out Problem? problem), problem),
+            AdminJson.Default.Steering)
+        : Malformed("The request body must be an object such as {\"uploadsMin\": 2, \"pacing\": {\"isAuto\": true}}.");
+
+    internal Task<Problem?> Scenario(HttpContext context) =>
+        Ask(context, () => (view.Scenario(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunOrder);
+
     internal async Task<Problem?> Wish(HttpContext context)
     {
         WishOrder? order = await Read(context, AdminJson.Default.WishOrder);
         RunWish? wish = order?.Wish switch { "run" => RunWish.Run, "pause" => RunWish.Pause, "stop" => RunWish.Stop, _ => null };
-        if (new QuorumChange(order?.MembersMin, order?.UploadsMin) is var change && change != QuorumChange.None)
+        if (new Steering(order?.MembersMin, order?.UploadsMin) is var change && change != Steering.None)
         {
             return wish != RunWish.Run ? Malformed("membersMin and uploadsMin can only be set together with {\"wish\": "
                 + "\"run\"}.") : await Ask(

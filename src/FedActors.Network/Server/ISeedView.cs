@@ -53,7 +53,8 @@ internal interface ISeedView
     /// <summary>Returns the result of an analysis run as JSON, or null if the run does not exist.</summary>
     /// <param name="run">The run's name; null for the newest analysis run.</param>
     /// <param name="problem">The reason why no result is available, temporarily or permanently; otherwise null.</param>
-    JsonDocument? Result(string? run, out Problem? problem);
+    /// <param name="allowsPartial">Whether the trees that an active run has grown so far count as a result.</param>
+    JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false);
 
     /// <summary>Completes when a run led by this seed node may have ended, so that callers can check the run again.</summary>
     Task RunsChanged { get; }
@@ -82,7 +83,15 @@ internal interface ISeedView
 
     /// <summary>Resumes a run with a different quorum. Returns false if the run does not exist.</summary>
     /// <inheritdoc cref="SetWish"/>
-    bool Resume(string run, QuorumChange change, string by, out Problem? problem);
+    bool Resume(string run, Steering change, string by, out Problem? problem);
+
+    /// <summary>Changes a run's quorum or pacing. Returns all changes in effect, or null if there is no such run.</summary>
+    Steering? Steer(string run, Steering change, string by, out Problem? problem);
+
+    /// <summary>
+    /// Returns a scenario with the speeds and outages that a run has measured, or null if there is no such run.
+    /// </summary>
+    RunOrder? Scenario(string run, out Problem? problem);
 }
 
 /// <summary>

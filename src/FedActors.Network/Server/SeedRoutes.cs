@@ -62,6 +62,8 @@ internal static class SeedRoutes
         app.MapGet(AdminPaths.Results, Handler(admin.Results)).RequireAuthorization(Access.Operators);
         app.MapPost($"{Run}restart", Handler(admin.Restart)).RequireAuthorization(Access.Operators);
         app.MapPost($"{Run}delete", Handler(admin.Delete)).RequireAuthorization(Access.Operators);
+        app.MapPost($"{Run}steering", Handler(admin.Steer)).RequireAuthorization(Access.Operators);
+        app.MapGet($"{Run}scenario", Handler(admin.Scenario)).RequireAuthorization(Access.Operators);
         app.MapPost($"{Run}wish", Handler(admin.Wish)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}centres", Handler(admin.Centres)).RequireAuthorization(Access.Operators);
         app.MapPut($"{Run}centres", Handler(admin.Report)).RequireAuthorization(Access.Everyone);

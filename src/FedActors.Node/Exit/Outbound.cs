@@ -12,7 +12,7 @@ internal static partial class Outbound
     public static AggregatorMessage Of(AggregatorMessage message, MetricsPolicy metrics) => message switch
     {
         AggregatorMessage.Hello hello => new AggregatorMessage.Hello(metrics.Release(hello.Examples), hello.Working,
-            Of(hello.Capabilities, hello.Examples, metrics)),
+            Of(hello.Capabilities, hello.Examples, metrics)) { IsTransferring = hello.IsTransferring },
         AggregatorMessage.Goodbye => new AggregatorMessage.Goodbye(),
         AggregatorMessage.TaskAccepted accepted => new AggregatorMessage.TaskAccepted(accepted.Key),
         AggregatorMessage.TaskDeclined declined =>
@@ -55,6 +55,8 @@ internal static partial class Outbound
             claims.UploadBytesPerSecond)
         {
             MasksMetrics = claims.MasksMetrics,
+            UploadsMin = claims.UploadsMin,
+            RefusesChangedSites = claims.RefusesChangedSites,
         };
     }
 

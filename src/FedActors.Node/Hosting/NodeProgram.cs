@@ -81,6 +81,11 @@ internal static class NodeProgram
         ITrainer? trainer = null, SeedContact? contact = null)
     {
         log.Warn(options.Ineffective);
+        if (!options.Emulate.IsEmpty)
+        {
+            log.Event(LogLevel.Information, "emulation", "node.emulate slows this node down on purpose");
+        }
+
         SiteKit kit = SiteKit.Load(options.Kit);
         if (kit.Identity is not { Role: PeerRole.Node, Client: { } number })
         {

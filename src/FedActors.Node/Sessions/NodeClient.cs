@@ -5,7 +5,8 @@ internal static class NodeClient
 {
     /// <param name="metrics">The metrics that the site may disclose in addition to updates.</param>
     /// <param name="task">Null if the client answers queries.</param>
-    public static ClientMachine Create(NodeContext node, NodeTask? task, MetricsPolicy metrics, QuerySite? queries)
+    public static ClientMachine Create(
+        NodeContext node, NodeTask? task, MetricsPolicy metrics, QuerySite? queries, SiteRun? part = null)
     {
         var security = new SiteSecurity
         {
@@ -17,7 +18,12 @@ internal static class NodeClient
             Dimension = task?.Shape.Dimension,
             Queries = queries,
         };
-        Capabilities? capabilities = task is null ? null : CapabilitiesOf(node.Options, task);
+        int quorum = Math.Max(security.Policy?.CohortMin ?? 1,
+            part is { Approval: not null, Description: { } run } ? run.Protection.UploadsMin : 1);
+        bool refuses = part is { Approval: null, Description: { Study: not null, Protection.IsMasked: true } }
+            && !part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
+        Capabilities? capabilities = task is null ? new(1, 0, []) { RefusesChangedSites = refuses }
+            : CapabilitiesOf(node.Options, task) with { UploadsMin = quorum > 1 ? quorum : null };
         return security.CreateClient(node.Number, task?.Trainer.Examples ?? 1, node.Options.Federation.Clients, capabilities);
     }
 

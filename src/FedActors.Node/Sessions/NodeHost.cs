@@ -52,7 +52,10 @@ internal sealed class NodeHost : IAsyncDisposable
 
         // Sums are not persisted, because recomputing them is faster than writing them to disk.
         var executor = new ClientExecutor(
-            NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved), _link, _training?.Service ?? _answering!,
+            NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved, gate.Part),
+            node.Options.Emulate is { Upload: null, Download: null }
+                ? _link : new EmulatedLink(_link, node.Options.Emulate, TimeProvider.System),
+            _training?.Service ?? _answering!,
             OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
         _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, OnBroken));
         _client.Tell(new ClientInput.Start(LoadFinished()));

@@ -27,7 +27,8 @@ internal sealed class RunTraining : IDisposable
             processes.Troubled = why => log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         }
 
-        Trainer = new TimedTrainer(Charged(node, task), log, TimeProvider.System, options.Rules.Metrics);
+        Trainer = new TimedTrainer(Charged(node, needsSlot && !options.Emulate.IsEmpty ? Emulated(task, options) : task), log,
+            TimeProvider.System, options.Rules.Metrics);
         _memory = node.Site.Ledgers.Strategies(options);
         var site = new LocalCentre(needsSlot ? new QueuedTrainer(Trainer, node.Training, lane.Name, log) : Trainer)
         {
@@ -63,6 +64,9 @@ internal sealed class RunTraining : IDisposable
         _pool.Dispose();
         _task.Processes?.Dispose();
     }
+
+    private static NodeTask Emulated(NodeTask task, NodeOptions options) =>
+        task with { Trainer = new EmulatedTrainer(task.Trainer, options.Emulate, TimeProvider.System) };
 
     private static ChargedTrainer Charged(NodeContext node, NodeTask task)
     {

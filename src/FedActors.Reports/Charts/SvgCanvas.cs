@@ -28,6 +28,14 @@ internal sealed class SvgCanvas
     public void Path(IEnumerable<(double X, double Y)> points, string style) =>
         _svg.Append($"<polyline class=\"{style}\" points=\"{string.Join(' ', points.Select(p => $"{p.X:0.##},{p.Y:0.##}"))}\"/>\n");
 
+    /// <summary>Draws elements whose style takes its colour from the variable <c>--fill</c>.</summary>
+    public void Group(string colour, Action draw)
+    {
+        _svg.Append($"<g style=\"--fill: {colour}\">\n");
+        draw();
+        _svg.Append("</g>\n");
+    }
+
     public string Finish() => _svg.Append("</svg>\n").ToString();
 
     public static string Legend(IEnumerable<(string Style, string Name)> entries) =>

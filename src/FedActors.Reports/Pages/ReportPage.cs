@@ -83,6 +83,7 @@ internal sealed class ReportPage(ReportContents contents)
     {
         _html.Append($"<header>\n<h1>{Text(Summary.Scenario)}</h1>\n<p>{Text(contents.Description)}</p>\n");
         _html.Append($"<p class=\"soft\">{Text(Ended())}</p>\n");
+        _html.AppendJoin("", ParticipationReport.Lines(Summary.Centres?.Participation).Select(line => $"<p>{Text(line)}</p>\n"));
         _html.Append(Summary.Approximate is { } note ? $"<p><strong>Note:</strong> {Text(note)}</p>\n" : "");
         _html.Append(Summary.Leak is { } leak ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
         Fact("rounds committed", $"{Summary.CommittedRounds}", $"of {Summary.Rounds}");
@@ -214,6 +215,10 @@ internal sealed class ReportPage(ReportContents contents)
 
         _html.Append("</div>\n");
         Section("Results by site", SitesSection.Table(centres));
+        if (centres.Participation is { } shares)
+        {
+            Section("Who is in the model", SitesSection.Table(shares));
+        }
     }
 
     private void DrawPartition()

@@ -49,6 +49,15 @@ internal static class SitesSection
         return $"{note}{table}";
     }
 
+    /// <summary>Returns a table of the sites whose share of the work falls furthest below their share of the data.</summary>
+    public static string Table(IReadOnlyList<SiteShare> shares) => ReportPage.Table(
+        ["site", "share of data", "share of work", "counted", "missed", "task completed", "cause"],
+        shares.OrderBy(site => site.WorkShare - site.DataShare).Take(TableRowsMax).Select(site => (string[])
+        [
+            ShownText.Escape(site.Name), Figures.Percent(site.DataShare), Figures.Percent(site.WorkShare), $"{site.Counted}",
+            $"{site.Missed}", Figures.Percent(site.TaskShare), site.Cause ?? "-",
+        ]));
+
     private static (string Title, string Body)? Curve(string title, IEnumerable<double?> values, Func<double, string> format, bool isShare)
     {
         var chart = new LineChart { Title = title, AlongLabel = "sites", IsAlongWhole = true, Format = format, IsShare = isShare };

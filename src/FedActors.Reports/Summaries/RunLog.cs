@@ -37,6 +37,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Each site's participation in the committed rounds.</summary>
     public ParticipationBook Participation { get; } = new();
 
+    /// <summary>Measures the sites in the rounds that this process has seen.</summary>
+    public SiteTracker Sites { get; } = new();
+
     /// <summary>One timeline bar for each task, in order of completion.</summary>
     public IReadOnlyList<TimelineBar> Bars => _bars;
 
@@ -94,20 +97,25 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// the start of its first round to the end of its last, so pauses between processes are excluded. Failed attempts and late
     /// updates of earlier processes are not in the journal and are not counted.
     /// </summary>
-    public void Recall(IReadOnlyList<RoundRecord> committed)
+    /// <param name="live">What a cluster measured during these rounds, if its pauses are part of the run.</param>
+    public void Recall(IReadOnlyList<RoundRecord> committed, FleetEstimate? live = null)
     {
         Recalled?.Invoke(committed);
         Instant origin = committed.Count > 0 ? committed[0].StartedAt : default;
         for (int i = 0; i < committed.Count; i++)
         {
             RoundRecord record = committed[i];
-            if (i > 0 && record.Epoch != committed[i - 1].Epoch)
+            if (i > 0 && live is null && record.Epoch != committed[i - 1].Epoch)
             {
                 origin += record.StartedAt - committed[i - 1].ClosedAt;
             }
 
             Seconds = _earlierSeconds = (record.ClosedAt - origin).TotalSeconds;
-            _rows.Add(RowOf(record, (record.StartedAt - origin).TotalSeconds, _earlierSeconds) with { WallSeconds = 0 });
+            _rows.Add(RowOf(record, (record.StartedAt - origin).TotalSeconds, _earlierSeconds) with
+            {
+                WallSeconds = live is null ? 0 : Seconds,
+                Members = live?.Sites.Values.Count(site => site.Presence.Count(at => at <= Seconds) % 2 == 1) ?? Members,
+            });
             Participation.Enter(record);
             Best = record.Best;
             _stragglers += record.Stragglers.Count;
@@ -124,6 +132,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         }
 
         Seconds = SecondsOf(now);
+        Sites.Hear(now, happened);
         switch (happened)
         {
             case RunEvent.MemberJoined joined:

@@ -1,11 +1,34 @@
+using System.Text;
+using System.Text.Json;
+using FedActors.Analyses.TreeFiles;
+
 namespace FedActors.Seed.Operations;
 
-/// <summary>Recovers the trees of a run that ended without a result from the run's last checkpoint.</summary>
+/// <summary>Recovers the trees of a run without a result from the run's last checkpoint.</summary>
 internal static class GrownTrees
 {
+    /// <summary>Stores the trees grown so far, and returns the model settings of a run that adds the remaining ones.</summary>
+    public static ModelOptions Continued(FederationStore store, FederationOptions run)
+    {
+        // Cross-validation cannot start from trees that have seen every fold.
+        if (run.Validation is not null || ResultOf(store, run) is not { } json
+            || TreeModelFile.Of(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!) is not { Partial: { } grown } trees)
+        {
+            return run.Model;
+        }
+
+        TensorFile blob = TensorFile.Of(QueryBlob.Pack(Encoding.UTF8.GetBytes(trees.Model.ToJson().GetRawText())));
+        store.KeepUpload(blob.Digest(), stream => blob.Write(stream.Write));
+        return run.Model with
+        {
+            From = new StartingModel($"sha256:{blob.Digest()}"),
+            Trees = run.Model.Trees with { Count = Math.Max(1, grown.TreesMax - grown.Trees) },
+        };
+    }
+
     /// <summary>
     /// Returns the partial <see cref="StudyResult"/> as JSON. Returns null if the run has a final result, or if its checkpoint
-    /// has no complete tree. The caller checks that the run has ended.
+    /// has no complete tree.
     /// </summary>
     /// <exception cref="IOException">The checkpoint is missing from the store.</exception>
     public static byte[]? ResultOf(FederationStore store, FederationOptions run)

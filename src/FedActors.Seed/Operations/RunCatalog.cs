@@ -50,7 +50,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
             ?? StartedRuns.Unreadable(run);
         var progress = new RunProgress(() => state.Now, options, state.Idle.Exports) { Record = RecordOf(run) };
         progress.Lead(default);
-        progress.Change(Store.Quorums.Of(run));
+        progress.Change(Store.Steering.Of(run));
         progress.Resume(default, StoredEnds.LastOf(Store, run), known.Wish);
         if (progress.Record?.End is { } end)
         {

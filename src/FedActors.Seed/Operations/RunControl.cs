@@ -37,7 +37,7 @@ internal sealed class RunControl(
 
         try
         {
-            string settings = new StudyStart(runs, sites.Roster()).Without(known, without);
+            string settings = new StudyStart(runs, sites.Roster()).Without(known, without, state.Find(run));
 
             // Stop the current run only after the new run is accepted.
             RunRecord? record = runs.RecordOf(run);
@@ -60,7 +60,7 @@ internal sealed class RunControl(
     }
 
     /// <inheritdoc cref="ISeedView.Resume"/>
-    public bool Resume(string run, QuorumChange change, string by, out Problem? problem)
+    public bool Resume(string run, Steering change, string by, out Problem? problem)
     {
         problem = null;
         if (Find(run) is not { } known)
@@ -73,7 +73,7 @@ internal sealed class RunControl(
             ? "A region's quorum cannot change during a run, because the quorum limits what the parent run can learn about "
                 + "individual sites."
             : options.Study is not null ? new StudyStart(runs, sites.Roster()).QuorumRefusal(known, options, change)
-            : FewerSites.Refusal(options.Run, runs.Store.Quorums.Of(run), change);
+            : FewerSites.Refusal(options.Run, runs.Store.Steering.Of(run), change);
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
@@ -81,10 +81,37 @@ internal sealed class RunControl(
             return true;
         }
 
-        runs.Store.Quorums.Change(run, change);
+        runs.Store.Steering.Change(run, change);
         log.Event(LogLevel.Information, "wish", $"{by} asked run {run} to continue with {change}", ("run", run),
             ("wish", $"{change}"), ("by", by));
         return SetWish(run, RunWish.Run, by, out problem);
+    }
+
+    /// <inheritdoc cref="ISeedView.Steer"/>
+    public Steering? Steer(string run, Steering change, string by, out Problem? problem)
+    {
+        if ((problem = Problems.NotLeading(state)) is not null || Find(run) is not { } known)
+        {
+            return null;
+        }
+
+        change = change with { Pacing = (change.Pacing ?? new()) with { By = by } };
+        string? error = parent is not null ? $"This federation is a region, so its parent paces the run: steer it at {parent}."
+            : SteeringCheck.Refusal(
+                FederationReader.ReadText(known.Settings, $"settings of run {run}"), runs.Store.Steering.Of(run), change,
+                state.Find(run));
+        problem = Refusal(known, RunWish.Run)
+            ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
+        if (problem is not null)
+        {
+            return null;
+        }
+
+        runs.Store.Steering.Change(run, change);
+        log.Event(
+            LogLevel.Information, "wish", $"{by} set {change} for run {run}", ("run", run), ("wish", $"{change}"), ("by", by));
+        leader?.PollNow();
+        return runs.Store.Steering.Of(run);
     }
 
     /// <inheritdoc cref="ISeedView.SetWish"/>

@@ -40,6 +40,8 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public BlobAccess Blobs { get; }
 
+    public MeasuredSites Measured => new(State, Catalog, Sites);
+
     public SiteDirectory Sites { get; }
 
     /// <summary>Supplies the value of <see cref="RunsChanged"/> while this seed node is the leader.</summary>
@@ -110,13 +112,20 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
-    public CentresSummary? Centres(string run) => Results.Centres(run);
+    public CentresSummary? Centres(string run) =>
+        Results.Centres(run) is { } summary ? summary with { Participation = Measured.Shares(run) } : null;
 
     public JsonDocument? Schema(string run) => Results.Schema(run);
 
     public JsonDocument? Statistics(string run) => Results.Statistics(run);
 
-    public JsonDocument? Result(string? run, out Problem? problem) => Studies.Document(run, out problem);
+    public JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false) =>
+        Studies.Document(run, out problem, allowsPartial);
+
+    public Steering? Steer(string run, Steering change, string by, out Problem? problem) =>
+        Control.Steer(run, change, by, out problem);
+
+    public RunOrder? Scenario(string run, out Problem? problem) => Measured.Scenario(run, out problem);
 
     public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem) =>
         Control.Restart(run, without, by, out problem);
@@ -137,7 +146,7 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem) => Control.SetWish(run, wish, by, out problem);
 
-    public bool Resume(string run, QuorumChange change, string by, out Problem? problem) =>
+    public bool Resume(string run, Steering change, string by, out Problem? problem) =>
         Control.Resume(run, change, by, out problem);
 
     private IEnumerable<Alarm> OtherAlarms()

@@ -14,7 +14,8 @@ internal static class StartWarnings
             yield return $"no site named {site} has ever connected, so the run will wait for it.{Suggest(site, roster.Valid)}";
         }
 
-        if (run.Run.Sites is [] && new PlannedRun(run).SitesMin(QuorumChange.None) is var needed && needed > roster.Valid.Count())
+        if (run.Run.Sites is [] && new PlannedRun(run).SitesMin(Steering.None, hasRounds: false) is var needed
+            && needed > roster.Valid.Count())
         {
             string revoked = roster.Revoked.Count == 0
                 ? "" : $" Revoked: {string.Join(", ", roster.Revoked.Order(StringComparer.Ordinal))}.";

@@ -7,7 +7,7 @@ namespace FedActors.Seed.Operations;
 internal sealed class StudyResults(RunCatalog runs, string federation)
 {
     /// <summary>Returns a run's result, or null if it has none.</summary>
-    public StoredStudy? Find(string run)
+    public StoredStudy? Find(string run, bool allowsPartial = false)
     {
         if (runs.Deleted(run) is not null)
         {
@@ -23,7 +23,7 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
         byte[]? json = QueryBlob.IsResult(last) ? QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
             ?? throw new IOException($"the result of run {run} is missing from the store; run `fedactors verify` to check the "
                 + "store."))
-            : runs.RecordOf(run)?.End is not null && StoredColumns.OptionsOf(known) is { } options
+            : (allowsPartial || runs.RecordOf(run)?.End is not null) && StoredColumns.OptionsOf(known) is { } options
                 ? GrownTrees.ResultOf(runs.Store, options) : null;
         if (json is null)
         {
@@ -36,7 +36,7 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
     }
 
     /// <inheritdoc cref="ISeedView.Result"/>
-    public JsonDocument? Document(string? run, out Problem? problem)
+    public JsonDocument? Document(string? run, out Problem? problem, bool allowsPartial = false)
     {
         problem = null;
         run ??= Newest();
@@ -59,7 +59,7 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
 
         // Read the status before the result: if the status shows that the run has ended, its result is already in the store.
         RunStatus? status = runs.StatusOf(run);
-        if (Find(run) is { } found)
+        if (Find(run, allowsPartial) is { } found)
         {
             return JsonSerializer.SerializeToDocument(found, StoredStudyJson.Default.StoredStudy);
         }

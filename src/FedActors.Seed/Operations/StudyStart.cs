@@ -28,7 +28,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
 
     /// <summary>Returns the settings of a new run that computes the same analyses without the given sites.</summary>
     /// <exception cref="MalformedInputException">The run cannot be restarted without these sites.</exception>
-    public string Without(RegisteredRun known, IReadOnlyList<string> without)
+    public string Without(RegisteredRun known, IReadOnlyList<string> without, RunProgress? led)
     {
         FederationOptions run = StartedRuns.Read(known.Settings, $"settings of run {known.RunId}", runs.Store.Blobs);
         IReadOnlyList<string> sites = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
@@ -39,7 +39,14 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
                 + "begin with N sites."
             : without.Except(sites).FirstOrDefault() is { } other ? $"{other} is not one of its sites, which are "
                 + $"{string.Join(", ", sites)}."
-            : left.Length == 0 ? "no site would be left." : null;
+            : left.Length == 0 ? "no site would be left."
+            : led is { HasEnded: false, HasRounds: true }
+                && led.SitesWith(site => site.RefusesChangedSites).Intersect(left).ToArray() is [_, ..] refusing
+                ? $"nothing was changed. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would reveal "
+                    + $"the contribution of {string.Join(" and ", without)}. Each of them must add \"changed-sites\" to "
+                    + "node.policy.permissions and restart its node."
+                    + (run.Study.TrainsTrees ? RunAdvice.For(
+                        run.Name, " `fedactors model export --to model.safetensors` saves the trees grown so far.") : "") : null;
         if (error is not null)
         {
             throw new MalformedInputException($"run {known.RunId}", error);
@@ -48,12 +55,14 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         string name = NextRun.NameAfter(known.RunId, next => runs.Find(next) is not null);
         return EffectiveConfiguration.Json(run with
         {
-            Name = name, Export = new ExportOptions(), Run = run.Run with { Sites = left, MembersMin = 1, UploadsMin = 1, StartedBy = null },
+            Name = name,
+            Model = GrownTrees.Continued(runs.Store, run), Export = new ExportOptions(),
+            Run = run.Run with { Sites = left, MembersMin = 1, UploadsMin = 1, StartedBy = null },
         });
     }
 
     /// <summary>Returns the reason why the quorum change cannot apply to this run, or null if it can.</summary>
-    public string? QuorumRefusal(RegisteredRun known, FederationOptions run, QuorumChange change) =>
+    public string? QuorumRefusal(RegisteredRun known, FederationOptions run, Steering change) =>
         run.Run.Sites.Count > 0 || FixedCohort.Find(runs.Store, known.RunId, known.Configuration) is not null
             ? $"Run {known.RunId} computes analyses over a fixed set of sites, all of which must answer every query. `fedactors "
                 + "resume --without SITE` restarts the run without that site."

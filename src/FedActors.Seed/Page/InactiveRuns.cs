@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace FedActors.Seed.Page;
 
 /// <summary>The queued and ended runs that exist only in the store, as the dashboard shows them. Thread-safe.</summary>
@@ -5,9 +7,13 @@ internal sealed class InactiveRuns(RunCatalog catalog)
 {
     private const int RunsMax = 50;
 
+    private static readonly TimeSpan IdleReuse = TimeSpan.FromSeconds(10);
+
     // The runs that viewers have selected. Reading a run's settings is slow, so it is repeated only if the record changes.
     private readonly ConcurrentDictionary<string, RunProgress> _loaded = new(StringComparer.Ordinal);
+    private readonly ConditionalWeakTable<RunEntry, PageRun> _rows = [];
     private volatile RunEntry[] _listed = [];
+    private volatile Listing? _last;
 
     public RunProgress? Find(string run)
     {
@@ -24,24 +30,38 @@ internal sealed class InactiveRuns(RunCatalog catalog)
 
     public Snapshot Refresh(SeedStatus status)
     {
-        SqlRunRecords records = catalog.Store.Records;
-        RunEntry[] entries = status.Standing != "leading"
-            ? [] : [.. records.List(new RunFilter { State = "active" }).Take(RunsMax)
-            .UnionBy(records.List(new RunFilter { Limit = RunsMax }), entry => entry.Run.RunId)];
+        (RunEntry[] entries, int count, _) = status.Standing == "leading" ? _last = List() : new Listing([], 0, 0);
         string[] active = [.. (status.Runs ?? []).Select(run => run.RunId)];
         _listed = [.. entries.ExceptBy(active, entry => entry.Run.RunId)];
-        PageRun[] runs = [.. _listed.Select(RowOf)];
+        PageRun[] runs = [.. _listed.Select(entry => _rows.GetValue(entry, RowOf))];
         foreach (string gone in _loaded.Keys.Except(runs.Select(run => run.RunId)))
         {
             _loaded.TryRemove(gone, out _);
         }
 
-        int omitted = entries.Length < RunsMax ? 0 : Math.Max(0, records.Count() - runs.Length - active.Length);
+        int omitted = Math.Max(0, count - runs.Length - active.Length);
         return new Snapshot(runs, omitted, entries.ToDictionary(entry => entry.Run.RunId, entry => entry.Run.CreatedAt));
     }
 
     public static RunStatus StatusOf(RunProgress run) =>
         run.Record?.State is LifecycleState.Queued ? run.Status()! with { Phase = "queued", Next = null } : run.Status()!;
+
+    /// <summary>Reads the active and the newest runs. A full list is reused for a while if no run is active or new.</summary>
+    private Listing List()
+    {
+        SqlRunRecords records = catalog.Store.Records;
+        IReadOnlyList<RunEntry> active = records.List(new RunFilter { State = "active" });
+        if (active is [] && _last is { Count: > 0 } last && TimeProvider.System.GetElapsedTime(last.ReadAt) < IdleReuse
+            && last.Entries.All(entry => entry.Record?.End is not null)
+            && records.List(new RunFilter { Limit = 1 }).All(newest => last.Entries.Any(entry => entry.Run.RunId == newest.Run.RunId)))
+        {
+            return last;
+        }
+
+        RunEntry[] entries =
+            [.. active.Take(RunsMax).UnionBy(records.List(new RunFilter { Limit = RunsMax }), entry => entry.Run.RunId)];
+        return new Listing(entries, entries.Length < RunsMax ? 0 : records.Count(), TimeProvider.System.GetTimestamp());
+    }
 
     private static PageRun RowOf(RunEntry entry)
     {
@@ -63,6 +83,8 @@ internal sealed class InactiveRuns(RunCatalog catalog)
         _loaded.GetValueOrDefault(entry.Run.RunId) is { Record: { } known } run && entry.Record is { } now
         && (known.Since, known.IsDeleted) == (now.Since, now.IsDeleted) && (now.End is not null || known.State == now.State)
             ? run : _loaded[entry.Run.RunId] = catalog.Load(entry.Run.RunId)!;
+
+    private sealed record Listing(RunEntry[] Entries, int Count, long ReadAt);
 
     /// <param name="Omitted">The number of inactive runs that are not in <paramref name="Runs"/>.</param>
     /// <param name="CreatedAt">The time at which each listed run was stored.</param>

@@ -5,5 +5,8 @@ internal sealed record PageAlarm(string Cause, string Concerns, string Next)
 {
     public static PageAlarm Of(Alarm alarm) => new(alarm.Cause, alarm.Concerns, alarm.Next);
 
+    public static PageAlarm Of(SiteShare site) =>
+        new($"Site {site.Name} is mostly left out of the model.", $"Site {site.Finding}.", site.Fix!);
+
     public static PageAlarm Of(LeakWarning leak) => new(leak.Finding, leak.Suspicion, leak.Fix);
 }

@@ -103,7 +103,9 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             IReadOnlyList<string> queued = status.Run is null ? [] : view.Catalog.Queued();
             return _last = new Look(status, members, ResultOf(status))
             {
-                Heard = _sites.Heard, Queued = queued, Inactive = inactive.Refresh(status),
+                Heard = _sites.Heard,
+                Shares = status.Run is { IsStudy: false } ? view.Measured.Shares(shown.RunId) : null, Queued = queued,
+                Inactive = inactive.Refresh(status),
             };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
@@ -170,7 +172,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             MoreRuns = look.Inactive.Omitted,
             Queued = look.Queued,
             RegionOf = look.Status.RegionOf,
-            Alarms = [.. view.Alarms().Select(PageAlarm.Of), .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[]],
+            Alarms =
+                [.. view.Alarms().Select(PageAlarm.Of), .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[],
+                .. ParticipationReport.Findings(look.Shares).Where(site => site is { IsLeftOut: true, Missed: > 1 }).Take(3)
+                .Select(PageAlarm.Of)],
             MetricsProblem = look.Status.Run?.Measured?.Problem,
             Result = PageResult.Of(look.Result, measure),
             News = IsInactive ? [] : view.News?.Lines() ?? [],
@@ -181,7 +186,11 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             Delay = shown.IsAsynchronous ? null : _sites.Delay(run),
             SiteCount = look.Members.Count,
             SilentCount = look.Members.Count(member => member.State is "away" or "suspected"),
-            Sites = [.. Shown(look.Members).Select(member => SiteOf(look, member, measure, after))],
+            Sites = [.. Shown(look.Members).Select(member => SiteOf(look, member, measure, after) with
+            {
+                Shares = look.Shares?.FirstOrDefault(site => site.Centre == member.Client) is { } own
+                    ? [own.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(own.WorkShare, 3)] : null,
+            })],
         };
     }
 
@@ -316,6 +325,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     {
         /// <summary>The cursor into the sites' history at the time of the snapshot.</summary>
         public long Heard { get; init; }
+
+        public IReadOnlyList<SiteShare>? Shares { get; init; }
 
         public IReadOnlyList<string> Queued { get; init; } = [];
 

@@ -6,7 +6,7 @@ namespace FedActors.Seed.Registration;
 internal static class BegunRun
 {
     /// <summary>
-    /// Returns the options with which the run began, if the configuration file differs from them only in the quorum or in
+    /// Returns the options with which the run began, if the configuration file differs from them only in quorum, pacing or
     /// defaults that changed between releases. The file's quorum is then stored in the same way as an operator's change, so
     /// that it also applies to the other seed nodes.
     /// </summary>
@@ -21,17 +21,17 @@ internal static class BegunRun
             options = WithSplit(options, store);
             FederationOptions own = options.Federation;
             if (options.Upstream.Count > 0 || store.Runs.Find(own.Name) is not { } known
-                || known.Configuration == own.Configuration || store.LastEntry(own.Name) is null)
+                || store.LastEntry(own.Name) is null)
             {
                 return options;
             }
 
             RunOptions begun = FederationReader.ReadText(known.Settings, $"settings of run {own.Name}").Run;
-            var change = new QuorumChange(
+            var change = new Steering(
                 own.Run.MembersMin == begun.MembersMin ? null : own.Run.MembersMin,
                 own.Run.UploadsMin == begun.UploadsMin ? null : own.Run.UploadsMin);
             FederationOptions? resumed = new[] { own, options.WithEarlierDefaults }.OfType<FederationOptions>()
-                .Select(read => read with { Run = new QuorumChange(begun.MembersMin, begun.UploadsMin).ApplyTo(read.Run) })
+                .Select(read => read with { Run = AsBegun(read.Run, begun) })
                 .Select(read => TableTraining.AsBegun(read, known))
                 .FirstOrDefault(read => read.Configuration == known.Configuration);
             if (resumed is null)
@@ -39,14 +39,15 @@ internal static class BegunRun
                 return options;
             }
 
-            if (change.Validate(begun) is { } flaw)
+            if ((change with { Pacing = own.Run.Pacing }).Validate(begun) is { } flaw)
             {
                 log.Event(LogLevel.Error, "quorum", $"the quorum was not changed: {flaw}", ("reason", flaw));
                 return options;
             }
 
-            store.Quorums.Change(own.Name, change);
-            return options with { Federation = resumed };
+            store.Steering.Change(own.Name, change);
+            store.Steering.ChangeByFile(own.Name, own.Run.Pacing, begun.Pacing);
+            return known.Configuration == own.Configuration ? options : options with { Federation = resumed };
         }
         catch (Exception error) when (error is IOException or HoconException or MalformedInputException)
         {
@@ -54,6 +55,11 @@ internal static class BegunRun
             return options;
         }
     }
+
+    /// <summary>Automatic pacing changes the default of run.late, which a run keeps for its whole life.</summary>
+    private static RunOptions AsBegun(RunOptions file, RunOptions begun) =>
+        new Steering(begun.MembersMin, begun.UploadsMin, begun.Pacing).ApplyTo(file)
+            with { Late = file.IsAutoPaced == begun.IsAutoPaced ? file.Late : begun.Late };
 
     /// <summary>
     /// Describes how the options differ from those with which the run's rounds were committed, and how to fix the conflict.

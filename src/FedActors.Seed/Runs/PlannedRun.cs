@@ -12,27 +12,28 @@ internal sealed record PlannedRun(FederationOptions Options)
     /// <summary>In a region, the only step of the run.</summary>
     public IRunStep? OnlyStep { get; init; }
 
-    public RunPlan ToPlan(QuorumChange quorum, bool hasRounds) => new(
+    public RunPlan ToPlan(Steering quorum, bool hasRounds) => new(
         OnlyStep is not null ? [Options.Study is null ? RunStep.Train : RunStep.Compute]
         : Options.Study is not null ? RunPlan.OfAnalysis
         : RunPlan.OfTraining(Options.SitesAgreeOnColumns, Options.Validation is not null, ScoresRun.Follows(Options)))
     {
         Sites = Options.Study is null ? [] : Options.Run.Sites,
-        SitesMin = SitesMin(quorum),
+        SitesMin = SitesMin(quorum, hasRounds),
         WaitMax = OnlyStep is null ? Options.Run.WaitMax : null,
         Population = Options.Run.Privacy?.Population,
         HasRounds = hasRounds,
         FollowsParent = OnlyStep is not null,
     };
 
-    public int SitesMin(QuorumChange quorum)
+    public int SitesMin(Steering quorum, bool hasRounds)
     {
         RunOptions run = Valid(quorum).ApplyTo(Options.Run);
         return Options.Study is not null && run.Sites.Count > 0 ? run.Sites.Count
-            : Math.Max(Math.Max(run.MembersMin, run.UploadsMin), Options.Study is null ? QuorumChange.MaskedMin(run) : 0);
+            : Math.Max(
+                Math.Max(run.MembersNeeded(hasRounds), run.UploadsMin), Options.Study is null ? Steering.MaskedMin(run) : 0);
     }
 
-    /// <summary>Drops a stored uploads-min that has become invalid because the run's settings were corrected.</summary>
-    public QuorumChange Valid(QuorumChange quorum) =>
-        quorum.Validate(Options.Run) is null ? quorum : quorum with { UploadsMin = null };
+    /// <summary>Drops stored changes that have become invalid because the run's settings were corrected.</summary>
+    public Steering Valid(Steering quorum) =>
+        quorum.Validate(Options.Run) is null ? quorum : quorum with { UploadsMin = null, Pacing = null };
 }

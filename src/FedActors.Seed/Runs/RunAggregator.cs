@@ -8,7 +8,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
     private readonly Lock _gate = new();
     private AggregatorHost? _host;
     private AggregatorHostOptions? _options;
-    private (RunWish Wish, QuorumChange Quorum) _wanted = (RunWish.Run, QuorumChange.None);
+    private (RunWish Wish, Steering Quorum) _wanted = (RunWish.Run, Steering.None);
 
     // The pending store operations of aggregators that have stepped down.
     private Task _work = Task.CompletedTask;
@@ -71,7 +71,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
 
     /// <summary>Sets the desired state and the quorum of this aggregator and of later ones.</summary>
     /// <returns>Whether the aggregator leads the run's own rounds, so that it will end the run if asked to stop.</returns>
-    public bool Steer(RunWish wish, QuorumChange quorum)
+    public bool Steer(RunWish wish, Steering quorum)
     {
         lock (_gate)
         {
@@ -84,7 +84,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             if (_options.Cohort is null)
             {
                 int own = _options.Asking(_options.Federation.Run).MembersMin;
-                _host.Actor.Tell(new RunInput.SetQuorum(quorum with { MembersMin = quorum.MembersMin ?? own }));
+                _host.Actor.Tell(new RunInput.Steer(quorum with { MembersMin = quorum.MembersMin ?? own }));
             }
 
             _host.Actor.Tell(new RunInput.SetWish(wish));

@@ -10,7 +10,7 @@ internal sealed class RunScope
     private readonly Action<LifecycleInput> _tell;
     private ClientId[] _evaluating = [];
     private CancellationTokenSource _interruption = new();
-    private QuorumChange _quorum = QuorumChange.None;
+    private Steering _quorum = Steering.None;
     private volatile LifecycleEffect.Steer? _steer;
     private Task _step = Task.CompletedTask;
 
@@ -94,7 +94,7 @@ internal sealed class RunScope
     public void Steer(LifecycleEffect.Steer steer)
     {
         _steer = steer;
-        QuorumChange quorum = Expected > Progress.Quorum.MembersMin ? _quorum with { MembersMin = Expected } : _quorum;
+        Steering quorum = Expected > Progress.Quorum.MembersMin ? _quorum with { MembersMin = Expected } : _quorum;
         if (!Aggregator.Steer(steer.Wish, quorum) && steer.Wish == RunWish.Stop)
         {
             Interrupt();
@@ -104,13 +104,15 @@ internal sealed class RunScope
     }
 
     /// <summary>Applies an operator's change of the quorum, and announces it to the sites.</summary>
-    public void Change(QuorumChange quorum)
+    public void Change(Steering quorum)
     {
         RunOptions own = Options.Run;
         if (Progress.Change(_quorum = Plan.Valid(quorum)))
         {
             Log.Event(LogLevel.Warning, "quorum",
-                $"run {Name} continues with {_quorum}, as set by an operator; it began with {new QuorumChange(own.MembersMin, own.UploadsMin)}",
+                $"run {Name} continues with {_quorum}, as set by {_quorum.Pacing?.By ?? "an operator"}"
+                    + ((_quorum.MembersMin ?? _quorum.UploadsMin) is null
+                        ? "" : $"; it began with {new Steering(own.MembersMin, own.UploadsMin)}"),
                 ("run", Name), ("membersMin", _quorum.MembersMin), ("uploadsMin", _quorum.UploadsMin));
             if (_quorum.UploadsMin is not null)
             {

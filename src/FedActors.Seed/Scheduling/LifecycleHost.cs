@@ -144,7 +144,8 @@ internal sealed class LifecycleHost : IRunKeeper
     private void Submit(List<LoadedRun> found)
     {
         SubmittedRun[] runs = [.. found.Select(run => new SubmittedRun(
-            run.Command.Order, run.Record, run.Plan.ToPlan(run.Command.Quorum, Store.LastEntry(run.Record.Name) is not null),
+            run.Command.Order, run.Record,
+            run.Plan.ToPlan(run.Command.Quorum, run.HasRounds = Store.LastEntry(run.Record.Name) is not null),
             run.Command.Wish))];
         found.ForEach(run => _runs[run.Record.Name] = run);
         if (runs.Length > 0)
@@ -155,14 +156,16 @@ internal sealed class LifecycleHost : IRunKeeper
 
     private void Refresh(LoadedRun run, ActiveRun command)
     {
-        if (command != run.Command)
+        bool hasRounds = run.HasRounds || run.Scope?.Progress.HasRounds == true;
+        if (command != run.Command || (hasRounds != run.HasRounds && run.Plan.Options.Run.SelectsAll))
         {
-            run.Command = command;
+            (run.Command, run.HasRounds) = (command, hasRounds);
             run.Scope?.Change(command.Quorum);
-            Tell(new LifecycleInput.CommandGiven(command.Name, command.Wish, run.Plan.SitesMin(command.Quorum)));
+            Tell(new LifecycleInput.CommandGiven(command.Name, command.Wish, run.Plan.SitesMin(command.Quorum, hasRounds)));
         }
 
         run.Scope?.Stalls.Refresh();
+        run.Scope?.Progress.Meter?.Save();
     }
 
     private void Maintain()
@@ -263,9 +266,11 @@ internal sealed class LoadedRun(PlannedRun plan)
 {
     public PlannedRun Plan => plan;
 
-    public ActiveRun Command { get; set; } = new(plan.Options.Name, 0, RunWish.Run, QuorumChange.None);
+    public ActiveRun Command { get; set; } = new(plan.Options.Name, 0, RunWish.Run, Steering.None);
 
     public RunRecord Record { get; set; } = null!;
+
+    public bool HasRounds { get; set; }
 
     /// <summary>Null until the run is offered to sites.</summary>
     public RunScope? Scope { get; set; }

@@ -13,7 +13,8 @@ internal static class FewerSites
     /// <param name="run">The run's options, with earlier quorum changes applied.</param>
     public static string? Advice(RunOptions run, int sites, bool hasModel)
     {
-        string options = (sites < run.MembersMin ? $" --members-min {sites}" : "") + (sites < run.UploadsMin ? $" --uploads-min {sites}" : "");
+        string options = (sites < run.MembersNeeded(hasModel) ? $" --members-min {sites}" : "")
+            + (sites < run.UploadsMin ? $" --uploads-min {sites}" : "");
         return sites < 1 ? null
             : Obstacle(run, sites) is { } obstacle
                 ? $"{obstacle}, so {(hasModel ? StartAnew : "start a new run with other settings")}"
@@ -24,11 +25,11 @@ internal static class FewerSites
     /// <summary>Returns the reason why an operator's quorum change is rejected, or null if it is valid.</summary>
     /// <param name="begun">The run's original options.</param>
     /// <param name="earlier">The changes that are already in effect.</param>
-    public static string? Refusal(RunOptions begun, QuorumChange earlier, QuorumChange change)
+    public static string? Refusal(RunOptions begun, Steering earlier, Steering change)
     {
         if (change.Validate(begun) is { } flaw)
         {
-            return $"The quorum was not changed: {flaw}.";
+            return $"The {(change.Pacing is null ? "quorum" : "run")} was not changed: {flaw}.";
         }
 
         RunOptions run = change.ApplyTo(earlier.ApplyTo(begun));
@@ -40,7 +41,7 @@ internal static class FewerSites
     }
 
     private static string? Obstacle(RunOptions run, int sites) =>
-        QuorumChange.MaskedMin(run) is var masked && sites < masked ? "secure aggregation (aggregation.encryption) requires "
+        Steering.MaskedMin(run) is var masked && sites < masked ? "secure aggregation (aggregation.encryption) requires "
             + $"{masked} or more sites"
-        : new QuorumChange(null, Math.Min(sites, run.UploadsMin)).Validate(run);
+        : new Steering(null, Math.Min(sites, run.UploadsMin)).Validate(run);
 }

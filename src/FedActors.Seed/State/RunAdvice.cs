@@ -40,6 +40,8 @@ internal static partial class RunAdvice
         };
     }
 
+    public static string SteerCommand(string run) => $"fedactors steer --run {Quoted(run)}";
+
     public static string CauseOf(RunRecord record) => record.End!.Outcome switch
     {
         RunOutcome.Declined => "it was declined",
@@ -127,6 +129,6 @@ internal static partial class RunAdvice
     private static string Quoted(string run) => run.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.')
         ? run : $"'{run.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 
-    [GeneratedRegex("`fedactors (resume|stop|members|results|model export)(?! --run)")]
+    [GeneratedRegex("`fedactors (resume|steer|stop|members|results|model export)(?! --run)")]
     private static partial Regex CommandOfRun();
 }

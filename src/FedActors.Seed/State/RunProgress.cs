@@ -15,6 +15,8 @@ internal sealed class RunProgress
     private readonly Dictionary<ClientId, TaskKey> _working = [];
     private readonly Dictionary<ClientId, string> _unfit = [], _empty = [];
     private readonly Dictionary<ClientId, (Incarnation Incarnation, bool IsMember)> _known = [];
+    private readonly Dictionary<ClientId, Capabilities> _stated = [];
+    private Steering _steering = Steering.None;
     private Epoch? _ledIn;
     private Alarm.StoreTrouble? _notTaken;
     private string _phase = "waiting";
@@ -88,8 +90,24 @@ internal sealed class RunProgress
     /// <summary>The run's name if its participating sites may be shown, or null if site sampling is secret.</summary>
     public string? OpenlySampledRun => _run.Privacy?.Mechanism == PrivacyMechanism.Central ? null : RunId;
 
+    /// <summary>The run's options, including operators' changes.</summary>
+    public RunOptions Run => _gate.Read(() => _run);
+
+    public bool HasRounds => _gate.Read(() => _committed > 0);
+
+    /// <summary>Null before training begins, and if site sampling is secret.</summary>
+    public SiteMeter? Meter { get; set; }
+
+    /// <summary>Returns the names of the connected sites that have stated the given condition.</summary>
+    public string[] SitesWith(Func<Capabilities, bool> condition) => [.. _gate.Read(() => _stated.ToArray())
+        .Where(site => condition(site.Value)).Select(site => Sessions?.NameOf(site.Key) ?? $"{site.Key}")
+        .Order(StringComparer.Ordinal)];
+
+    /// <summary>Shows a notice until the next round starts or commits.</summary>
+    public void Note(RunNotice notice) => _gate.Read(() => _notice = notice);
+
     /// <summary>Switches to options with other defaults, keeping the quorum.</summary>
-    public void Use(RunOptions run) => _gate.Read(() => _run = new QuorumChange(_run.MembersMin, _run.UploadsMin).ApplyTo(run));
+    public void Use(RunOptions run) => _gate.Read(() => _run = _steering.ApplyTo(run));
 
     /// <summary>Sets the cohort that answers every query of the run.</summary>
     public void Fix(QueryOptions cohort) => _gate.Read(() => _cohort = cohort);
@@ -147,11 +165,11 @@ internal sealed class RunProgress
     }
 
     /// <summary>Applies an operator's change to the quorum, and returns whether the quorum changed.</summary>
-    public bool Change(QuorumChange quorum)
+    public bool Change(Steering quorum)
     {
         lock (_gate)
         {
-            (RunOptions before, _run) = (_run, quorum.ApplyTo(_run));
+            (RunOptions before, _run, _steering) = (_run, quorum.ApplyTo(_run), quorum);
             IsQuorumGiven |= quorum.MembersMin is not null;
             return _run != before;
         }
@@ -188,8 +206,12 @@ internal sealed class RunProgress
                     _known[left.Client] = (left.Incarnation, false);
                     _unfit.Remove(left.Client);
                     _empty.Remove(left.Client);
+                    _stated.Remove(left.Client);
                     break;
-                case RunEvent.MemberDescribed described: _unfit.Remove(described.Client); break;
+                case RunEvent.MemberDescribed described:
+                    _unfit.Remove(described.Client);
+                    _stated[described.Client] = described.Capabilities;
+                    break;
                 case RunEvent.MemberUnfit unfit: _unfit[unfit.Client] = unfit.Reason; break;
                 case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
                 case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;
@@ -290,6 +312,7 @@ internal sealed class RunProgress
                 _run.Privacy?.Delta, cause, _metrics?.MeasuredOn)
             {
                 Measured = _metrics,
+                Steering = _steering == Steering.None ? null : _steering,
                 Next = next,
                 DetailForSites = notice?.CauseForSites,
                 IsFailing = notice is { IsFailure: true },
@@ -331,7 +354,7 @@ internal sealed class RunProgress
     }
 
     private RunNotice Missing(int able, int needed) =>
-        needed <= _run.MembersMin || needed > Math.Max(_run.UploadsMin, QuorumChange.MaskedMin(_run))
+        needed <= _run.MembersNeeded(HasRounds) || needed > Math.Max(_run.UploadsMin, Steering.MaskedMin(_run))
             ? new RunNotice.NodesMissing(able, needed)
         : needed > _run.UploadsMin && _run.Encryption is not null ? new RunNotice.MasksNeedMore(able, needed)
         : new RunNotice.QuorumMissing(able, needed);

@@ -68,7 +68,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
 
             // A run that does not specify its number of sites also waits for sites whose approval is pending.
             string[] undecided = needed == 1 && !run.Progress.IsQuorumGiven ? tables.Decisions.With(Acceptance.Waiting) : [];
-            if (Math.Max(needed, QuorumChange.MaskedMin(run.Options.Run)) is var least && sites.Count < least)
+            if (Math.Max(needed, Steering.MaskedMin(run.Options.Run)) is var least && sites.Count < least)
             {
                 run.Wait(
                     new RunNotice.TablesMissing(sites.Count, least, uploadsMin > membersMin, [.. tables.Misfits.Take(5)]), need);
@@ -144,7 +144,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         }
 
         ReportedTable[] giving = [.. sites.Where(site => site.Table is { GivesSums: true })];
-        if (giving.Length >= Math.Max(1, QuorumChange.MaskedMin(run.Options.Run)))
+        if (giving.Length >= Math.Max(1, Steering.MaskedMin(run.Options.Run)))
         {
             return AgreedColumns.Unscaled(draft) with { Draft = draft, Giving = giving };
         }

@@ -56,6 +56,14 @@ internal static class MainRounds
                 happened = happened is RunEvent.RoundFailed failed
                     ? failed with { Reason = run.Lane.WithNames(failed.Reason) } : happened;
                 progress.Hear(happened);
+                if (happened is RunEvent.Held held)
+                {
+                    string sites = progress.OpenlySampledRun is null
+                        ? "some sites" : string.Join(", ", held.Sites.Take(5).Select(run.Lane.NameOf));
+                    var notice = new RunNotice.SlowSites(sites, held.Until - now);
+                    progress.Note(notice);
+                    run.Log.Event(LogLevel.Warning, "slow-sites", notice.Cause, ("run", run.Name), ("sites", sites));
+                }
 
                 // The scheduler also pauses the aggregator of a run that has no place, which is not an operator's pause.
                 isHeld = happened is RunEvent.Paused ? run.Record.State is not LifecycleState.Paused : isHeld;

@@ -35,16 +35,26 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             run.Log.Event(LogLevel.Information, "approximate", notice);
         }
 
+        var warnings = new ParticipationLog(run);
+        SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
+            : new SiteMeter(run.Name, run.Store, task.Shape.Dimension) { Saved = warnings.Check };
         await MainRounds.LeadAsync(run, () =>
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);
             AggregatorHostOptions observed = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, task), (now, happened) =>
             {
                 lines.Observe(now, happened);
+                meter?.Hear(now, happened);
                 above?.Hear(happened);
             });
             return LeadAsync(run, observed, cancellation);
         }, cancellation);
+        if (meter is not null)
+        {
+            meter.Saved = null;
+            meter.Save(isFinal: true);
+            warnings.End(meter.Fleet, isResumable: run.End?.Reason == RunEndReason.Failed);
+        }
     }
 
     private async Task<RunEnd> LeadAsync(RunScope run, AggregatorHostOptions options, CancellationToken cancellation)

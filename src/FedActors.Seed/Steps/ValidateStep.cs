@@ -98,7 +98,7 @@ internal sealed class ValidateStep : IRunStep
         // Wait for the same number of sites as trained the last fold. A site that joined during that training has not described
         // its table yet.
         RoundRecord trained = run.Store.LastEntry(ValidationRuns.Fold(main, models.Folds.Count - 1).Name)!.Open(run.Store.Name);
-        int needed = Math.Max(trained.Accepted.DistinctBy(update => update.Client).Count(), QuorumChange.MaskedMin(main.Run));
+        int needed = Math.Max(trained.Accepted.DistinctBy(update => update.Client).Count(), Steering.MaskedMin(main.Run));
         using var givenUp = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task scoring = ScoreAsync(run, main, models, needed, givenUp.Token);
         while (await Task.WhenAny(scoring, Task.Delay(PollInterval, CancellationToken.None)) != scoring)

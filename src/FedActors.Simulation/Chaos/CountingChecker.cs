@@ -38,7 +38,11 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
 
     private void CheckQuorum(RoundRecord record)
     {
-        int quorum = Options.Privacy is null ? Options.UploadsMin : Math.Min(Options.UploadsMin, record.Cohort.Count);
+        // A record may state another quorum only if an operator has set it.
+        int wanted = record.Pacing is { } pacing
+            && Cluster.Options.Steering.Any(steer => steer.Change.UploadsMin == pacing.UploadsMin)
+            ? pacing.UploadsMin : Options.UploadsMin;
+        int quorum = Options.Privacy is null ? wanted : Math.Min(Options.UploadsMin, record.Cohort.Count);
         int found = Options.Versions is null ? record.Accepted.Count(update => IsOwn(record, update)) : record.Accepted.Count;
         Require("quorum", found >= quorum, $"round {record.Round} was committed with {found} on-time updates; the quorum is "
             + $"{quorum}");

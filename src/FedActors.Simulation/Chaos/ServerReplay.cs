@@ -68,6 +68,16 @@ internal sealed class CentreReplay(SimulatedRun run)
     private const double MeanErrorMax = 1e-3;
 
     private readonly Dictionary<ClientId, VolatileMemory> _memories = [];
+    private readonly Dictionary<(ClientId, RoundNumber, Sha256Digest), TrainingTask> _shortened = [];
+
+    /// <summary>Remembers where a task was cut short, which a record does not say.</summary>
+    public void Note(TrainingTask task, Sha256Digest body)
+    {
+        if (task.IsCutShort)
+        {
+            _shortened[(task.Client, task.Round, body)] = task;
+        }
+    }
 
     /// <summary>
     /// Returns a description of the first update in the record that differs from the replay, or null if all match.
@@ -78,6 +88,11 @@ internal sealed class CentreReplay(SimulatedRun run)
         {
             VolatileMemory memory = _memories.TryGetValue(update.Client, out VolatileMemory? there) ? there : _memories[update.Client] = new VolatileMemory();
             var task = new TrainingTask(run.Options.Seed, record.Round, update.Client, run.Options.Local);
+            if (_shortened.TryGetValue((update.Client, record.Round, update.Body), out TrainingTask? cut))
+            {
+                task = task with { Local = cut.Local, IsCutShort = true, StepsExpected = cut.StepsExpected };
+            }
+
             LocalUpdate made = LocalRound.Run(new LocalCentre(run.Task.TrainerOf(update.Client)) { Memory = memory }, task, model, CancellationToken.None);
             memory.Settle(record.Round);
             if (made is not LocalUpdate.Ready ready || ready.Note.Body != update.Body)

@@ -13,7 +13,8 @@ internal sealed class SumChecker : WorldChecker
 
     private readonly Dictionary<Sha256Digest, float[]> _bodies = [];
     private readonly Dictionary<Sha256Digest, ModelVector> _released = [];
-    private readonly Dictionary<(ClientId Client, RoundNumber Round, Sha256Digest Model), float[]> _trained = [];
+    private readonly List<((ClientId, RoundNumber, Sha256Digest) Task, float[] Values)> _trained = [];
+    private readonly Dictionary<Sha256Digest, int> _trainedBefore = [];
     private readonly Dictionary<RoundNumber, Sha256Digest> _models = [];
     private readonly VersionOptions? _versions;
     private readonly ServerReplay? _server;
@@ -31,10 +32,12 @@ internal sealed class SumChecker : WorldChecker
         _fullWeight = Options.Encryption?.WeightMax ?? 1L << 28;
         run.Trained += (client, task, model, update) =>
         {
+            _centres?.Note(task, update.Note.Body);
+
             // A site with a poisoned (non-finite) update refuses to mask it.
             if (_isMasked && Array.TrueForAll(update.Values, float.IsFinite))
             {
-                _trained.TryAdd((client, task.Round, ModelFile.Digest(model)), update.Values);
+                _trained.Add(((client, task.Round, ModelFile.Digest(model)), update.Values));
             }
         };
         run.Journal.Answered += (_, record, _, outcome) =>
@@ -49,6 +52,7 @@ internal sealed class SumChecker : WorldChecker
             float[] values = new float[body.Length];
             body.Read(0, values);
             _bodies.TryAdd(order.Body, values);
+            _trainedBefore.TryAdd(order.Body, _trained.Count);
             Require("body-as-named", Sha256Digest.Of(values) == order.Body, $"round {order.Into}: the update from "
                 + $"{order.Client} that was added to the sum does not have the declared digest {order.Body.Short}");
         };
@@ -193,8 +197,11 @@ internal sealed class SumChecker : WorldChecker
         record.Privacy is not null ? _cohort : _versions is { } versions ? (double)versions.BufferSize * _fullWeight : record.Accepted.Sum(update => update.Weight);
 
     /// <summary>
-    /// Returns the values that an update contributed to the sum. For a masked update, these are the values before masking.
+    /// Returns the values that an update contributed to the sum. For a masked update, these are the values before masking,
+    /// from the site's last training: a repeated task may have been shortened differently.
     /// </summary>
-    private float[] ValuesOf(RoundRecord record, AcceptedUpdate update) =>
-        _isMasked ? _trained[(update.Client, update.TrainedFor, _models[update.TrainedFor])] : _bodies[update.Body];
+    private float[] ValuesOf(RoundRecord record, AcceptedUpdate update) => _isMasked
+        ? _trained.Take(_trainedBefore[update.Body])
+            .Last(trained => trained.Task == (update.Client, update.TrainedFor, _models[update.TrainedFor])).Values
+        : _bodies[update.Body];
 }

@@ -11,12 +11,25 @@ internal sealed class Attendance(SimulatedCluster cluster)
 
     /// <summary>Whether the given site is available now, so that its process may be started.</summary>
     public bool Allows(ClientId client) =>
-        cluster.MayHave(client) && !_notYetThere.Contains(client.Value) && !_asleep.Contains(client.Value) && !_goneForGood.Contains(client.Value);
+        cluster.MayHave(client) && !_notYetThere.Contains(client.Value) && !_asleep.Contains(client.Value)
+            && !_goneForGood.Contains(client.Value)
+        && cluster.Options.Devices.Sites.GetValueOrDefault(client.Value)?.IsUpAt(
+            TimeSpan.FromMicroseconds(cluster.Loop.Microseconds)) != false;
 
     /// <summary>Schedules all availability changes. Call it before the first process starts.</summary>
     public void Begin()
     {
         ScheduleAvailability();
+        foreach ((int number, FleetSite site) in cluster.Options.Devices.Sites)
+        {
+            var client = new ClientId(number);
+            foreach ((TimeSpan at, bool isUp) in site.Changes())
+            {
+                cluster.Loop.After(
+                    at, isUp ? () => cluster.BootIfNone(client) : () => cluster.YoungestOf(client)?.Crash(silently: false));
+            }
+        }
+
         if (cluster.Options.Membership is { } membership)
         {
             ScheduleMembership(membership);

@@ -15,6 +15,11 @@ internal sealed record ClusterOptions
     /// <summary>The schedule on which sites join and leave; null if all sites are present from the start.</summary>
     public MembershipOptions? Membership { get; init; }
 
+    public FleetOptions Fleet { get; init; } = new();
+
+    /// <summary>An operator's changes to the first run.</summary>
+    public IReadOnlyList<(TimeSpan At, Steering Change)> Steering { get; init; } = [];
+
     public VanishOptions Vanish { get; init; } = new();
 
     public AttackOptions Attack { get; init; } = new();

@@ -141,6 +141,11 @@ internal sealed class SimulatedCluster : IDisposable
             Loop.After(run.StartsAt, run.Submit);
         }
 
+        foreach ((TimeSpan at, Steering change) in Options.Steering)
+        {
+            Loop.After(at, () => FirstRun.Steer(change));
+        }
+
         foreach (Fault fault in Options.Faults)
         {
             (SimulatedCluster struck, Fault each) = (fault.Kind.StrikesCentre(), fault.Region) switch

@@ -47,7 +47,10 @@ internal sealed class SimulatedRun
 
     public int ModelsKept { get; }
 
-    public bool DescribesMachines => Options.TaskSizing.Enabled || Options.Selection.NeedsTimes;
+    public bool DescribesMachines => Options.TaskSizing.Enabled || Options.Selection.NeedsTimes || Options.IsAutoPaced;
+
+    /// <summary>An operator's changes, as recorded in the store.</summary>
+    public Steering? Steering { get; private set; }
 
     public SimulatedJournal Journal { get; }
 
@@ -151,6 +154,12 @@ internal sealed class SimulatedRun
         }
 
         Cluster.NotifySeeds();
+    }
+
+    public void Steer(Steering change)
+    {
+        Steering = change;
+        Leader?.Inbox.Tell(new RunInput.Steer(change));
     }
 
     public AggregatorProcess StartAggregator(SeedLane lane, Epoch epoch)

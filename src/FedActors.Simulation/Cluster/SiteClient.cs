@@ -160,7 +160,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     }
 
     private TimeSpan DrawDuration(LocalTraining local) =>
-        Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random);
+        Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random,
+            TimeSpan.FromMicroseconds(_cluster.Loop.Microseconds));
 
     /// <summary>
     /// Randomly decides whether the site drops out during this task. If it does, the dropout is scheduled for a random time

@@ -65,10 +65,15 @@ internal sealed class SiteTraining(
         }
 
         int steps = task.Local.StepsOn(Run.Task.ExpectedExamplesOf(client.Client));
-        double now = Cluster.Loop.Microseconds - _beganAt, perStep = duration.TotalMicroseconds / steps;
+
+        // Run files with fixed task sizing keep their results, for which the overhead is spread over the steps.
+        TimeSpan overhead = Run.Options.TaskSizing.Enabled
+            ? default : client.Process.Device.Profile?.Overhead ?? Cluster.Options.Devices.Overhead;
+        double idle = Math.Min(overhead.TotalMicroseconds, 0.99 * duration.TotalMicroseconds);
+        double now = Cluster.Loop.Microseconds - _beganAt - idle, perStep = (duration.TotalMicroseconds - idle) / steps;
         int done = (int)Math.Clamp(now / perStep, 1, steps);
         _job?.Cancel();
-        Work(task with { Local = task.Local with { StepsMax = done } });
+        Work(task with { Local = task.Local with { StepsMax = done }, IsCutShort = !Run.Options.TaskSizing.Enabled });
         Cluster.Loop.After(TimeSpan.FromMicroseconds(Math.Max(0, (done * perStep) - now)), this);
     }
 
@@ -80,7 +85,10 @@ internal sealed class SiteTraining(
 
     public override void Occur()
     {
-        if (Phase == TrainingPhase.Ended)
+        // A script that cannot stop early takes its full time.
+        if (Phase == TrainingPhase.Ended
+            || (_asked is { IsCutShort: true } cut && Elapsed.TotalMicroseconds + 1 < duration.TotalMicroseconds
+            && _job?.Wait() is LocalUpdate.Ready { Note.Steps: var steps } && (steps == 0 || steps > cut.Local.StepsMax)))
         {
             return;
         }
@@ -96,7 +104,7 @@ internal sealed class SiteTraining(
         _staged?.Write();
         if (result is LocalUpdate.Ready trained)
         {
-            Run.Trained?.Invoke(client.Client, task, model, trained);
+            Run.Trained?.Invoke(client.Client, _asked!, model, trained);
 #if FEDACTORS_PLANTED_BUG
             if (PlantedBugs.Selected == PlantedBug.TrainingsKeyedWithoutRun) AnswerOtherRuns(trained);
 #endif

@@ -56,7 +56,8 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
 
         protected SiteTransfers All => all;
 
-        protected double? Speed => LinkSpeed.Of(bytes, _took);
+        protected double? Speed =>
+            bytes >= LinkSpeed.BytesMin || all.Centre.Run.Options.IsAutoPaced ? LinkSpeed.Of(bytes, _took) : null;
 
         public void Begin(TimeSpan duration)
         {

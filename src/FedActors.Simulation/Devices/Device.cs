@@ -3,13 +3,22 @@ namespace FedActors.Simulation.Devices;
 /// <summary>One site's machine.</summary>
 internal readonly record struct Device(double ExamplesPerSecond, double UploadBytesPerSecond, double DownloadBytesPerSecond)
 {
+    /// <summary>The site's entry in the scenario's fleet, or null.</summary>
+    public MachineProfile? Profile { get; private init; }
+
     public static Device Draw(DeviceOptions options, ulong seed, int centre)
     {
         var random = new SeededRandom(seed, 0, centre, RandomPurpose.Devices);
-        return new Device(options.Compute.Draw(random), options.Upload.Draw(random), options.Download.Draw(random));
+        var drawn = new Device(options.Compute.Draw(random), options.Upload.Draw(random), options.Download.Draw(random));
+        MachineProfile? own = options.Sites.GetValueOrDefault(centre)?.Machine;
+        return new Device(own?.Speed ?? drawn.ExamplesPerSecond, own?.Upload ?? drawn.UploadBytesPerSecond, own?.Download ?? drawn.DownloadBytesPerSecond)
+        {
+            Profile = own,
+        };
     }
 
-    public TimeSpan DurationOf(LocalTraining local, long examples, DeviceOptions options, SeededRandom random)
+    public TimeSpan DurationOf(
+        LocalTraining local, long examples, DeviceOptions options, SeededRandom random, TimeSpan now = default)
     {
         double seen = local.GradientOnly ? examples : (double)examples * local.Epochs;
         if (local.StepsMax > 0 && local.BatchSize > 0)
@@ -17,7 +26,8 @@ internal readonly record struct Device(double ExamplesPerSecond, double UploadBy
             seen = Math.Min(seen, (double)local.StepsMax * local.BatchSize);
         }
 
-        double seconds = options.Overhead.TotalSeconds + (seen / ExamplesPerSecond);
+        double seconds = (Profile?.Overhead ?? options.Overhead).TotalSeconds
+            + (seen / ExamplesPerSecond * (Profile?.SlowdownAt(now) ?? 1));
         return Bounded(seconds * (options.DurationSigma == 0 ? 1 : Math.Exp(options.DurationSigma * random.NextGaussian())));
     }
 
@@ -52,6 +62,24 @@ internal sealed record DeviceOptions
 
     /// <summary>The availability changes of all sites in time order, if a trace file is used.</summary>
     public IReadOnlyList<AvailabilityChange> Trace { get; init; } = [];
+
+    /// <summary>The scenario's named sites, by number.</summary>
+    public IReadOnlyDictionary<int, FleetSite> Sites { get; init; } = System.Collections.ObjectModel.ReadOnlyDictionary<int, FleetSite>.Empty;
+
+    /// <summary>Says how many sites each <c>slow-share</c> has hit, because it is a probability.</summary>
+    public IEnumerable<string> SlowLines(ulong seed, int centres)
+    {
+        (string Name, SpeedOptions Speed, DeviceOptions Without)[] kinds =
+        [
+            ("compute", Compute, this with { Compute = Compute with { SlowFactor = 1 } }),
+            ("upload", Upload, this with { Upload = Upload with { SlowFactor = 1 } }),
+            ("download", Download, this with { Download = Download with { SlowFactor = 1 } }),
+        ];
+        return kinds.Where(kind => kind.Speed.SlowShare > 0)
+            .Select(kind => $"devices.{kind.Name}.slow-share = {kind.Speed.SlowShare} slows down "
+            + $"{Enumerable.Range(0, centres).Count(site => Device.Draw(this, seed, site) != Device.Draw(kind.Without, seed, site))} "
+            + $"of {centres} sites with random seed {seed}");
+    }
 }
 
 internal sealed record SpeedOptions

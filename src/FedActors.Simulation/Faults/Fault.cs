@@ -14,6 +14,9 @@ internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan D
     /// </summary>
     public int? Region { get; init; }
 
+    /// <summary>The name of the affected site, and where the scenario gives it. It decides the target.</summary>
+    public (string Name, string Origin)? Site { get; init; }
+
     /// <summary>
     /// Whether the duration is an even number of milliseconds. Faults that have two variants use this flag to choose between
     /// them. For generated faults, both variants are equally likely.

@@ -16,6 +16,8 @@ internal sealed record ScriptedFault
 
     public int Centre { get; init; }
 
+    public string? Site { get; init; }
+
     /// <summary>The fraction of the sites that are affected; null if the fault affects a single site or no site.</summary>
     public double? Share { get; init; }
 
@@ -37,6 +39,7 @@ internal sealed record ScriptedFault
         .Set("duration", Span, o => o.Duration, (o, v) => o with { Duration = v }, "The fault's duration.")
         .Set("centre", Whole(), o => o.Centre, (o, v) => o with { Centre = v }, "For kinds that start with \"centre-\": the "
             + "affected site, counted from 0. To affect several sites, set \"share\" instead.", usual: "")
+        .Set("site", TextOrNull, o => o.Site, "The name of the affected site, instead of \"centre\".", usual: "")
         .Set("share", Number(0, 1).OrNull(0), o => o.Share, (o, v) => o with { Share = v },
             "For kinds that start with \"centre-\": the fraction of the sites that are affected, instead of one site. The "
             + "random seed determines which sites.", usual: "")
@@ -69,9 +72,11 @@ internal sealed record ScriptedFault
     /// </summary>
     private static ScriptedFault RefuseTarget(ConfigSection entry, ScriptedFault fault)
     {
-        bool names = entry.HasValue("centre"), shares = entry.HasValue("share"), seed = entry.HasValue("seed");
+        bool names = entry.HasValue("centre") || fault.Site is not null, shares = entry.HasValue("share"),
+        seed = entry.HasValue("seed");
         string kind = Kebab(fault.Kind);
-        int targets = (names ? 1 : 0) + (shares ? 1 : 0) + (fault.Region is null ? 0 : 1);
+        int targets = (entry.HasValue("centre") ? 1 : 0) + (fault.Site is null ? 0 : 1) + (shares ? 1 : 0)
+            + (fault.Region is null ? 0 : 1);
         if (fault.Kind.StrikesCentre() && targets != 1)
         {
             throw entry.Error(
@@ -83,7 +88,8 @@ internal sealed record ScriptedFault
 
         if (!fault.Kind.StrikesCentre() && (names || shares))
         {
-            throw entry.Error(names ? "centre" : "share", $"a fault of kind {kind} does not apply to specific sites; remove "
+            throw entry.Error(fault.Site is not null ? "site" : names ? "centre" : "share",
+                $"a fault of kind {kind} does not apply to specific sites; remove "
                 + "this setting.");
         }
 

@@ -9,7 +9,7 @@ internal sealed class Scenario
     private Scenario(FederationOptions options, ClusterOptions cluster, FederatedTask task)
     {
         Options = options;
-        Cluster = cluster;
+        Cluster = FleetReader.Place(cluster, task.Centres, task.Table?.Examples.Names);
         Federated = task;
         Task = new ClusterTask
         {
@@ -26,7 +26,7 @@ internal sealed class Scenario
             Configuration = options.Configuration,
         };
         PartitionSvg = task.Picture?.ToSvg();
-        DataLines = task.DataLines;
+        DataLines = [.. task.DataLines, .. Cluster.Devices.SlowLines(options.Seed, task.Centres)];
     }
 
     public string Name => Options.Name;
@@ -87,6 +87,8 @@ internal sealed class Scenario
         return Create(0, [.. Enumerable.Range(1, runs.Count - 1).Select(index => Create(index))]);
     }
 
+    public string? NameOf(int site) => Cluster.Devices.Sites.GetValueOrDefault(site)?.Name;
+
     /// <summary>Returns a copy of this scenario with a different task.</summary>
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
 
@@ -108,7 +110,13 @@ internal sealed class Scenario
     /// <summary>Reads the settings of all runs, ordered by start time.</summary>
     public static IReadOnlyList<ScenarioRunOptions> ReadRuns(string path, ScenarioOverrides overrides)
     {
-        ScenarioRunOptions own = Read(path, ConfigurationLoader.Load(path, SettingsOf(overrides)), TimeSpan.Zero);
+        ConfigSection root = ConfigurationLoader.Load(path, SettingsOf(overrides));
+        if (!root.HasValue("data.centres") && FleetReader.Read(root).Count is > 0 and var named)
+        {
+            root = ConfigurationLoader.Load(path, [.. SettingsOf(overrides), $"data.centres={named}"]);
+        }
+
+        ScenarioRunOptions own = Read(path, root, TimeSpan.Zero);
         ScenarioRunOptions[] concurrent = [.. own.Root.SectionList("concurrent.runs").Zip(own.Cluster.ScriptedRuns)
             .Select(run => Read(path, ScriptedRun.Configuration(own.Root, run.First), run.Second.At)).OrderBy(run => run.StartsAt)];
         int sites = own.Options.Data.Centres;

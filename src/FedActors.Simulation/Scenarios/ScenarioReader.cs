@@ -27,9 +27,12 @@ internal static class ScenarioReader
         // This setting is validated here because its upper bound, the number of sites, is not known earlier.
         int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
         string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
+        IReadOnlyList<FleetSite> fleet = FleetReader.Read(root);
+        int present = Math.Max(1, initial - fleet.Take(initial).Count(site => !site.IsUpAt(TimeSpan.Zero)));
         var cluster = read with
         {
-            Run = WithMembersMin(root, options, initial, read.OnDemand),
+            Fleet = read.Fleet with { Sites = fleet },
+            Run = WithMembersMin(root, options, present, read.OnDemand),
             Client = read.OnDemand ? options.Clients with { HeartbeatInterval = TimeSpan.Zero } : options.Clients,
             Devices = read.Devices with { Trace = ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory) },
             Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
@@ -39,6 +42,11 @@ internal static class ScenarioReader
             ModelsKept = options.Run.Versions is null ? ModelsKeptOfRounds : ModelsKeptOfVersions,
             Threads = options.ThreadCount,
         };
+        if (fleet.Count > 0 && cluster.Regions > 0)
+        {
+            throw root.Error("fleet", "named sites cannot be divided among simulated regions; remove cluster.regions.");
+        }
+
         RefuseAttack(root.Section("faults.attack"), cluster.Attack.Kind, options);
         RefuseContradictions(root, cluster);
         RefuseRegions(root.Section("cluster"), cluster, centres);
@@ -80,6 +88,10 @@ internal static class ScenarioReader
     {
         Core.Rounds.RunOptions run = root.Section("run").HasValue("members-min")
             ? options.Run
+
+            // The sites of a named fleet are connected before the first round, and an outage must not halt the run.
+            : root.HasValue("fleet") && !options.Run.SelectsAll
+                ? options.Run with { MembersMin = initial, StartsWithMembersMin = true }
             : options.Run with { MembersMin = Math.Min(options.Run.Versions?.BufferSize ?? options.Run.SlotsMax, initial) };
         return onDemand ? run with { SilenceMax = TimeSpan.Zero } : run;
     }
@@ -93,6 +105,7 @@ internal static class ScenarioReader
 
         string? excluded = cluster.Membership is not null ? "membership.initial"
             : cluster.Devices.Availability != AvailabilityKind.Always ? "devices.availability"
+            : cluster.Fleet.Sites.Any(site => site.Joins > TimeSpan.Zero || site.Outages.Count > 0) ? "fleet"
             : cluster.Faults.Any(fault => fault.Kind.StrikesCentre()) ? "faults.script"
             : cluster.Run.Encryption is not null ? "aggregation.encryption"
             : cluster.Run.Late == Core.Rounds.LateUpdatePolicy.Carry ? "run.late"
@@ -175,7 +188,11 @@ internal static class ScenarioReader
 
             if (fault.Share is not { } share)
             {
-                faults.Add(new Fault(fault.At, fault.Kind, fault.Kind.StrikesSeed() ? seed : centre, fault.Duration) { Region = fault.Region });
+                faults.Add(new Fault(fault.At, fault.Kind, fault.Kind.StrikesSeed() ? seed : centre, fault.Duration)
+                {
+                    Region = fault.Region,
+                    Site = fault.Site is { } name ? (name, $"{entry.OriginOf("site")}") : null,
+                });
                 continue;
             }
 

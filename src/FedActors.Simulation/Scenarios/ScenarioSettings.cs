@@ -49,8 +49,8 @@ internal static class ScenarioSettings
             + "smaller values give more slow sites.")
             .In(Drawn(device, DistributionKind.Pareto))
         .Set("slow-share", Number(0, 1), o => o.SlowShare, (o, v) => o with { SlowShare = v },
-            "The fraction of sites, in [0, 1], that are also slowed down by slow-factor. Use these stragglers to test "
-            + "run.deadline and run.over-selection.")
+            "The probability that a site is also slowed down by slow-factor. The output says how many sites it hit. To choose "
+            + "the slow sites, use the fleet section.")
         .Set("slow-factor", Number(1, 1e6), o => o.SlowFactor, (o, v) => o with { SlowFactor = v },
             "The factor by which the slow sites are slower.")
             .In(SettingScope.When($"devices.{device}.slow-share above 0", use => use.Root.Double($"devices.{device}.slow-share", 0) > 0));
@@ -250,6 +250,8 @@ internal static class ScenarioSettings
     public static SettingSection<ClusterOptions> Section { get; } = new SettingSection<ClusterOptions>()
         .Section("devices", Devices, o => o.Devices, (o, v) => o with { Devices = v },
             "The sites' machines. Each site's speed is sampled once, and individual task durations vary around it.")
+        .Section("fleet", FleetReader.Section, o => o.Fleet,
+            "Named sites with their own machines. data.centres defaults to their number.")
         .Section("cluster", Cluster, o => o, (_, v) => v, "The seed nodes, which share one store. One of them hosts the "
             + "aggregator.")
         .Section("network", Network, o => o.Network, (o, v) => o with { Network = v },

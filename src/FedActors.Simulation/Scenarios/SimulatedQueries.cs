@@ -17,7 +17,8 @@ internal static class SimulatedQueries
             throw new MalformedInputException(setting, error);
         }
 
-        using var cluster = new SimulatedCluster(computation.ToTask(), world);
+        using var cluster =
+            new SimulatedCluster(computation.ToTask(), FleetReader.Place(world, computation.Sites, computation.Names));
         SimulatedRun run = cluster.FirstRun;
         long progressAt = 0;
         IReadOnlyList<ClientId> missing = [];

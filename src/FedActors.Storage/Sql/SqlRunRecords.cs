@@ -67,11 +67,13 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
     public IReadOnlyList<ActiveRun> Active() => database.Do("listing the active runs", session => session.Rows(
         row => new ActiveRun(
             row.GetString(0), row.GetInt64(1), Enum.Parse<RunWish>(row.GetString(2)),
-            new QuorumChange(row.IsDBNull(3) ? null : row.GetInt32(3), row.IsDBNull(4) ? null : row.GetInt32(4))),
+            new Steering(row.IsDBNull(3) ? null : row.GetInt32(3), row.IsDBNull(4) ? null : row.GetInt32(4),
+                SqlSteering.PacingOf(row.IsDBNull(5) ? null : row.GetString(5)))),
         """
         select run_id, coalesce(ordinal, 0), coalesce(wish, 'Run'),
             (select cast(value as integer) from store where key = 'members-min ' || run_id),
-            (select cast(value as integer) from store where key = 'uploads-min ' || run_id)
+            (select cast(value as integer) from store where key = 'uploads-min ' || run_id),
+            (select value from store where key = 'pacing ' || run_id)
         from run_records left join runs using (run_id) where active = 1 and parent is null order by 2
         """));
 
@@ -158,7 +160,7 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
 }
 
 /// <param name="Order">The run's position in the order of submission.</param>
-internal sealed record ActiveRun(string Name, long Order, RunWish Wish, QuorumChange Quorum);
+internal sealed record ActiveRun(string Name, long Order, RunWish Wish, Steering Quorum);
 
 /// <param name="Record">Null if an earlier release stored the run, and no leader of this release has seen it yet.</param>
 internal sealed record RunEntry(RegisteredRun Run, RunRecord? Record, int Committed);

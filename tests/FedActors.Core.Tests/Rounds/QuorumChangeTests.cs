@@ -6,7 +6,7 @@ namespace FedActors.Core.Tests.Rounds;
 
 public sealed class QuorumChangeTests
 {
-    private static RunInput.SetQuorum Quorum(int? members, int? uploads = null) => new(new QuorumChange(members, uploads));
+    private static RunInput.Steer Quorum(int? members, int? uploads = null) => new(new Steering(members, uploads));
 
     private static RunEvent.WaitingForMembers Waiting(RunDriver run) =>
         run.Effects.OfType<RoundEffect.Report>().Select(report => report.Event).OfType<RunEvent.WaitingForMembers>().Single();

@@ -21,7 +21,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public Refusal? RefusalOfOlder(PeerIdentity node) => ToOlder;
 
-    public JsonDocument? Result(string? run, out Problem? problem)
+    public JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false)
     {
         problem = null;
         return null;
@@ -117,7 +117,20 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return run == "run-1";
     }
 
-    public bool Resume(string run, QuorumChange change, string by, out Problem? problem) => SetWish(run, RunWish.Run, by, out problem);
+    public Steering? Steer(string run, Steering change, string by, out Problem? problem)
+    {
+        problem = null;
+        return null;
+    }
+
+    public RunOrder? Scenario(string run, out Problem? problem)
+    {
+        problem = null;
+        return null;
+    }
+
+    public bool Resume(string run, Steering change, string by, out Problem? problem) =>
+        SetWish(run, RunWish.Run, by, out problem);
 
     public Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation) =>
         Task.FromResult<(byte[]?, Problem?)>(("{}"u8.ToArray(), null));

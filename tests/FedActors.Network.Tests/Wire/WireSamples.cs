@@ -141,6 +141,13 @@ internal static class WireSamples
         ["share-secrets.letter"] = SecureSamples.FromSeed(new SecAggAsk.Share(new NeighbourKeys(SecureSamples.Context, []), []), new AttachmentNote(Model, 9)),
         ["sign-survivors.letter"] = SecureSamples.FromSeed(new SecAggAsk.Sign(new SurvivorList(SecureSamples.Context, [])), new AttachmentNote(Model, 9)),
         ["reveal-shares.letter"] = SecureSamples.FromSeed(new SecAggAsk.Reveal(new UnmaskRequest(SecureSamples.Context, [1], [], [])), new AttachmentNote(Model, 9)),
+        ["hello.paced"] = FromNode(
+            new AggregatorMessage.Hello(600, Key, new Capabilities(2, 1024, ["managed"]) { UploadsMin = 3, RefusesChangedSites = true })
+            {
+                IsTransferring = true,
+            }),
+        ["train-task.paced"] = FromSeed(
+            new ClientMessage.TrainTask(Key, Model, 7, new LocalTraining(), TimeSpan.FromSeconds(30)) { StepsExpected = 40 }),
         ["hello.metrics"] = FromNode(new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { MasksMetrics = true })),
         ["train-task.metrics"] = FromSeed(new ClientMessage.TrainTask(
             new TaskKey(SecureSamples.Masked.Setting.Round, SecureSamples.Masked.Setting.Attempt, 1), SecureSamples.Masked.Setting.Model, 7,

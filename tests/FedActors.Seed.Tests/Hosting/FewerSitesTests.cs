@@ -74,20 +74,20 @@ public sealed class FewerSitesTests : IDisposable
     [InlineData("", 0, null, "at least 1 site")]
     public void A_change_that_would_weaken_a_promise_or_have_no_effect_is_refused(string settings, int? members, int? uploads, string reason)
     {
-        Assert.True(View(Seed(settings)).Resume(Records.Run, new QuorumChange(members, uploads), "olga", out Problem? problem));
+        Assert.True(View(Seed(settings)).Resume(Records.Run, new Steering(members, uploads), "olga", out Problem? problem));
         Assert.Contains(reason, problem?.Detail);
-        Assert.Equal(QuorumChange.None, _store.Store.Quorums.Of(Records.Run));
+        Assert.Equal(Steering.None, _store.Store.Steering.Of(Records.Run));
     }
 
     [Fact]
     public void A_change_is_kept_in_the_store_even_while_the_run_waits_for_its_first_sites()
     {
         SeedView view = View(Seed("run.uploads-min = 6"));
-        view.Resume(Records.Run, new QuorumChange(5, 4), "olga", out _);
-        view.Resume(Records.Run, new QuorumChange(4, null), "olga", out Problem? problem);
+        view.Resume(Records.Run, new Steering(5, 4), "olga", out _);
+        view.Resume(Records.Run, new Steering(4, null), "olga", out Problem? problem);
         Assert.Null(problem);
-        Assert.Equal(new QuorumChange(4, 4), _store.Store.Quorums.Of(Records.Run));
-        Assert.False(view.Resume("other", new QuorumChange(4, null), "olga", out _));
+        Assert.Equal(new Steering(4, 4), _store.Store.Steering.Of(Records.Run));
+        Assert.False(view.Resume("other", new Steering(4, null), "olga", out _));
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class FewerSitesTests : IDisposable
     {
         FederationOptions begun = Begin(Seed("").Federation);
         Assert.Equal(begun.Configuration, BegunRun.Resume(Seed("run.members-min = 2"), _store.Store, _log).Federation.Configuration);
-        Assert.Equal(new QuorumChange(2, null), _store.Store.Quorums.Of(Records.Run));
+        Assert.Equal(new Steering(2, null), _store.Store.Steering.Of(Records.Run));
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class FewerSitesTests : IDisposable
     {
         FederationOptions begun = Begin(Seed(settings).Federation);
         Assert.NotEqual(begun.Configuration, BegunRun.Resume(Seed($"{settings}\n{change}"), _store.Store, _log).Federation.Configuration);
-        Assert.Equal(QuorumChange.None, _store.Store.Quorums.Of(Records.Run));
+        Assert.Equal(Steering.None, _store.Store.Steering.Of(Records.Run));
     }
 
     private static SeedOptions Seed(string settings) => SeedReader.Read(new ConfigSection(HoconDocument.ParseText(

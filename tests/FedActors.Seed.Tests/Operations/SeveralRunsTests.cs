@@ -145,10 +145,10 @@ public sealed class SeveralRunsTests : IDisposable
         Lead("a");
         Lead("b");
         _view.SetWish("a", RunWish.Pause, "olga", out _);
-        _view.Resume("b", new QuorumChange(1, null), "olga", out _);
+        _view.Resume("b", new Steering(1, null), "olga", out _);
 
         Assert.Equal(["run", "pause", "run"], _view.Runs(new RunFilter())!.Select(run => run.Wish));
-        Assert.Equal([null, null, 1], _view.Runs(new RunFilter())!.Select(run => _store.Store.Quorums.Of(run.RunId).MembersMin));
+        Assert.Equal([null, null, 1], _view.Runs(new RunFilter())!.Select(run => _store.Store.Steering.Of(run.RunId).MembersMin));
     }
 
     [Fact]

@@ -58,6 +58,10 @@ function siteColumns() {
       id: 'counted', title: 'Rounds counted', key: site => -(site.counted ?? 0),
       cell: site => element('td', `${grouped(site.counted)} of ${grouped(site.asked)}`),
     },
+    all.some(site => site.shares) && {
+      id: 'shares', title: 'Share of data / work', key: site => site.shares ? site.shares[1] - site.shares[0] : 0,
+      cell: site => element('td', (site.shares ?? []).map(share => isNumber(share) ? `${Math.round(100 * share)} %` : '?').join(' / ')),
+    },
     all.some(site => site.judged.length) && {
       id: 'value', title: titleOf(measure), key: site => -(site.judged.at(-1)?.[1] ?? -Infinity), cell: metricCell,
     },

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 
-namespace FedActors.Cli.Local;
+namespace FedActors.Cli.Processes;
 
 /// <summary>The directory that <c>fedactors init</c> writes and <c>fedactors up</c> runs.</summary>
 internal sealed record LocalFederation(string Root)
@@ -15,7 +15,7 @@ internal sealed record LocalFederation(string Root)
 
     public string Kits => Path.Combine(Root, "kits");
 
-    public string Logs => Path.Combine(Root, "logs");
+    public string Logs { get; init; } = Path.Combine(Root, "logs");
 
     public string RunFile => Path.Combine(Root, RunFileName);
 

@@ -1,9 +1,23 @@
 namespace FedActors.Core.Training;
 
-/// <summary>The limits that secure aggregation, privacy and robust rules place on changes to a run's quorum.</summary>
-internal static class QuorumLimits
+/// <summary>The limits that secure aggregation, privacy and robust rules place on changes to a run's quorum and pacing.</summary>
+internal static class SteeringLimits
 {
-    extension(QuorumChange change)
+    private static string? PacingError(PacingChange? change, RunOptions run)
+    {
+        try
+        {
+            _ = change is null ? null : run.With(change).Validated();
+            return change?.SizesTasks == true && !run.TaskSizing.Enabled && run.Freedom < PacingFreedom.ShortenKnownTasks
+                ? "task sizing cannot be enabled in a run that has differential privacy or takes no local steps" : null;
+        }
+        catch (ArgumentException error)
+        {
+            return $"run.{error.Message.TrimEnd('.')}";
+        }
+    }
+
+    extension(Steering change)
     {
         /// <summary>
         /// Returns the minimum number of sites that secure aggregation needs in a round; 1 if the run does not use secure
@@ -21,7 +35,7 @@ internal static class QuorumLimits
         }
 
         /// <summary>Returns the reason why this quorum change cannot be applied to the run, or null if it can.</summary>
-        public string? Validate(RunOptions run) => change.UploadsMin switch
+        public string? Validate(RunOptions run) => PacingError(change.Pacing, run) ?? change.UploadsMin switch
         {
             _ when change.MembersMin < 1 || change.UploadsMin < 1 => "a run needs at least 1 site",
             not { } => null,

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace FedActors.Cli.Local;
+namespace FedActors.Cli.Processes;
 
 /// <summary>Reads the processes' JSON log entries, and prints the seed node's progress and all warnings. Thread-safe.</summary>
 internal sealed partial class UpProgress(TextWriter output, TimeProvider time, CancellationToken stop)
@@ -18,6 +18,9 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     /// Whether the run file has changed since its run ended, so that the stored result is not that of the file.
     /// </summary>
     public bool IsRunFileChanged { get; private set; }
+
+    /// <summary>False if the processes' settings were generated, so that warnings about them are of no use.</summary>
+    public bool ShowsSettings { get; init; } = true;
 
     /// <summary>Formats an entry for a log file.</summary>
     public static string LogLine(JsonElement entry) =>
@@ -70,6 +73,7 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     {
         // A node that starts before the seed node retries the connection automatically.
         "not-connected" => false,
+        "setting" or "quorum" when !ShowsSettings => false,
 
         // UpMonitor reports these events. It reports a waiting run only if the wait persists.
         "waiting" or "waits" or "stepped-down" when isOfSeed => false,

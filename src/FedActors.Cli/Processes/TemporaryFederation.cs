@@ -1,0 +1,45 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace FedActors.Cli.Processes;
+
+/// <summary>The kits of <c>demo</c> and <c>simulate --live</c>, on a free port. Disposal deletes them.</summary>
+internal sealed class TemporaryFederation : IDisposable
+{
+    /// <param name="logs">The directory for the processes' logs.</param>
+    /// <param name="run">The text of the run file that the seed node and all nodes include.</param>
+    public TemporaryFederation(string name, string logs, string run, IReadOnlyList<string> sites)
+    {
+        Local = new LocalFederation(Directory.CreateTempSubdirectory($"fedactors-{name}-").FullName) { Logs = logs };
+        File.WriteAllText(Local.RunFile, run);
+        int port = FreePort();
+        Address = LocalFederation.AddressOf(port);
+        CertificateAuthority authority =
+            CertificateAuthority.Init(Local.Authority, name, CertificateAuthority.DefaultRootLifetime);
+        void Issue(IssueOrder order, KitSettings settings) =>
+            KitDirectory.Create(Local.KitOf(order.Name), authority.Issue(order), settings);
+        Issue(
+            new IssueOrder { Role = PeerRole.Seed, Name = LocalFederation.SeedName, Hosts = ["127.0.0.1", "localhost"] },
+            new KitSettings { RunFile = Local.RunFile, Listen = $"127.0.0.1:{port}", Advertise = Address });
+        Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName },
+            new KitSettings { Seeds = [Address] });
+        foreach ((int number, string site) in sites.Index())
+        {
+            Issue(new IssueOrder { Role = PeerRole.Node, Name = site, Number = number },
+                new KitSettings { Seeds = [Address], RunFile = Local.RunFile });
+        }
+    }
+
+    public LocalFederation Local { get; }
+
+    public string Address { get; }
+
+    public void Dispose() => Directory.Delete(Local.Root, recursive: true);
+
+    private static int FreePort()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return ((IPEndPoint)listener.LocalEndpoint).Port;
+    }
+}

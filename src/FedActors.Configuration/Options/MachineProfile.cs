@@ -1,0 +1,31 @@
+namespace FedActors.Configuration.Options;
+
+/// <summary>A machine that the simulator models or that a node emulates. A null speed sets no limit of its own.</summary>
+internal sealed record MachineProfile
+{
+    /// <summary>Examples per second.</summary>
+    public double? Speed { get; init; }
+
+    /// <summary>Bytes per second.</summary>
+    public long? Upload { get; init; }
+
+    public long? Download { get; init; }
+
+    public TimeSpan? Overhead { get; init; }
+
+    public IReadOnlyList<Period> Slowdowns { get; init; } = [];
+
+    public bool IsEmpty => this is { Speed: null, Upload: null, Download: null, Overhead: null, Slowdowns: [] };
+
+    public double SlowdownAt(TimeSpan time) => Slowdowns.FirstOrDefault(period => period.Contains(time))?.Factor ?? 1;
+}
+
+/// <summary>An outage or a slowdown, written as <c>20s..30s</c>, <c>20s..</c> or <c>20s..30s x10</c>.</summary>
+/// <param name="Until">Null if the period never ends.</param>
+internal sealed record Period(TimeSpan From, TimeSpan? Until, double? Factor = null)
+{
+    public bool Contains(TimeSpan time) => time >= From && !(time >= Until);
+
+    public override string ToString() =>
+        $"{From.TotalSeconds:0.###}s..{(Until is { } end ? $"{end.TotalSeconds:0.###}s" : "")}{(Factor is null ? "" : $" x{Factor}")}";
+}

@@ -1,0 +1,62 @@
+namespace FedActors.Core.Pacing;
+
+/// <summary>
+/// The rule of <c>run.deadline = auto</c>: a pure function from the sites' estimates to a round's duration, its pace, and to
+/// each site's training time. Decision record 36 gives the reasons for the constants.
+/// </summary>
+internal static class PacingPolicy
+{
+    /// <summary>A round lasts this much longer than the median site's full task, so that similar sites all finish.</summary>
+    public const double Slack = 1.1;
+
+    // A round does at least this share of its cohort's work, and a run at least the work of this many full rounds.
+    private const double WorkShareMin = 0.1, FullRoundsMin = 3;
+
+    // A site keeps pace if transfers and overhead take no more than this share of a round.
+    private const double FixedShareMax = 0.75;
+
+    /// <summary>A run of few rounds cannot make up for shortened tasks.</summary>
+    public static double WorkMin(int rounds) => Math.Clamp(FullRoundsMin / rounds, WorkShareMin, 1);
+
+    /// <param name="needed">The number of sites without which the round cannot close.</param>
+    /// <returns>The round's duration in seconds.</returns>
+    public static double PaceOf(IReadOnlyList<SiteSpeed> sites, int needed, double workMin)
+    {
+        double median = sites.Select(site => site.Full).Order().ElementAt((sites.Count - 1) / 2);
+        double slowest = sites.Select(site => site.Shortest).Order().ElementAt(Math.Clamp(needed, 1, sites.Count) - 1);
+        double pace = Math.Max(Math.Max(Slack * median, slowest), 1e-3), longest = sites.Max(site => site.Full);
+        while (pace < longest && WorkIn(sites, pace) < workMin)
+        {
+            pace *= 1.05;
+        }
+
+        return pace;
+    }
+
+    /// <summary>Returns the share of the cohort's work that gets done in the given time.</summary>
+    public static double WorkIn(IReadOnlyList<SiteSpeed> sites, double seconds) =>
+        sites.Sum(site => site.Rows * Math.Clamp((seconds - site.Fixed) / site.Compute, 0, 1)) / sites.Sum(site => site.Rows);
+
+    /// <summary>Returns when a site stops training. One that cannot keep pace trains for a round's duration.</summary>
+    public static double TrainingEnd(SiteSpeed site, double pace) =>
+        (site.Shortest <= pace ? pace : site.Fixed + pace) - site.Upload;
+
+    /// <summary>The predicted durations of a site's task, in seconds.</summary>
+    /// <param name="Fixed">Transfers, and overhead that a shorter task does not save.</param>
+    /// <param name="Compute">The rest of a full task.</param>
+    internal readonly record struct SiteSpeed(double Rows, double Fixed, double Compute, double Upload)
+    {
+        public double Full => Fixed + Compute;
+
+        /// <summary>The shortest round in which the site does useful work.</summary>
+        public double Shortest => Math.Min(Full, Fixed / FixedShareMax);
+
+        /// <summary>A site's reported link speeds only divide the time that the aggregator has measured.</summary>
+        public static SiteSpeed Of(SiteEstimate site, double transfers, double upload, bool canShorten)
+        {
+            double taken = Math.Max(site.RecentSeconds, 1e-6), most = 0.99 * taken;
+            double overhead = canShorten ? Math.Min(Math.Max(site.FloorSeconds, transfers), most) : most;
+            return new(Math.Max(1, site.Examples), overhead, (taken - overhead) / site.RecentWork, Math.Min(upload, overhead));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+namespace FedActors.Core.Pacing;
+
+/// <summary>
+/// What a run has measured of one site. Pacing, the participation report and derived scenarios all read it. Durations are in
+/// seconds, and work is a fraction of the site's full task.
+/// </summary>
+internal sealed record SiteEstimate
+{
+    // The weight of the latest task in the moving averages.
+    private const double Recency = 0.5;
+
+    // Shrinking the floor makes the policy try shorter tasks again.
+    private const double FloorDecay = 0.9;
+
+    /// <summary>0 if the site has not disclosed the number.</summary>
+    public long Examples { get; set; }
+
+    /// <summary>The committed rounds that include the site's work.</summary>
+    public int Counted { get; set; }
+
+    /// <summary>The attempts that ended while the site was computing or transferring.</summary>
+    public int Late { get; set; }
+
+    public int LateOnLink { get; set; }
+
+    public int Refused { get; set; }
+
+    /// <summary>The attempts without the site, each weighted by the chance that it would have been selected.</summary>
+    public double Absent { get; set; }
+
+    /// <summary>The sum over the counted rounds of the work that the site did.</summary>
+    public double Work { get; set; }
+
+    /// <summary>The sum over the counted rounds of the site's share of the round's work.</summary>
+    public double Share { get; set; }
+
+    public int TimedTasks { get; set; }
+
+    public double RecentSeconds { get; set; }
+
+    public double RecentWork { get; set; }
+
+    public double MeanSeconds { get; set; }
+
+    public double MeanWork { get; set; }
+
+    /// <summary>How long the site needs however short its task is.</summary>
+    public double FloorSeconds { get; set; }
+
+    /// <summary>The longest that the site has worked in vain since it last delivered. It bounds a task's duration.</summary>
+    public double OverdueSeconds { get; set; }
+
+    /// <summary>The steps of a full task; 0 until the site has reported one.</summary>
+    public int FullSteps { get; set; }
+
+    public double? UploadBytesPerSecond { get; set; }
+
+    public double? DownloadBytesPerSecond { get; set; }
+
+    public double UsefulSeconds { get; set; }
+
+    public double WastedSeconds { get; set; }
+
+    /// <summary>When the site joined, left, joined again and so on, counted from the first round's start.</summary>
+    public IReadOnlyList<double> Presence { get; set; } = [];
+
+    /// <param name="isMinimal">Whether a shorter task would have taken no less time.</param>
+    public void Learn(double seconds, double work, bool isMinimal)
+    {
+        // The first task includes the trainer's start-up, so the second one replaces it.
+        (double recent, double mean) = ++TimedTasks <= 2 ? (1, 1) : (Recency, 1.0 / (TimedTasks - 1));
+        (RecentSeconds, RecentWork) = (double.Lerp(RecentSeconds, seconds, recent), double.Lerp(RecentWork, work, recent));
+        (MeanSeconds, MeanWork) = (double.Lerp(MeanSeconds, seconds, mean), double.Lerp(MeanWork, work, mean));
+        FloorSeconds = isMinimal && TimedTasks > 1 ? seconds : Math.Min(FloorSeconds * FloorDecay, seconds);
+    }
+}
+
+/// <summary>The estimates of all sites of a run, keyed by site number.</summary>
+internal sealed record FleetEstimate
+{
+    public SortedDictionary<int, SiteEstimate> Sites { get; set; } = [];
+
+    /// <summary>When the first round started, in microseconds.</summary>
+    public long? Origin { get; set; }
+
+    public int Rounds { get; set; }
+
+    /// <summary>What <see cref="SiteEstimate.Absent"/> is for a site that has not joined yet.</summary>
+    public double Opportunities { get; set; }
+
+    /// <summary>The number of values in the model.</summary>
+    public int Dimension { get; set; }
+
+    public FleetEstimate Copy() => this with { Sites = new(Sites.ToDictionary(site => site.Key, site => site.Value with { })) };
+}

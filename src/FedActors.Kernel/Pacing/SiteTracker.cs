@@ -1,0 +1,218 @@
+namespace FedActors.Core.Pacing;
+
+/// <summary>Keeps a <see cref="FleetEstimate"/> up to date from a run's events, failed attempts included.</summary>
+/// <param name="earlier">What an earlier leader measured.</param>
+internal sealed class SiteTracker(FleetEstimate? earlier = null)
+{
+    /// <summary>Further sites are not measured.</summary>
+    public const int SitesMax = 10_000;
+
+    private const int PresenceMax = 200;
+
+    private readonly Dictionary<ClientId, Activity> _sites =
+        earlier?.Sites.ToDictionary(site => new ClientId(site.Key), site => new Activity(site.Value)) ?? [];
+
+    private int _selected, _members;
+    private bool _hasSeenAttempt;
+
+    public FleetEstimate Fleet { get; } = earlier ?? new();
+
+    /// <summary>The stragglers whose updates can still count.</summary>
+    public IEnumerable<(ClientId Client, TrackedTask Task)> Stragglers =>
+        _sites.Where(site => site.Value.Late is not null).Select(site => (site.Key, site.Value.Late!));
+
+    public SiteEstimate? Find(ClientId client) => _sites.GetValueOrDefault(client)?.Estimate;
+
+    public void Hear(Instant now, RunEvent happened)
+    {
+        switch (happened)
+        {
+            case RunEvent.MemberJoined joined: OnPresence(now, joined.Client, isPresent: true, joined.Members); break;
+            case RunEvent.MemberLeft left: OnPresence(now, left.Client, isPresent: false, left.Members); break;
+            case RunEvent.MemberDescribed { Flaw: null, Capabilities: var node } member when Find(member.Client) is { } site:
+                site.UploadBytesPerSecond = node.UploadBytesPerSecond ?? site.UploadBytesPerSecond;
+                site.DownloadBytesPerSecond = node.DownloadBytesPerSecond ?? site.DownloadBytesPerSecond;
+                break;
+            case RunEvent.MemberUnfit unfit: _sites.GetValueOrDefault(unfit.Client)?.IsPresent = false; break;
+            case RunEvent.RoundStarted started: OnAsked(now, started.Plan, 0); break;
+            case RunEvent.ClientsInvited invited: OnAsked(now, invited.Plan, invited.FirstSlot); break;
+            case RunEvent.ClientAsked asked: Track(asked.Client)?.Open = new TrackedTask(asked.Key.Round, now, 0); break;
+            case RunEvent.SlotEnded ended when _sites.TryGetValue(ended.Client, out Activity? site): OnEnded(now, site, ended); break;
+            case RunEvent.UpdateLate late when _sites.GetValueOrDefault(late.Client) is { Late: { } task } site
+                && task.Round == late.Key.Round:
+                site.Late = null;
+                site.End(now, task, late.Counted ? late.Steps : null);
+                break;
+            case RunEvent.RoundFailed: OnAttemptEnded([]); break;
+            case RunEvent.RoundCommitted committed: OnCommitted(committed.Record); break;
+        }
+    }
+
+    private static long Disclosed(long examples, long otherwise) =>
+        examples is <= 1 or UpdateNote.ExamplesOpen ? otherwise : examples;
+
+    private Activity? Track(ClientId client) =>
+        _sites.TryGetValue(client, out Activity? site) || _sites.Count > SitesMax ? site
+            : _sites[client] = new Activity(Fleet.Sites[client.Value] = new SiteEstimate());
+
+    private void OnPresence(Instant now, ClientId client, bool isPresent, int members)
+    {
+        _members = members;
+        if (Track(client) is not { Estimate: var estimate } site)
+        {
+            return;
+        }
+
+        site.Abandon(now);
+        (site.IsPresent, estimate.OverdueSeconds) = (isPresent, isPresent ? 0 : estimate.OverdueSeconds);
+        estimate.Absent += isPresent && estimate.Presence.Count == 0 ? Fleet.Opportunities : 0;
+        if (estimate.Presence.Count % 2 == (isPresent ? 0 : 1) && estimate.Presence.Count <= PresenceMax)
+        {
+            estimate.Presence = [.. estimate.Presence, (now.Microseconds - Fleet.Origin) / 1e6 ?? 0];
+        }
+    }
+
+    private void OnAsked(Instant now, RoundPlan plan, int first)
+    {
+        (Fleet.Origin, _selected) = (Fleet.Origin ?? now.Microseconds, plan.Slots.Count);
+        foreach (PlannedSlot slot in plan.Slots.Skip(first))
+        {
+            if (Track(slot.Client) is { } site && slot.Deferred is null)
+            {
+                (site.IsPresent, site.Estimate.Examples) = (true, Disclosed(slot.ExamplesMax, site.Estimate.Examples));
+                site.Open = new TrackedTask(plan.Round, now, plan.Local.StepsOn(site.Estimate.Examples))
+                {
+                    IsSized = slot.Local is not null,
+
+                    // After a failed attempt or a failover, the work may have been done before the task was sent.
+                    IsTimed = plan.Attempt == 1 && (_hasSeenAttempt || plan.Round.Value == 1),
+                };
+            }
+        }
+    }
+
+    private static void OnEnded(Instant now, Activity site, RunEvent.SlotEnded ended)
+    {
+        TrackedTask? task = site.Open is { } open ? open with { TrainUntil = ended.Task.TrainUntil } : null;
+        (site.Open, site.Outcome, site.WasTransferring) = (null, ended.Outcome, ended.Task.WasTransferring);
+        if (ended.Task.MayArrive)
+        {
+            site.Abandon(now);
+            site.Late = task;
+        }
+        else if (task is not null)
+        {
+            site.End(now, task, ended.Outcome == SlotOutcome.Counted ? ended.Task.Steps : null);
+        }
+    }
+
+    private void OnCommitted(RoundRecord record)
+    {
+        HashSet<Activity> counted = [];
+        foreach (AcceptedUpdate update in record.Accepted)
+        {
+            if (Track(update.Client) is { } site && counted.Add(site))
+            {
+                site.Estimate.Examples = Disclosed(update.Examples, site.Estimate.Examples);
+            }
+        }
+
+        double total = counted.Sum(site => site.Rows);
+        foreach (Activity site in counted)
+        {
+            site.Estimate.Counted++;
+            site.Estimate.Work += site.Work;
+            site.Estimate.Share += site.Rows / total;
+        }
+
+        Fleet.Rounds++;
+        OnAttemptEnded(counted);
+    }
+
+    private void OnAttemptEnded(HashSet<Activity> counted)
+    {
+        double chance = Math.Min(1, (double)_selected / Math.Max(1, _members));
+        (Fleet.Opportunities, _hasSeenAttempt) = (Fleet.Opportunities + chance, true);
+        foreach (Activity site in _sites.Values)
+        {
+            switch (counted.Contains(site) ? SlotOutcome.Counted : site.Outcome)
+            {
+                case SlotOutcome.Declined or SlotOutcome.Refused: site.Estimate.Refused++; break;
+                case SlotOutcome.DroppedOut: site.Estimate.Absent++; break;
+                case null when !site.IsPresent: site.Estimate.Absent += chance; break;
+                case SlotOutcome.Straggler:
+                case null when (site.Late ?? site.Open) is not null:
+                    site.Estimate.Late++;
+                    site.Estimate.LateOnLink += site.WasTransferring ? 1 : 0;
+                    break;
+            }
+
+            site.Outcome = null;
+        }
+    }
+
+    private sealed class Activity(SiteEstimate estimate)
+    {
+        // A task that takes this much longer than its time limit has ignored the limit.
+        private const double OverrunFactor = 1.5;
+
+        public SiteEstimate Estimate => estimate;
+
+        public bool IsPresent { get; set; }
+
+        public TrackedTask? Open { get; set; }
+
+        public TrackedTask? Late { get; set; }
+
+        /// <summary>The outcome of the site's slot in the current attempt.</summary>
+        public SlotOutcome? Outcome { get; set; }
+
+        public bool WasTransferring { get; set; }
+
+        public double Work { get; private set; } = 1;
+
+        public double Rows => Work * Math.Max(1, estimate.Examples);
+
+        public void Abandon(Instant now)
+        {
+            if (Late is { } task)
+            {
+                End(now, task, steps: null);
+                Late = null;
+            }
+        }
+
+        /// <param name="steps">Null if the task's update was not counted.</param>
+        public void End(Instant now, TrackedTask task, int? steps)
+        {
+            double seconds = (now - task.AskedAt).TotalSeconds;
+            if (steps is not { } done)
+            {
+                estimate.WastedSeconds += seconds;
+                estimate.OverdueSeconds = Math.Max(estimate.OverdueSeconds, seconds);
+                return;
+            }
+
+            double allowed = task.TrainUntil is { } until ? (until - task.AskedAt).TotalSeconds : double.PositiveInfinity;
+            estimate.FullSteps = task is { IsTimed: true, IsSized: false } && seconds < allowed ? done : estimate.FullSteps;
+            int full = estimate.FullSteps > 0 ? estimate.FullSteps : task.IsSized || task.TrainUntil is not null ? task.Steps : 0;
+            Work = done <= 0 || done >= full ? 1 : (double)done / full;
+            (estimate.UsefulSeconds, estimate.OverdueSeconds) = (estimate.UsefulSeconds + seconds, 0);
+            if (task.IsTimed)
+            {
+                estimate.Learn(
+                    seconds, Work, seconds > allowed && (done == 1 || (Work == 1 && seconds > OverrunFactor * allowed)));
+            }
+        }
+    }
+}
+
+/// <param name="Steps">The steps of a full task according to the run's settings.</param>
+internal sealed record TrackedTask(RoundNumber Round, Instant AskedAt, int Steps)
+{
+    public Instant? TrainUntil { get; init; }
+
+    public bool IsSized { get; init; }
+
+    public bool IsTimed { get; init; }
+}

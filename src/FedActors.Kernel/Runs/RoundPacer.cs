@@ -1,0 +1,177 @@
+using static FedActors.Core.Pacing.PacingPolicy;
+
+namespace FedActors.Core.Runs;
+
+/// <summary>
+/// Applies the <see cref="PacingPolicy"/> to synchronous rounds: it limits training times, closes a round that has nobody left
+/// to wait for, and keeps the run from leaving a straggler behind.
+/// </summary>
+internal sealed class RoundPacer(RunMachine run)
+{
+    // The run gets at most this many rounds ahead of a straggler.
+    private const int LeadMax = 6;
+
+    // A round waits this many paces for a site that should have kept pace.
+    private const double Grace = 1.2;
+
+    // A site is given up after this multiple of its longest known task. Each miss therefore lengthens the next wait.
+    private const double PatienceFactor = 10, PatienceMinSeconds = 60;
+
+    // Training ends at this share of run.deadline-max at the latest, which leaves time for the upload.
+    private const double TrainingShareMax = 0.8;
+
+    private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(20);
+
+    // The slots that cannot keep pace, and whose updates will count in a later round.
+    private readonly HashSet<int> _behind = [];
+    private Instant _nextCheck;
+    private Instant? _reported;
+
+    private RoundOptions Options => run.Options;
+
+    private bool Carries => Options.Late == LateUpdatePolicy.Carry && run.Committed.Next.Value < Options.RoundsMax;
+
+    private TimeSpan TrainingMax => Options.DeadlineMax * TrainingShareMax;
+
+    /// <summary>
+    /// Sets the pace and the training times. Until half of the cohort is measured, the round finds its own pace.
+    /// </summary>
+    public RoundPlan Pace(RoundPlan plan)
+    {
+        _behind.Clear();
+        _nextCheck = plan.StartedAt;
+        SiteSpeed?[] speeds = [.. plan.Slots.Select(SpeedOf)];
+        SiteSpeed[] known = [.. speeds.OfType<SiteSpeed>()];
+        TimeSpan? pace = known.Length == 0 || 2 * known.Length < speeds.Length ? null
+            : Bounded(PaceOf(known, Carries ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
+        double seconds = (pace ?? TrainingMax).TotalSeconds, work = pace is null ? 0 : WorkIn(known, seconds);
+        _behind.UnionWith(Enumerable.Range(0, speeds.Length).Where(slot => Carries && speeds[slot]?.Shortest > seconds));
+        if (pace is { } due)
+        {
+            CheckAt(plan.StartedAt, plan.StartedAt + due);
+        }
+
+        return plan with { Pace = pace, Slots = [.. plan.Slots.Zip(speeds, Limit)] };
+
+        PlannedSlot Limit(PlannedSlot slot, SiteSpeed? speed)
+        {
+            SiteEstimate? site = run.Sites.Find(slot.Client);
+            int expected = (int)(work * (site?.FullSteps > 0 ? site.FullSteps : plan.Local.StepsOn(site?.Examples ?? 0)));
+            double end = Math.Min(speed is { } measured ? TrainingEnd(measured, seconds) : seconds, TrainingMax.TotalSeconds);
+            var budget =
+                new SlotBudget(plan.StartedAt + TimeSpan.FromSeconds(end), 0) { StepsExpected = expected > 1 ? expected : null };
+            return slot with { Budget = CanShorten(slot) ? budget : null };
+        }
+    }
+
+    /// <summary>Called after every input while the round collects updates.</summary>
+    public void Watch(Instant now, RoundMachine round)
+    {
+        (RoundPlan plan, RoundSlots slots) = (round.Plan, round.Slots);
+        TimeSpan elapsed = now - plan.StartedAt;
+        if (plan.Pace is not { } pace)
+        {
+            // Trainers start up in their first task, so it gets twice the minimum time.
+            if (slots.CountedSlots >= Math.Max(1, slots.OpenSlots))
+            {
+                pace = Bounded(Math.Max(Slack * elapsed.TotalSeconds, 2 * Options.DeadlineMin.TotalSeconds));
+                round.Plan = plan with { Pace = pace };
+                CheckAt(now, plan.StartedAt + pace);
+            }
+        }
+        else if (now >= _nextCheck || slots.OpenSlots <= _behind.Count)
+        {
+            Check(now, round, pace, elapsed);
+        }
+    }
+
+    /// <summary>Whether the next round must wait for a straggler. The last round waits for all of them.</summary>
+    public bool HoldsNextRound(Instant now)
+    {
+        int lead = Carries ? Math.Min(LeadMax, Options.StalenessMax) : 0;
+        (ClientId Client, TrackedTask Task)[] awaited = [.. run.Sites.Stragglers.Where(late =>
+            run.Committed.Next.Value - late.Task.Round.Value >= lead && now < late.Task.AskedAt + PatienceFor(late.Client)
+            && run.Roster.IsPresent(late.Client) && run.Roster.Available().BinarySearch(late.Client.Value) < 0)];
+        if (awaited is [var (client, task), ..])
+        {
+            CheckAt(now, task.AskedAt + PatienceFor(client));
+            ReportWait(now, task.AskedAt, [.. awaited.Select(late => late.Client)]);
+        }
+
+        return awaited.Length > 0;
+    }
+
+    private void Check(Instant now, RoundMachine round, TimeSpan pace, TimeSpan elapsed)
+    {
+        (RoundPlan plan, int[] open) = (round.Plan, [.. round.Slots.Open()]);
+        int[] unlimited =
+            Array.FindAll(open, slot => elapsed >= pace && !_behind.Contains(slot) && plan.Slots[slot].Budget?.TrainUntil > now);
+        run.StepRound(now, new RoundInput.TrainingDue(unlimited));
+
+        // A round without most of its data is not worth closing.
+        long RowsOf(int slot) => Math.Max(1, run.Sites.Find(plan.Slots[slot].Client)?.Examples ?? 0);
+        bool lacksData = open.Where(slot => IsResponsive(now, plan.Slots[slot].Client)).Sum(RowsOf)
+            > round.Slots.Where(outcome => outcome == SlotOutcome.Counted).Sum(RowsOf);
+        bool lacksQuorum = round.Slots.CountedSlots < Math.Max(plan.UploadsMin, plan.Masked?.Setting.SurvivorsMin ?? 0);
+        ClientId[] awaited = [.. open.Where(IsAwaited).Select(slot => plan.Slots[slot].Client)];
+        if (awaited.Length == 0 && open.Length > 0)
+        {
+            run.StepRound(now, new RoundInput.DeadlineDue());
+        }
+        else if (now >= _nextCheck)
+        {
+            CheckAt(now, plan.StartedAt + (elapsed < pace * Grace ? pace * Grace : elapsed * Grace));
+            ReportWait(now, plan.StartedAt, elapsed > 2 * pace ? awaited : []);
+        }
+
+        bool IsAwaited(int slot)
+        {
+            ClientId client = plan.Slots[slot].Client;
+            bool isNew = run.Sites.Find(client) is not { Counted: > 0 };
+            return lacksQuorum || Options.Freedom == PacingFreedom.Wait || (elapsed < pace * Grace && !_behind.Contains(slot))
+                || (elapsed < PatienceFor(client) && (!Carries || (IsResponsive(now, client) && (lacksData || isNew))));
+        }
+    }
+
+    private SiteSpeed? SpeedOf(PlannedSlot slot) =>
+        run.Sites.Find(slot.Client) is { TimedTasks: > 0 } site && run.CapabilitiesOf(slot.Client) is var node
+            ? SiteSpeed.Of(site, run.Setting.Rules.LinkSeconds(node), run.Setting.Rules.UploadSeconds(node), CanShorten(slot))
+            : null;
+
+    private bool CanShorten(PlannedSlot slot) => slot.Region is null && WorkMin(Options.RoundsMax) < 1
+        && (Options.Freedom == PacingFreedom.ShortenTasks
+            || (Options.Freedom == PacingFreedom.ShortenKnownTasks && run.Sites.Find(slot.Client)?.FullSteps > 0));
+
+    /// <summary>A site that has used up run.deadline-max is not waited for again until it delivers or rejoins.</summary>
+    private TimeSpan PatienceFor(ClientId client) => run.Sites.Find(client) switch
+    {
+        { OverdueSeconds: var overdue } when overdue >= TrainingMax.TotalSeconds => TimeSpan.Zero,
+        { TimedTasks: > 0 } site => TimeSpan.FromSeconds(Math.Min(
+            Math.Max(PatienceMinSeconds, PatienceFactor * Math.Max(site.RecentSeconds, site.OverdueSeconds)),
+            Options.DeadlineMax.TotalSeconds)),
+        _ => Options.DeadlineMax,
+    };
+
+    private bool IsResponsive(Instant now, ClientId client) =>
+        Options.HeartbeatInterval == TimeSpan.Zero || now - run.Roster.HeardAt(client) < 1.5 * Options.HeartbeatInterval;
+
+    private TimeSpan Bounded(double seconds) => TimeSpan.FromMilliseconds(
+        Math.Ceiling(1000 * Math.Min(Math.Max(seconds, Options.DeadlineMin.TotalSeconds), TrainingMax.TotalSeconds)));
+
+    /// <summary>The timer is set slightly late, because one that fires early would not be repeated.</summary>
+    private void CheckAt(Instant now, Instant due)
+    {
+        _nextCheck = due;
+        run.Effects.Add(
+            new RoundEffect.SetTimer(RunTimer.Pace, (due > now ? due - now : default) + TimeSpan.FromMilliseconds(5)));
+    }
+
+    private void ReportWait(Instant now, Instant since, ClientId[] sites)
+    {
+        if (sites.Length > 0 && now - since > QuietWait && _reported != since)
+        {
+            _reported = since;
+            run.Effects.Add(new RoundEffect.Report(new RunEvent.Held(sites, since + Options.DeadlineMax)));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Reports.Summaries;
+
+/// <summary>Writes a scenario whose sites have the speeds, links and outages that a real run measured.</summary>
+internal static class MeasuredScenario
+{
+    private static readonly string[] OfTiming =
+    [
+        "seed ", "run.over-selection ", "run.uploads-min ", "run.deadline", "run.adaptive-deadline.",
+        "run.task-sizing.", "run.late ", "run.staleness-max ", "run.mode ", "run.fed", "run.time-budget ", "run.attempts-max ",
+        "run.retry-delay ", "training.batch-size ", "training.steps-max ", "compression.", "clients.heartbeat ",
+    ];
+
+    public static string Of(FederationOptions options, FleetEstimate fleet, Func<int, string> nameOf)
+    {
+        RunOptions run = options.Run with { StartedBy = null, MembersMin = 1, WaitMax = null };
+        string[] settings = ChangedSettings.AsText(options with { Run = run }).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        bool keepsData = options.Data.Source is DataSource.Synthetic or DataSource.Blobs or DataSource.Linear
+            && options.Model.From is null && fleet.Sites.Keys.SequenceEqual(Enumerable.Range(0, options.Data.Centres));
+        return string.Join('\n', (IEnumerable<string>)
+        [
+            $"# Measured in {Figures.Count(fleet.Rounds, "round")}. Each speed includes the site's overhead and network latency.",
+            .. keepsData ? settings : StandIn(options, fleet, settings),
+            "devices { overhead = 0s, duration-sigma = 0.02, upload.median = 1e12, download.median = 1e12 }",
+            "network.latency = 1ms",
+            "fleet.sites = [",
+            .. fleet.Sites.Select(site => Line(nameOf(site.Key), site.Value, fleet, run)),
+            "]",
+            "",
+        ]);
+    }
+
+    private static IEnumerable<string> StandIn(FederationOptions options, FleetEstimate fleet, string[] settings) =>
+    [
+        "# The sites keep their data, so random updates stand in for training. To study accuracy, replace model and data.",
+        $"name = {JsonValue.Create(options.Name).ToJsonString()}",
+        $"model {{ kind = none, parameters = {fleet.Dimension} }}",
+        $"data {{ source = none, none.sizes = [{string.Join(", ", fleet.Sites.Values.Select(RowsOf))}] }}",
+        $"training.epochs = {options.Run.Local.Epochs}",
+        $"run.rounds = {options.Run.RoundsMax}",
+        $"run.cohort = {(options.Run.SelectsAll ? "all" : $"{Math.Min(options.Run.CohortSize, fleet.Sites.Count)}")}",
+        .. options.Run is { IsAutoPaced: true, Late: LateUpdatePolicy.Refuse } ? ["run.late = refuse"] : (string[])[],
+        .. settings.Where(line => OfTiming.Any(path => line.StartsWith(path, StringComparison.Ordinal))),
+    ];
+
+    private static long RowsOf(SiteEstimate site) => Math.Max(1, site.Examples);
+
+    private static string Line(string name, SiteEstimate site, FleetEstimate fleet, RunOptions run)
+    {
+        LocalTraining local = run.Local;
+        double examples = Math.Min(
+            (double)RowsOf(site) * local.Epochs,
+            local is { StepsMax: > 0, BatchSize: > 0 } ? (double)local.StepsMax * local.BatchSize : double.MaxValue);
+        bool isTimed = site.TimedTasks > 0;
+        double seconds = !isTimed ? 2 * Math.Max(0.5, site.OverdueSeconds)
+            : Math.Max(0.01 * site.MeanSeconds,
+                site.MeanSeconds - ParticipationReport.TransferSeconds(fleet, site, run)) / site.MeanWork;
+        string[] outages = [.. site.Presence.Skip(1).Chunk(2).Where(pair => pair is [_] || pair[1] - pair[0] > 0.1)
+            .Select(pair => $"\"{pair[0]:0.##}s..{(pair is [_, var end] ? $"{end:0.##}s" : "")}\"")];
+        return $"  {{ name = {JsonValue.Create(name).ToJsonString()}, speed = {examples / Math.Max(seconds, 1e-6):0.####}"
+            + (site.UploadBytesPerSecond is { } up ? $", upload = {Math.Ceiling(up):0}" : "")
+            + (site.DownloadBytesPerSecond is { } down ? $", download = {Math.Ceiling(down):0}" : "")
+            + (site.Presence is [> 0 and var joins, ..] ? $", joins = {joins:0.##}s" : "")
+            + (outages.Length > 0 ? $", outages = [{string.Join(", ", outages)}]" : "")
+            + (isTimed
+                ? " }" : " }  # Not measured: it finished no task. Correct this speed, or measure it with run.deadline = auto.");
+    }
+}

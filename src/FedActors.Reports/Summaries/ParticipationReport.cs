@@ -1,0 +1,108 @@
+namespace FedActors.Reports.Summaries;
+
+/// <summary>Works out who is in the model, and why a site is not.</summary>
+/// <param name="run">The run's options, with an operator's changes.</param>
+internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, Func<int, string> nameOf)
+{
+    private const int NamedMax = 3;
+
+    private enum Cause { Computing, Link, Absence, Refusal }
+
+    /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
+    public string? SteerCommand { get; init; }
+
+    /// <summary>Returns the lines for the sites with most data that are left out or do little of their work.</summary>
+    public static IEnumerable<string> Lines(IReadOnlyList<SiteShare>? shares)
+    {
+        SiteShare[] found = [.. Findings(shares)];
+        return found.Take(NamedMax).Select(site => $"{(site.IsLeftOut ? "warning" : "note")}: {site.Finding}. {site.Fix}")
+            .Concat(found.Length > NamedMax ? [$"note: {Figures.Count(found.Length - NamedMax, "more site")} did less than half "
+                + "of their work; --json lists all sites under \"participation\""] : []);
+    }
+
+    public static IEnumerable<SiteShare> Findings(IReadOnlyList<SiteShare>? shares) =>
+        (shares ?? []).Where(site => site.Finding is not null).OrderByDescending(site => (site.IsLeftOut, site.DataShare));
+
+    /// <summary>
+    /// Returns the seconds that a site spends on the transfers of one task; 0 if they were too quick to measure.
+    /// </summary>
+    public static double TransferSeconds(FleetEstimate fleet, SiteEstimate site, RunOptions run) =>
+        (4.0 * fleet.Dimension / site.DownloadBytesPerSecond ?? 0)
+        + (fleet.Dimension * run.Local.Compression.BitsPerValue / 8 / site.UploadBytesPerSecond ?? 0);
+
+    /// <summary>Returns every site's share, or null if there are too many sites or nothing has happened.</summary>
+    /// <param name="expected">The sites that should take part, with their rows if known. One that never joined is absent.</param>
+    public SiteShare[]? Shares(IEnumerable<(int Site, long Examples)> expected)
+    {
+        SortedDictionary<int, SiteEstimate> sites = fleet.Copy().Sites;
+        bool hasJoins = sites.Values.Any(site => site.Presence.Count > 0);
+        foreach ((int site, long examples) in expected.Take(SiteTracker.SitesMax + 1))
+        {
+            sites.TryAdd(site, new SiteEstimate { Absent = hasJoins ? fleet.Opportunities : 0 });
+            sites[site].Examples = sites[site].Examples > 0 ? sites[site].Examples : examples;
+        }
+
+        if (fleet.Opportunities == 0 || sites.Count is 0 or > SiteTracker.SitesMax)
+        {
+            return null;
+        }
+
+        double rows = sites.Values.Sum(site => site.Examples);
+        int median = sites.Values.Select(site => site.Counted).Order().ElementAt(sites.Count / 2);
+        return [.. sites.Select(site => ShareOf(site.Key, site.Value, rows, median))];
+    }
+
+    private SiteShare ShareOf(int number, SiteEstimate site, double rows, int medianCounted)
+    {
+        int missed = site.Late + site.Refused + (int)Math.Round(site.Absent);
+        var share = new SiteShare(
+            number, nameOf(number), site.Examples > 0 ? site.Examples / rows : null, site.Share / Math.Max(1, fleet.Rounds),
+            site.Counted, missed, site.Counted > 0 ? site.Work / site.Counted : null)
+        {
+            // In an asynchronous run, every site misses most versions.
+            IsLeftOut = missed > site.Counted && (run.Versions is null || 4 * site.Counted < medianCounted),
+        };
+        if (!share.IsLeftOut && !(share.TaskShare < 0.5))
+        {
+            return share;
+        }
+
+        bool isOnLink = 2 * site.LateOnLink > site.Late
+            || 2 * TransferSeconds(fleet, site, run) > Math.Max(site.MeanSeconds, site.OverdueSeconds);
+        Cause cause = !share.IsLeftOut || site.Late >= Math.Max(site.Absent, site.Refused) ? isOnLink
+            ? Cause.Link : Cause.Computing
+            : site.Absent >= site.Refused ? Cause.Absence : Cause.Refusal;
+        string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
+        string what = share.IsLeftOut ? $"it missed {missed} of {Figures.Count(missed + site.Counted, "round")} or attempts"
+            : $"its tasks were shortened to {Figures.Percent(share.TaskShare)}";
+        return share with
+        {
+            Cause = cause.ToString().ToLowerInvariant(),
+            Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because " + cause switch
+            {
+                Cause.Computing => "its training is too slow",
+                Cause.Link => "its link is too slow",
+                Cause.Absence => "it was absent",
+                _ => "it declined its tasks or sent invalid updates",
+            },
+            Fix = FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
+        };
+    }
+
+    private string FixFor(Cause cause, SiteShare share, bool isBack) => cause switch
+    {
+        Cause.Absence => isBack
+            ? "It has joined since, so more rounds raise its share." : "Start its node, and check that it accepts the run.",
+        Cause.Refusal => "The log has the reason for each refusal.",
+        _ when run.Versions is not null => "To count it more often, use run.mode = rounds with run.deadline = auto.",
+        _ when !share.IsLeftOut => $"To give it more time, raise {(run.IsAutoPaced ? "run.deadline-min" : "run.deadline")}.",
+        _ when run.OverSelection > 1 => "To keep it in the model, set run.over-selection = 1 and run.deadline = auto.",
+        _ when run.IsAutoPaced && share.Counted == 0 =>
+            "Check that its trainer works, and raise run.deadline-max if it needs longer.",
+        _ when run.IsAutoPaced => $"To wait for it in every round, {Change("deadline", "1h")}.",
+        _ => $"To keep it in the model, {Change("deadline", "auto")}.",
+    };
+
+    private string Change(string setting, string value) =>
+        SteerCommand is { } command ? $"run `{command} --{setting} {value}`" : $"set run.{setting} = {value}";
+}

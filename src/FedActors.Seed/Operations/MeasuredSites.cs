@@ -1,0 +1,45 @@
+namespace FedActors.Seed.Operations;
+
+/// <summary>
+/// Presents what a training run has measured of its sites: who is in the model, and a scenario for the simulator.
+/// </summary>
+internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirectory directory)
+{
+    public IReadOnlyList<SiteShare>? Shares(string run)
+    {
+        if (FleetOf(run) is not { } fleet || (state.Find(run)?.Run ?? OptionsOf(run)?.Run) is not { } options)
+        {
+            return null;
+        }
+
+        RunRecord? record = runs.RecordOf(run);
+        IReadOnlyList<RegisteredSite> sites = runs.Store.Sites.All();
+        DateTimeOffset until = record?.End is null ? DateTimeOffset.MaxValue : RunLife.Moment(record.Since);
+        string? command = record?.End is null or { IsResumable: true } ? RunAdvice.SteerCommand(run) : null;
+        return new ParticipationReport(fleet, options, NamesOf(sites)) { SteerCommand = command }.Shares(
+            sites.Where(site => site.FirstSeen <= until && !directory.Revoked.Contains(site.Site.Name))
+                .Select(site => (site.Site.Client.Value, 0L)));
+    }
+
+    /// <inheritdoc cref="ISeedView.Scenario"/>
+    public RunOrder? Scenario(string run, out Problem? problem)
+    {
+        (FederationOptions? options, FleetEstimate? fleet) = (OptionsOf(run), FleetOf(run));
+        problem = options is null || fleet?.Opportunities > 0 ? null : Problems.BadSettings(
+            $"Run {run} has no measurements of its sites. Only training runs have them, after their first round, and not if "
+            + "privacy.mechanism = central keeps the selection secret.");
+        return options is null || problem is not null
+            ? null : new(MeasuredScenario.Of(options, fleet!, NamesOf(runs.Store.Sites.All())));
+    }
+
+    private static Func<int, string> NamesOf(IReadOnlyList<RegisteredSite> sites)
+    {
+        Dictionary<int, string> names = sites.ToDictionary(site => site.Site.Client.Value, site => site.Site.Name);
+        return site => names.GetValueOrDefault(site) ?? $"site-{site}";
+    }
+
+    private FleetEstimate? FleetOf(string run) => state.Find(run)?.Meter?.Fleet ?? runs.Store.Steering.FleetOf(run);
+
+    private FederationOptions? OptionsOf(string run) =>
+        runs.OptionsOf(run) is { } options ? options with { Run = runs.Store.Steering.Of(run).ApplyTo(options.Run) } : null;
+}

@@ -1,0 +1,41 @@
+namespace FedActors.Seed.State;
+
+/// <summary>A training run's measurements of its sites on the leader. Thread-safe.</summary>
+internal sealed class SiteMeter(string run, FederationStore store, int dimension)
+{
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new(), _saving = new();
+    private readonly SiteTracker _tracker = new((store.Steering.FleetOf(run) ?? new()) with { Dimension = dimension });
+    private long _savedAt = TimeProvider.System.GetTimestamp();
+    private volatile bool _isChanged;
+
+    public FleetEstimate Fleet => _gate.Read(_tracker.Fleet.Copy);
+
+    /// <summary>Called after the measurements were stored.</summary>
+    public Action<FleetEstimate>? Saved { get; set; }
+
+    public void Hear(Instant now, RunEvent happened)
+    {
+        lock (_gate)
+        {
+            _tracker.Hear(now, happened);
+            _isChanged = true;
+        }
+    }
+
+    /// <summary>Stores the measurements. A failover loses those since the last call.</summary>
+    public void Save(bool isFinal = false)
+    {
+        lock (_saving)
+        {
+            if (_isChanged && (isFinal || TimeProvider.System.GetElapsedTime(_savedAt) > SaveInterval))
+            {
+                (_isChanged, _savedAt) = (false, TimeProvider.System.GetTimestamp());
+                FleetEstimate fleet = Fleet;
+                store.Steering.Save(run, fleet);
+                Saved?.Invoke(fleet);
+            }
+        }
+    }
+}

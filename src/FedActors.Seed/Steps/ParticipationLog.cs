@@ -1,0 +1,34 @@
+using Microsoft.Extensions.Logging;
+
+namespace FedActors.Seed.Steps;
+
+/// <summary>Logs a warning when a site turns out to be left out of the model, and again when the run ends.</summary>
+internal sealed class ParticipationLog(RunScope run)
+{
+    private const int WarnedMax = 10;
+
+    private readonly HashSet<int> _warned = [];
+
+    public void Check(FleetEstimate fleet)
+    {
+        // The log already reports joins, departures and refusals.
+        foreach (SiteShare site in LeftOut(fleet, RunAdvice.SteerCommand(run.Name))
+            .Where(site => site.Missed > 1 && fleet.Sites[site.Centre].Late > site.Counted && _warned.Count < WarnedMax && _warned.Add(site.Centre)))
+        {
+            Warn(site);
+        }
+    }
+
+    public void End(FleetEstimate fleet, bool isResumable) =>
+        LeftOut(fleet, isResumable ? RunAdvice.SteerCommand(run.Name) : null).Take(WarnedMax).ToList().ForEach(Warn);
+
+    private IEnumerable<SiteShare> LeftOut(FleetEstimate fleet, string? command) => ParticipationReport.Findings(
+        new ParticipationReport(
+            fleet, run.Progress.Run, site => run.Lane.NameOf(new ClientId(site))) { SteerCommand = command }.Shares([]))
+        .Where(site => site.IsLeftOut);
+
+    private void Warn(SiteShare site) => run.Log.Event(
+        LogLevel.Warning, "left-out", $"{site.Finding}. {site.Fix}", ("run", run.Name), ("site", site.Name),
+        ("cause", site.Cause),
+        ("dataShare", site.DataShare), ("workShare", site.WorkShare));
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+
+namespace FedActors.Cli.Tests;
+
+public sealed class FleetCommandTests : IDisposable
+{
+    private readonly WorkDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void A_fleet_from_a_spreadsheet_gives_the_same_run_as_one_in_HOCON()
+    {
+        File.WriteAllText(_directory["fleet.csv"], "\uFEFFSite;Speed;Upload;Outages\r\nnorth;20,5;;\r\nsouth;300;2kB;1s..3s\r\n");
+        double Seconds(string fleet) =>
+            JsonElement.Parse(Run("simulate", fleet, "--json").Output).GetProperty("virtualSeconds").GetDouble();
+        Assert.Equal(
+            Seconds("fleet.sites = [{ name = north, speed = 20.5 }, { name = south, speed = 300, upload = 2kB, outages = [\"1s..3s\"] }]"),
+            Seconds("fleet.file = fleet.csv"));
+    }
+
+    [Theory]
+    [InlineData("south,-3,", "", "fleet.csv:3", "speed")]
+    [InlineData("south,3,1s..5s|4s..9s", "", "fleet.csv:3", "overlap")]
+    [InlineData("North,3,", "", "fleet.csv:3", "listed twice")]
+    [InlineData("south,3,", "faults.script = [{ at = 1s, kind = centre-crash, site = nort, duration = 1s }]", "own.conf:3",
+        "Did you mean north?")]
+    public void A_mistake_in_a_fleet_gets_its_file_and_line(string row, string more, string place, string problem)
+    {
+        File.WriteAllText(_directory["fleet.csv"], $"name,speed,outages\nnorth,100,\n{row}\n");
+        CliOutcome run = Run("simulate", $"fleet.file = fleet.csv\n{more}");
+        Assert.Equal(2, run.Code);
+        Assert.Contains(place, run.Errors);
+        Assert.Contains(problem, run.Errors);
+    }
+
+    [Theory]
+    [InlineData("data.centres = 33", "at most 32 nodes")]
+    [InlineData("data.centres = 3, network.loss = 0.1", "cannot play network.loss")]
+    [InlineData(
+        "data.centres = 3, faults.script = [{ at = 1s, kind = store-outage, duration = 1s }]", "cannot play store-outage")]
+    public void A_live_simulation_refuses_what_it_cannot_play_before_it_starts_anything(string settings, string reason)
+    {
+        Assert.Contains(reason, Run("simulate", settings, "--live").Errors);
+        Assert.False(Directory.Exists(_directory["runs"]));
+    }
+
+    [Fact]
+    public void Policies_are_compared_by_time_in_a_table_and_a_chart()
+    {
+        CliOutcome run = Run(
+            "sweep", "fleet.sites = [{ name = a, speed = 10 }, { name = b, speed = 500 }, { name = c, speed = 500 }]",
+            "--policy", "auto", "--policy", "wait", "--policy", "<b>:run.deadline=1s", "--seeds", "2", "--report", "report");
+        Assert.Equal((0, ""), (run.Code, run.Errors));
+        Assert.Equal(6, run.Output.Split('\n').Count(line => line.StartsWith("seed ", StringComparison.Ordinal)));
+        string page = File.ReadAllText(_directory["report/index.html"]);
+        Assert.All((string[])["<svg", "&lt;b&gt;", "worst site", "wasted"], part => Assert.Contains(part, page));
+    }
+
+    private CliOutcome Run(string command, string settings, params string[] options)
+    {
+        File.WriteAllText(_directory["own.conf"], $"data.source = blobs, run {{ rounds = 10, cohort = all }}\n{settings}\n");
+        return CliProcess.Run(_directory.Path, [command, "own.conf", .. options]);
+    }
+}

@@ -1,0 +1,111 @@
+using FedActors.Core.Metrics;
+using FedActors.Core.Pacing;
+using FedActors.Simulation.Chaos;
+
+namespace FedActors.Simulation.Tests.Scenarios;
+
+/// <summary>Automatic pacing and the participation report, in five sites whose full task takes about a second.</summary>
+public sealed class PacingTests
+{
+    private const string Masked = "aggregation.encryption=secagg";
+
+    [Theory]
+    [InlineData("speed = 100", "seed=1")]
+    [InlineData("speed = 100", Masked)]
+    [InlineData("speed = 1000, slowdowns = [\"5s.. x10\"]", "seed=1")]
+    public void A_tenfold_straggler_stays_in_the_model_and_does_not_set_the_pace(string machine, string setting)
+    {
+        Played auto = With(machine, setting), waiting = With(machine, setting, "run.deadline=1d");
+        Assert.InRange(auto.Summary.VirtualSeconds / waiting.Summary.VirtualSeconds, 0.1, 0.33);
+        Assert.InRange(Odd(auto).Counted, 28, 30);
+        Assert.Equal((false, "computing"), (Odd(auto).IsLeftOut, Odd(auto).Cause));
+        Assert.InRange(auto.Summary.Accuracy!.Value, waiting.Summary.Accuracy!.Value - 0.03, 1);
+    }
+
+    [Fact]
+    public void Rounds_lengthen_when_every_site_slows_down_and_shorten_again_afterwards()
+    {
+        Played run = Played.Of("fleet", Fleet([.. Enumerable.Repeat("speed = 1000, slowdowns = [\"5s..90s x10\"]", 5)]));
+        double[] seconds = [.. run.Rows.Zip(run.Rows.Skip(1), (before, row) => row.ClosedSeconds - before.ClosedSeconds)];
+        Assert.InRange(seconds.Max(), 5, 12);
+        Assert.InRange(seconds[^1], 0.5, 2);
+        Assert.Equal(0, run.Summary.FailedAttempts);
+    }
+
+    [Fact]
+    public void A_site_that_never_delivers_holds_the_run_once_and_no_longer_than_the_bound()
+    {
+        Played run = With("overhead = 10h", "run.deadline-max=2m");
+        Assert.Equal(30, run.Summary.CommittedRounds);
+        Assert.InRange(run.Summary.VirtualSeconds, 120, 120 + 60);
+        Assert.Contains("run.deadline-max", Odd(run).Fix);
+    }
+
+    [Fact]
+    public void A_private_run_shortens_no_task()
+    {
+        string[] privacy = ["run.cohort=5", "privacy.mechanism=central", "privacy.epsilon-max=1e6", "run.rounds=10"];
+        Played auto = With("speed = 100", privacy), waiting = With("speed = 100", [.. privacy, "run.deadline=1d"]);
+        Assert.Equal(waiting.Rows.Select(row => (row.Counted, row.Epsilon)), auto.Rows.Select(row => (row.Counted, row.Epsilon)));
+        Assert.InRange(auto.Summary.VirtualSeconds / waiting.Summary.VirtualSeconds, 0.9, 1.1);
+    }
+
+    [Theory]
+    [InlineData("speed = 100", "computing", "run.deadline = auto")]
+    [InlineData("speed = 1000, upload = 300", "link", "run.deadline = auto")]
+    [InlineData("speed = 1000, outages = [\"3s..\"]", "absence", "Start its node")]
+    public void A_site_that_is_left_out_is_named_with_the_cause_and_the_fix(string machine, string cause, string fix)
+    {
+        Played run = With(machine, "run.deadline=3s");
+        SiteShare site = Assert.Single(run.Summary.Centres!.Participation!, site => site.IsLeftOut);
+        Assert.Equal(("s0", cause, 0.2), (site.Name, site.Cause, site.DataShare));
+        Assert.Contains(fix, site.Fix);
+        Assert.Equal(1, run.Summary.Centres.Participation!.Sum(each => each.WorkShare), 6);
+    }
+
+    [Fact]
+    public void A_run_that_commits_nothing_still_names_its_straggler()
+    {
+        Played run = With("speed = 100", "run.deadline=3s", "run.uploads-min=5");
+        Assert.Equal((0, true, "computing"), (run.Summary.CommittedRounds, Odd(run).IsLeftOut, Odd(run).Cause));
+    }
+
+    [Fact]
+    public void A_newcomer_displaces_nobody()
+    {
+        Played run = With("speed = 1000, joins = 10s");
+        Assert.Equal((4, 5), (run.Rows[0].Asked, run.Rows[^1].Asked));
+    }
+
+    [Fact]
+    public void Any_fleet_gets_a_pace_that_fits_its_quorum_and_its_minimum_of_work()
+    {
+        var random = new Random(42);
+        double Wide() => Math.Pow(10, (4 * random.NextDouble()) - 1);
+        for (int trial = 0; trial < 1000; trial++)
+        {
+            PacingPolicy.SiteSpeed[] sites =
+                [.. Enumerable.Range(0, random.Next(1, 12)).Select(_ => new PacingPolicy.SiteSpeed(Wide(), Wide(), Wide(), 0))];
+            (int needed, double work) = (random.Next(1, sites.Length + 1), random.NextDouble());
+            double pace = PacingPolicy.PaceOf(sites, needed, work);
+            Assert.InRange(PacingPolicy.WorkIn(sites, pace), work, 1);
+            Assert.InRange(sites.Count(site => site.Fixed < pace), needed, sites.Length);
+            Assert.InRange(pace, 0, 1.11 * sites.Max(site => site.Full));
+        }
+    }
+
+    [Fact]
+    public void No_invariant_breaks_under_faults_while_an_operator_changes_the_pacing()
+    {
+        ChaosSummary summary = ChaosRunner.Run(1, 240, null, null, () => 0, CancellationToken.None, pacing: true);
+        Assert.Equal((240, 0), (summary.Seeds, summary.Failures.Count));
+    }
+
+    private static SiteShare Odd(Played run) => run.Summary.Centres!.Participation![0];
+
+    private static Played With(string machine, params string[] settings) =>
+        Played.Of("fleet", [Fleet([machine, .. Enumerable.Repeat("speed = 1000", 4)]), "training.clip-norm=10", .. settings]);
+
+    private static string Fleet(string[] machines) =>
+        $"fleet.sites=[{string.Join(", ", machines.Select((machine, site) => $"{{ name = s{site}, {machine} }}"))}]";
+}
