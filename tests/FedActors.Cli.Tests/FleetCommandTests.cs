@@ -22,6 +22,7 @@ public sealed class FleetCommandTests : IDisposable
     [Theory]
     [InlineData("south,-3,", "", "fleet.csv:3", "speed")]
     [InlineData("south,3,1s..5s|4s..9s", "", "fleet.csv:3", "overlap")]
+    [InlineData("Total,100,", "", "fleet.csv:3", "row of totals")]
     [InlineData("North,3,", "", "fleet.csv:3", "listed twice")]
     [InlineData("south,3,", "faults.script = [{ at = 1s, kind = centre-crash, site = nort, duration = 1s }]", "own.conf:3",
         "Did you mean north?")]
@@ -29,7 +30,7 @@ public sealed class FleetCommandTests : IDisposable
     {
         File.WriteAllText(_directory["fleet.csv"], $"name,speed,outages\nnorth,100,\n{row}\n");
         CliOutcome run = Run("simulate", $"fleet.file = fleet.csv\n{more}");
-        Assert.Equal(2, run.Code);
+        Assert.Equal(3, run.Code);
         Assert.Contains(place, run.Errors);
         Assert.Contains(problem, run.Errors);
     }

@@ -5,9 +5,9 @@ namespace FedActors.EndToEnd.Tests;
 
 public sealed class UnequalNodesTests : IDisposable
 {
-    private const string Endless = $"{Training}, run {{ rounds = 100000, cohort = all, members-min = 3, uploads-min = 2 }}";
+    private const string Endless = $"{Training}, run {{ rounds = 100000, cohort = all, members-min = 4, uploads-min = 2 }}";
 
-    private readonly StandingCluster _cluster = new(sites: 3);
+    private readonly StandingCluster _cluster = new(sites: 4);
 
     public void Dispose() => _cluster.Dispose();
 
@@ -18,6 +18,7 @@ public sealed class UnequalNodesTests : IDisposable
         _cluster.Node(0, "node.emulate.speed=20");
         _cluster.Node(1);
         _cluster.Node(2);
+        _cluster.Node(3);
         Assert.Equal(0, _cluster.Start("slow", $"{Endless}, run.deadline = 1s, run.attempts-max = 100").Code);
         string warning = _cluster.Cluster.Log.Until(
             "a warning", line => line.Event == "left-out" && line.Sentence.Contains("node-0")).Sentence;
@@ -46,6 +47,7 @@ public sealed class UnequalNodesTests : IDisposable
         _cluster.Node(0, Manual);
         _cluster.Node(1);
         _cluster.Node(2);
+        _cluster.Node(3);
         Assert.Equal(0, _cluster.Start("firm", $"{Endless}, run {{ uploads-min = 3, deadline = auto }}\n{settings}").Code);
         _cluster.Decide(0, "approve", "firm");
         Until("a round", () => _cluster.Status("firm").GetProperty("committed").GetInt32() > 0);
@@ -58,34 +60,33 @@ public sealed class UnequalNodesTests : IDisposable
     [InlineData(false)]
     public void A_lost_site_costs_no_grown_tree(bool isPermitted)
     {
-        using var banks = new StandingCluster(sites: 4);
-        banks.Seed();
+        _cluster.Seed();
         Site[] nodes =
-            [.. Enumerable.Range(0, 4).Select(site => banks.Node(site, isPermitted ? [] : ["node.policy.permissions=[]"]))];
-        Assert.Equal(0, banks.Start("trees", "data.label = died, model { kind = trees, trees { count = 300, depth = 2 } }").Code);
-        Until("some trees", () => Text(banks.Status("trees"), "trees").Length > 1);
+            [.. Enumerable.Range(0, 4).Select(site => _cluster.Node(site, isPermitted ? [] : ["node.policy.permissions=[]"]))];
+        Assert.Equal(0, _cluster.Start("trees", "data.label = died, model { kind = trees, trees { count = 300, depth = 2 } }").Code);
+        Until("some trees", () => Text(_cluster.Status("trees"), "trees").Length > 1);
         Stop(nodes[3]);
-        banks.Await("trees", "waiting");
+        _cluster.Await("trees", "waiting");
         string[] TreesOf(string run)
         {
-            banks.Ask("model", "export", "--run", run, "--to", banks.PathOf($"{run}.json"));
-            return [.. JsonElement.Parse(File.ReadAllText(banks.PathOf($"{run}.json"))).GetProperty("learner")
+            _cluster.Ask("model", "export", "--run", run, "--to", _cluster.PathOf($"{run}.json"));
+            return [.. JsonElement.Parse(File.ReadAllText(_cluster.PathOf($"{run}.json"))).GetProperty("learner")
                 .GetProperty("gradient_booster").GetProperty("model").GetProperty("trees").EnumerateArray()
                 .Select(tree => $"{tree}")];
         }
 
         string[] grown = TreesOf("trees");
         Assert.InRange(grown.Length, 5, 299);
-        (int code, string errors) = banks.Try("resume", "--run", "trees", "--without", "node-3");
+        (int code, string errors) = _cluster.Try("resume", "--run", "trees", "--without", "node-3");
         Assert.True(isPermitted ? code == 0 : errors.Contains("changed-sites"), errors);
         if (!isPermitted)
         {
-            Assert.Equal(["trees waiting"], banks.Listed());
+            Assert.Equal(["trees waiting"], _cluster.Listed());
             return;
         }
 
-        string next = banks.Listed().Select(line => line.Split(' ')[0]).Single(run => run != "trees");
-        banks.Await(next, "finished");
+        string next = _cluster.Listed().Select(line => line.Split(' ')[0]).Single(run => run != "trees");
+        _cluster.Await(next, "finished");
         string[] all = TreesOf(next);
         Assert.Equal(300, all.Length);
         Assert.Equal(grown, all[..grown.Length]);

@@ -5,7 +5,7 @@ internal static class ScenarioCommand
 {
     public static Command Build()
     {
-        Option<string?> to = Options.Text("--to", "FILE", "Also write the scenario to this new file.");
+        Option<string?> to = Options.Text("--to", "FILE", "Also write the scenario to this new HOCON file.");
         return new DocumentedCommand(
             "scenario", "Print a scenario with the speeds, links and outages that a training run has measured.",
             "fedactors scenario --to measured.conf --kit kits/olga")

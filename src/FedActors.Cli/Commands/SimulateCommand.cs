@@ -81,6 +81,7 @@ internal static class SimulateCommand
             IsVirtualTime = true,
             PartitionSvg = scenario.PartitionSvg,
             DataLines = scenario.DataLines,
+            FleetLines = scenario.FleetLines,
             Train = (log, stop) => ScenarioRun.Train(scenario, [log], wantsContributions, stop)[0],
             Validate = (report, stop) => FoldValidation.Run(scenario.Options with { Run = scenario.Run }, scenario.Federated, (task, log) =>
             {

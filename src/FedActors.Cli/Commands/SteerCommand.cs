@@ -58,9 +58,10 @@ internal static class SteerCommand
                 new ConfigSection(HoconDocument.ParseText($"time = {JsonValue.Create(text).ToJsonString()}", option.Name)),
                 "time", default);
         }
-        catch (HoconException error)
+        catch (HoconException)
         {
-            throw new UsageException($"{option.Name}: {error.Problem}");
+            throw new UsageException($"{option.Name} is {parsed.GetValue(option)}; expected {(option == Deadline ? "auto or " : "")}"
+                + "a duration of at most 30 days with its unit, such as 30s.");
         }
     }
 }

@@ -65,16 +65,17 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
     public IEnumerable<string> SeedSettings()
     {
         FederationOptions options = scenario.Options;
+        string[] run = [.. RunSettings(), $"name={HoconText.Quoted(scenario.Name)}", $"run.members-min={scenario.Run.MembersMin}"];
         if (!options.Model.IsOfProcess || options.Model.IsKnownToSites)
         {
-            return RunSettings();
+            return run;
         }
 
         // A seed node loads no data for a TorchSharp network, so it is told their shape.
         ExampleSet examples = ExampleLoader.Load(options, overrides.DataDirectory).Train[0];
         return
         [
-            .. RunSettings(), "data.source=declared", "partition=null", $"data.declared.classes={examples.ClassCount}",
+            .. run, "data.source=declared", "partition=null", $"data.declared.classes={examples.ClassCount}",
             examples.Picture is { } picture ? $"data.declared.picture=[{string.Join(',', picture.ToArray())}]"
                 : $"data.declared.features={examples.FeatureCount}",
         ];
@@ -133,8 +134,7 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
 
     private IEnumerable<string> RunSettings() =>
     [
-        .. Scenario.SettingsOf(overrides), $"name={HoconText.Quoted(scenario.Name)}", $"data.centres={Sites.Count}",
-        $"run.members-min={scenario.Run.MembersMin}",
+        .. Scenario.SettingsOf(overrides), $"data.centres={Sites.Count}",
         .. overrides.DataDirectory is { } directory ? [DataSetting(directory)] : (string[])[],
     ];
 

@@ -49,7 +49,7 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
         using ClusterConnection connection = ClusterConnection.Open(local.OperatorKit);
         using PageRelay dashboard = PageRelay.Start(connection.Page(), null, 0);
         using var processes =
-            new LocalProcesses(local, progress.Show) { Closing = progress.Close, StopMax = TimeSpan.FromSeconds(1) };
+            new LocalProcesses(local, progress.Show) { Closing = progress.Close, Abort = stop, StopMax = TimeSpan.FromSeconds(1) };
         lines.WriteLine(Screen.Printable(
             $"Starting a seed node and {plan.Sites.Count} nodes. Logs: {output}. Operator's kit: {local.OperatorKit}"));
         showDashboard(dashboard);

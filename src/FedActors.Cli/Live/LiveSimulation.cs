@@ -46,6 +46,7 @@ internal static class LiveSimulation
             ShowsProgress = true,
             PartitionSvg = scenario.PartitionSvg,
             DataLines = scenario.DataLines,
+            FleetLines = scenario.FleetLines,
             ModelPath = Path.Combine(output, LiveRun.ModelName),
             Train = (log, stop) => live.Play(path, log, stop),
             RepeatCommand = _ => $"{inVirtualTime} --live",

@@ -86,6 +86,12 @@ internal static class InitCommand
                 + "will therefore see each site's sums.";
         }
 
+        if (plan.Run is { Study: null, Run.Encryption: not null } && Steering.MaskedMin(plan.Run.Run) >= plan.Sites.Count)
+        {
+            yield return $"Secure aggregation needs all {plan.Sites.Count} sites to begin a round, so the run waits while one is "
+                + "absent. To survive a dropout, add a site.";
+        }
+
         yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";
         yield return "";
         yield return $"Next: {CommandText.Of("up", federation.Root)}";

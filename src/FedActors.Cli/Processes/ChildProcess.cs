@@ -12,6 +12,7 @@ internal sealed class ChildProcess : IDisposable
     private readonly Action<ChildProcess, JsonElement> _heard;
     private readonly Func<JsonElement, string>? _format;
     private readonly StreamWriter _record;
+    private CancellationTokenRegistration _abort;
 
     /// <param name="recordFile">The log file, to which all output is appended.</param>
     /// <param name="heard">Receives each JSON log entry, on another thread.</param>
@@ -60,6 +61,8 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
+    public void KillOn(CancellationToken abort) => _abort = abort.Register(Kill);
+
     public void AskToStop() => _process.StandardInput.Close();
 
     public void End(TimeSpan patience)
@@ -73,6 +76,7 @@ internal sealed class ChildProcess : IDisposable
 
     public void Dispose()
     {
+        _abort.Dispose();
         if (IsRunning)
         {
             Kill();

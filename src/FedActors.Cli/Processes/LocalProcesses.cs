@@ -18,6 +18,9 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     /// <summary>Called before the processes are stopped.</summary>
     public Action? Closing { get; init; }
 
+    /// <summary>Kills all processes at once, for a federation whose state is not kept.</summary>
+    public CancellationToken Abort { get; init; }
+
     public bool IsRunning(string name) => _running.ContainsKey(name);
 
     /// <summary>Starts the seed node or a site's node.</summary>
@@ -30,6 +33,7 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
         _running.Add(name, new ChildProcess(
             name, HostProgram.Start(program, ["--kit", federation.KitOf(name), .. set]), federation.LogOf(name),
             (_, entry) => heard(name, entry), Format));
+        _running[name].KillOn(Abort);
     }
 
     /// <summary>Kills a process, and waits until its last output is read.</summary>

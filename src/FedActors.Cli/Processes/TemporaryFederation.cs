@@ -11,6 +11,9 @@ internal sealed class TemporaryFederation : IDisposable
     public TemporaryFederation(string name, string logs, string run, IReadOnlyList<string> sites)
     {
         Local = new LocalFederation(Directory.CreateTempSubdirectory($"fedactors-{name}-").FullName) { Logs = logs };
+
+        // A forced exit skips Dispose, but must not leave private keys behind.
+        AppDomain.CurrentDomain.ProcessExit += OnExit;
         File.WriteAllText(Local.RunFile, run);
         int port = FreePort();
         Address = LocalFederation.AddressOf(port);
@@ -34,7 +37,23 @@ internal sealed class TemporaryFederation : IDisposable
 
     public string Address { get; }
 
-    public void Dispose() => Directory.Delete(Local.Root, recursive: true);
+    public void Dispose()
+    {
+        AppDomain.CurrentDomain.ProcessExit -= OnExit;
+        Directory.Delete(Local.Root, recursive: true);
+    }
+
+    private void OnExit(object? sender, EventArgs none)
+    {
+        try
+        {
+            Dispose();
+        }
+        catch (IOException error)
+        {
+            Console.Error.WriteLine($"fedactors: {Local.Root} could not be deleted: {error.Message}");
+        }
+    }
 
     private static int FreePort()
     {

@@ -12,7 +12,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
     private const double TargetShare = 0.95;
 
     public static Option<string[]> Policies { get; } = Options.Several("--policy", "POLICY",
-        "A policy to compare by time: auto, wait, file, or changes to the file such as 'run.deadline=3s run.late=carry'. Prefix "
+        "A policy to compare by time: auto, wait, fedbuff, file, or changes to the file such as 'run.deadline=3s run.late=carry'. Prefix "
         + "NAME: to label it.");
 
     public static Option<int?> Seeds { get; } = Options.Count(
@@ -49,7 +49,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
     private (string Name, IReadOnlyList<string> Settings)[] Combine(string[] named, string[] tries)
     {
         IReadOnlyList<Trial> grid = SweepPlan.Of(path, overrides, tries, SweepPlan.Grid, trials: null, by: null).Sweep.Trials;
-        return [.. named.Select(Parse).DefaultIfEmpty((Name: "", Settings: [])).SelectMany(_ => grid, (policy, trial) =>
+        return [.. named.Distinct().Select(Parse).DefaultIfEmpty((Name: "", Settings: [])).SelectMany(_ => grid, (policy, trial) =>
             (string.Join(' ', [policy.Name, .. trial.Settings]).Trim(),
                 (IReadOnlyList<string>)[.. policy.Settings, .. trial.Settings]))];
     }

@@ -16,7 +16,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         stop.SayGoodbye = () => screen.SayAfterAll("stopped; no round has been committed yet.");
         using ProgressFile? follower = progress is null ? null : new ProgressFile(progress);
         TrainingJob job = load();
-        foreach (string line in job.DataLines)
+        foreach (string line in job.DataLines.Concat(WantsJson ? [] : job.FleetLines))
         {
             (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(line));
         }

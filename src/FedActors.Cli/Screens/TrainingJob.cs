@@ -25,6 +25,9 @@ internal sealed record TrainingJob
 
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
+    /// <summary>What was drawn for the simulated machines. JSON output omits it.</summary>
+    public IEnumerable<string> FleetLines { get; init; } = [];
+
     public required Func<RunLog, CancellationToken, UnscoredRun> Train { get; init; }
 
     /// <summary>The store that the steps use, or null. It is closed after the last step.</summary>

@@ -74,7 +74,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
 
     private void OnAsked(Instant now, RoundPlan plan, int first)
     {
-        (Fleet.Origin, _selected) = (Fleet.Origin ?? now.Microseconds, plan.Slots.Count);
+        (Fleet.Origin, _selected) = (Fleet.Origin ?? now.Microseconds, plan.HasRoom ? int.MaxValue : plan.Slots.Count);
         foreach (PlannedSlot slot in plan.Slots.Skip(first))
         {
             if (Track(slot.Client) is { } site && slot.Deferred is null)
@@ -99,6 +99,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         {
             site.Abandon(now);
             site.Late = task;
+            site.Estimate.OverdueSeconds = Math.Max(site.Estimate.OverdueSeconds, (now - (task?.AskedAt ?? now)).TotalSeconds);
         }
         else if (task is not null)
         {

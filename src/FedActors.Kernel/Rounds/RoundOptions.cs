@@ -233,7 +233,7 @@ public record RoundOptions
         RequireWait("deadline", Deadline);
         RequireWait("deadline-min", DeadlineMin);
         RequireWait("deadline-max", DeadlineMax);
-        Require(DeadlineMin <= DeadlineMax, "deadline-min", DeadlineMin, "at most deadline-max");
+        Require(DeadlineMin <= DeadlineMax, "deadline-min", DeadlineMin, $"at most deadline-max, {DeadlineMax}");
         Require(
             !IsAutoPaced || Versions is null, "deadline", "auto", "a duration in an asynchronous run, which waits for no site");
         Require(AdaptiveDeadline.Percentile is > 0 and <= 1, "adaptive-deadline.percentile", AdaptiveDeadline.Percentile,

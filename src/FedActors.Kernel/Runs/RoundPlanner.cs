@@ -37,6 +37,7 @@ internal static class RoundPlanner
                 ? Math.Min(options.CohortSize, slots.Length)
                 : slots.Length,
             UploadsMin = options.UploadsMin,
+            HasRoom = options.Selection.Kind != SelectionKind.Poisson && slots.Length < options.SelectedMax,
             StartedAt = now,
             Deadline = now + deadline,
             Scale = scale.WithNumbers(setting.Strategy.SharedNumbers.Count, setting.Strategy.SharedNumberMax),

@@ -5,6 +5,8 @@ namespace FedActors.Reports.Summaries;
 /// <summary>Writes a scenario whose sites have the speeds, links and outages that a real run measured.</summary>
 internal static class MeasuredScenario
 {
+    private const int TasksMin = 5;
+
     private static readonly string[] OfTiming =
     [
         "seed ", "run.over-selection ", "run.uploads-min ", "run.deadline", "run.adaptive-deadline.",
@@ -63,7 +65,8 @@ internal static class MeasuredScenario
             + (site.DownloadBytesPerSecond is { } down ? $", download = {Math.Ceiling(down):0}" : "")
             + (site.Presence is [> 0 and var joins, ..] ? $", joins = {joins:0.##}s" : "")
             + (outages.Length > 0 ? $", outages = [{string.Join(", ", outages)}]" : "")
-            + (isTimed
-                ? " }" : " }  # Not measured: it finished no task. Correct this speed, or measure it with run.deadline = auto.");
+            + (site.TimedTasks >= TasksMin ? " }"
+                : isTimed ? $" }}  # Uncertain: only {Figures.Count(site.TimedTasks, "timed task")}, perhaps with start-up time."
+                : " }  # Not measured: it finished no task. Correct this speed, or measure it with run.deadline = auto.");
     }
 }

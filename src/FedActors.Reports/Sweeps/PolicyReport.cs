@@ -17,8 +17,8 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
     public string Method =>
         $"Medians of {Figures.Count(Policies[0].Runs.Count, "random seed")} in virtual time, with their range.";
 
-    public IEnumerable<string[]> Rows =>
-        Policies.OrderBy(policy => policy.Over(run => run.SecondsTo(Target)).Median).Select(policy => new[]
+    public IEnumerable<string[]> Rows => Policies.OrderBy(policy => policy.Over(run => run.SecondsTo(Target)).Median)
+        .ThenByDescending(policy => policy.Over(run => run.Accuracy).Median).Select(policy => new[]
     {
         policy.Name,
         Range(

@@ -78,7 +78,7 @@ internal static class FleetReader
     private static FleetSite ReadRow(string origin, (string Name, string Text)[] cells)
     {
         var settings = new JsonObject();
-        foreach ((string head, string text) in cells.Where(cell => cell.Text is not ("" or "-" or "NA")))
+        foreach ((string head, string text) in cells.Where(cell => cell.Text is not ("" or "-" or "NA" or "N/A" or "n/a")))
         {
             string name = head.Trim().ToLowerInvariant() is not "site" and var other ? other : "name";
             settings[name] = name is "outages" or "slowdowns"
@@ -91,7 +91,8 @@ internal static class FleetReader
             var row = new ConfigSection(HoconDocument.ParseText(settings.ToJsonString(), origin));
             FleetSite site = Site.Read(row, new());
             row.RejectUnknown();
-            return site with { Origin = origin };
+            return !TotalsFinder.NamesTotal(site.Name) ? site with { Origin = origin }
+                : throw new MalformedInputException(origin, $"\"{site.Name}\" looks like a row of totals; remove or rename it.");
         }
         catch (HoconException error)
         {

@@ -15,6 +15,7 @@ internal static class PolicyTrials
         ["file"] = [],
         ["auto"] = [.. Plain, "run.deadline=auto"],
         ["wait"] = [.. Plain, "run.deadline=1d"],
+        ["fedbuff"] = [.. Plain, "run.deadline=null", "run.cohort=null", "run.uploads-min=1", "run.mode=fedbuff", "run.fedbuff.buffer=3"],
     };
 
     /// <param name="done">Called with the policy's name after each simulation.</param>

@@ -26,7 +26,7 @@ internal sealed class Scenario
             Configuration = options.Configuration,
         };
         PartitionSvg = task.Picture?.ToSvg();
-        DataLines = [.. task.DataLines, .. Cluster.Devices.SlowLines(options.Seed, task.Centres)];
+        DataLines = task.DataLines;
     }
 
     public string Name => Options.Name;
@@ -86,6 +86,8 @@ internal sealed class Scenario
 
         return Create(0, [.. Enumerable.Range(1, runs.Count - 1).Select(index => Create(index))]);
     }
+
+    public IEnumerable<string> FleetLines => Cluster.Devices.SlowLines(Options.Seed, Task.Centres);
 
     public string? NameOf(int site) => Cluster.Devices.Sites.GetValueOrDefault(site)?.Name;
 

@@ -32,7 +32,7 @@ internal static class ScenarioReader
         var cluster = read with
         {
             Fleet = read.Fleet with { Sites = fleet },
-            Run = WithMembersMin(root, options, present, read.OnDemand),
+            Run = WithMembersMin(root, options, present, read.OnDemand, isNamed: fleet.Count > 0),
             Client = read.OnDemand ? options.Clients with { HeartbeatInterval = TimeSpan.Zero } : options.Clients,
             Devices = read.Devices with { Trace = ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory) },
             Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
@@ -84,13 +84,14 @@ internal static class ScenarioReader
     /// <summary>
     /// Makes the first round wait until there are enough sites for a full cohort, unless run.members-min is set.
     /// </summary>
-    private static Core.Rounds.RunOptions WithMembersMin(ConfigSection root, FederationOptions options, int initial, bool onDemand)
+    private static Core.Rounds.RunOptions WithMembersMin(
+        ConfigSection root, FederationOptions options, int initial, bool onDemand, bool isNamed)
     {
         Core.Rounds.RunOptions run = root.Section("run").HasValue("members-min")
             ? options.Run
 
             // The sites of a named fleet are connected before the first round, and an outage must not halt the run.
-            : root.HasValue("fleet") && !options.Run.SelectsAll
+            : isNamed && !options.Run.SelectsAll
                 ? options.Run with { MembersMin = initial, StartsWithMembersMin = true }
             : options.Run with { MembersMin = Math.Min(options.Run.Versions?.BufferSize ?? options.Run.SlotsMax, initial) };
         return onDemand ? run with { SilenceMax = TimeSpan.Zero } : run;

@@ -23,7 +23,7 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
             Masks = training.IsMasked ? MaskPlan.OfFixedCohort(training.UploadsMin) : null,
         };
 
-    public static RunProtection Of(RunOptions run) => new(run.CohortSize, run.UploadsMin, run.Encryption is not null, run.Receipts)
+    public static RunProtection Of(RunOptions run) => new(CohortOf(run), run.UploadsMin, run.Encryption is not null, run.Receipts)
     {
         Masks = MasksOf(run),
         ClipNorm = run.Privacy?.ClipNorm ?? run.Local.ClipNorm,
@@ -57,6 +57,10 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
             : null;
     }
 
+    /// <summary>A run that selects whoever is present can promise only its smallest round.</summary>
+    private static int CohortOf(RunOptions run) =>
+        run.SelectsAll ? Math.Max(run.UploadsMin, Steering.MaskedMin(run)) : run.CohortSize;
+
     private static MaskPlan? MasksOf(RunOptions run)
     {
         if (run.Encryption is not { } encryption)
@@ -67,7 +71,7 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
         try
         {
             // An evaluation run uses however many sites are available, so it can guarantee only its minimum number of sites.
-            int cohort = run.IsEvaluation ? Math.Max(run.MembersMin, run.UploadsMin) : run.Versions?.BufferSize ?? run.CohortSize;
+            int cohort = run.IsEvaluation ? Math.Max(run.MembersMin, run.UploadsMin) : run.Versions?.BufferSize ?? CohortOf(run);
             return MaskPlan.Of(MaskPlanning.TaskFor(
                 encryption with { Dimension = 1 }, run.RunId, new RoundNumber(1), 1, default, cohort,
                 Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);

@@ -44,7 +44,7 @@ public sealed class PacingTests
     [Fact]
     public void A_private_run_shortens_no_task()
     {
-        string[] privacy = ["run.cohort=5", "privacy.mechanism=central", "privacy.epsilon-max=1e6", "run.rounds=10"];
+        string[] privacy = ["run.cohort=5", "privacy.mechanism=central", "training.clip-norm=null", "run.rounds=10"];
         Played auto = With("speed = 100", privacy), waiting = With("speed = 100", [.. privacy, "run.deadline=1d"]);
         Assert.Equal(waiting.Rows.Select(row => (row.Counted, row.Epsilon)), auto.Rows.Select(row => (row.Counted, row.Epsilon)));
         Assert.InRange(auto.Summary.VirtualSeconds / waiting.Summary.VirtualSeconds, 0.9, 1.1);
@@ -68,6 +68,13 @@ public sealed class PacingTests
     {
         Played run = With("speed = 100", "run.deadline=3s", "run.uploads-min=5");
         Assert.Equal((0, true, "computing"), (run.Summary.CommittedRounds, Odd(run).IsLeftOut, Odd(run).Cause));
+    }
+
+    [Fact]
+    public void An_absent_site_misses_every_round_even_while_a_straggler_is_not_asked()
+    {
+        Played run = Played.Of("fleet", Fleet(["outages = [\"3s..\"]", "upload = 1000"]));
+        Assert.Equal(30, Odd(run).Counted + Odd(run).Missed);
     }
 
     [Fact]

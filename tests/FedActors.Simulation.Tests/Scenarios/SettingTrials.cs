@@ -67,6 +67,7 @@ internal sealed class SettingTrials : IDisposable
         ["model.settings"] = ["{ gamma = 2 }"], ["trainer.settings"] = ["{ gamma = 2 }"],
         ["data.source"] = ["none, model.kind = none"], ["model.kind"] = ["mlp, model.hidden = [4]"],
         ["run.best-by"] = ["loss", "auc", "r2"], ["run.best-direction"] = ["min, run.best-by = loss"], ["run.target"] = ["50, run.best-by = loss"],
+        ["fleet.sites"] = ["[{ name = a, speed = 3 }]"],
         ["concurrent.runs"] = ["[{ name = b, settings.training.epochs = 50 }]"],
         ["faults.script"] = ["[{ at = 0 s, kind = centre-cut, share = 0.5, duration = 9 s }]"],
     };
@@ -93,6 +94,7 @@ internal sealed class SettingTrials : IDisposable
         "data.source = declared, model.kind = logistic", "data.source = none, model.kind = none", "data.source = synthetic, data.synthetic { features = 4, classes = 3, examples-max = 60 }",
         "data { source = linear, linear { features = 3, examples = 20, test-examples = 5 } }, model.kind = linear", "training.optimizer = adam", "training.example-privacy { noise-multiplier = 1 }",
         "training.example-privacy { noise-multiplier = 1, mechanism = ftrl }, training.epochs = 4", "run.late = carry",
+        "run.deadline = auto, devices.compute { median = 20, slow-share = 0.3 }",
         "run { adaptive-deadline.enabled = true, task-sizing.enabled = true }", "strategy.schedule { kind = linear }", "compression.values = int8",
         $"{Masks}, aggregation.encryption = secagg", Private, $"{Private}, privacy.adaptive-clip {{ enabled = true, count-noise = 5 }}",
         .. Each("dirichlet pathological shards quantity", kind => $"partition.kind = {kind}"), "partition { kind = quantity, distribution = power-law }",

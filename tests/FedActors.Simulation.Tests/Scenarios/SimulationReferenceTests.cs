@@ -19,13 +19,14 @@ public sealed class SimulationReferenceTests
         ClusterOptions written = Read(Text), builtIn = Read("");
 
         Assert.Empty(written.Faults);
+        Assert.Empty(written.Fleet.Sites);
         Assert.Empty(written.Devices.Trace);
         Assert.Null(written.Membership);
 
         // Records compare lists by reference, so the lists were compared separately above.
         Assert.Equal(
-            builtIn with { Faults = [], Script = [], ScriptedRuns = [], Devices = builtIn.Devices with { Trace = [] } },
-            written with { Faults = [], Script = [], ScriptedRuns = [], Devices = written.Devices with { Trace = [] } });
+            builtIn with { Fleet = new(), Faults = [], Script = [], ScriptedRuns = [], Devices = builtIn.Devices with { Trace = [] } },
+            written with { Fleet = new(), Faults = [], Script = [], ScriptedRuns = [], Devices = written.Devices with { Trace = [] } });
     }
 
     [Fact]
@@ -43,7 +44,8 @@ public sealed class SimulationReferenceTests
     public void Every_kind_of_fault_has_a_line_and_no_other()
     {
         string[] kinds = [.. Enum.GetValues<FaultKind>().Select(SettingType.Kebab)];
-        string written = Text[Text.IndexOf("# Kinds that affect sites", StringComparison.Ordinal)..Text.IndexOf("# Each entry has", StringComparison.Ordinal)];
+        int start = Text.IndexOf("# Kinds that affect sites", StringComparison.Ordinal);
+        string written = Text[start..Text.IndexOf("# Each entry has", start, StringComparison.Ordinal)];
 
         Assert.Equal(kinds, Regex.Matches(written, "(?m)^  #   ([a-z-]+) +").Select(match => match.Groups[1].Value));
         Assert.All(kinds, kind => Assert.Single(Read($"faults.script = [{{ kind = {kind}{(kind.StartsWith("centre-", StringComparison.Ordinal) ? ", centre = 2" : "")} }}]").Faults));

@@ -28,6 +28,8 @@ internal sealed class TotalsFinder
     /// </summary>
     public long NamesAgain { get; set; }
 
+    public static bool NamesTotal(string text) => Words.Contains(text) && !AmbiguousWords.Contains(text);
+
     /// <summary>
     /// Returns the line number at which the footer starts and the leading text of each footer row, or null if there is no
     /// footer.
