@@ -68,6 +68,8 @@ internal static class PacingBench
         report.Ours(
             $"{fleet}: time to {100 * target:0.0} % over the best fixed setting", auto / Time(best), "times", atMost: 1.25,
             note: $"{auto:0.0} s; {Time(best):0.0} s with {best.Name}");
+        PolicyResult doubled = Simulate(["run.deadline=auto strategy.server-learning-rate=2"], stops)[0];
+        report.Ours($"{fleet}: the same with twice the server learning rate", Time(doubled) / Time(best), "times");
         report.Ours($"{fleet}: over the best synchronous setting", auto / Time(inRounds), "times", note: inRounds.Name);
         report.Ours($"{fleet}: over waiting", auto / Time(wait), "times", atMost: hasSlowTail ? 0.33 : null);
         report.Ours($"{fleet}: final accuracy below waiting", Gap(run => run.Accuracy), "points", atMost: 1);

@@ -37,6 +37,13 @@ internal static class PacingPolicy
     public static double WorkIn(IReadOnlyList<SiteSpeed> sites, double seconds) =>
         sites.Sum(site => site.Rows * Math.Clamp((seconds - site.Fixed) / site.Compute, 0, 1)) / sites.Sum(site => site.Rows);
 
+    /// <summary>
+    /// Returns the share of its task to which a site's update is scaled up: the cohort's share. The update never gets more
+    /// weight than it would have alone, because the model would overshoot.
+    /// </summary>
+    public static double LevelOf(SiteSpeed site, double rows, double work, double pace) =>
+        Math.Min(work, (TrainingEnd(site, pace) + site.Upload - site.Fixed) / site.Compute * rows / site.Rows);
+
     /// <summary>Returns when a site stops training. One that cannot keep pace trains for a round's duration.</summary>
     public static double TrainingEnd(SiteSpeed site, double pace) =>
         (site.Shortest <= pace ? pace : site.Fixed + pace) - site.Upload;

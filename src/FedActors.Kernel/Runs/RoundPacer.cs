@@ -45,6 +45,7 @@ internal sealed class RoundPacer(RunMachine run)
         TimeSpan? pace = known.Length == 0 || 2 * known.Length < speeds.Length ? null
             : Bounded(PaceOf(known, Carries ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
         double seconds = (pace ?? TrainingMax).TotalSeconds, work = pace is null ? 0 : WorkIn(known, seconds);
+        double rows = known.Sum(site => site.Rows);
         _behind.UnionWith(Enumerable.Range(0, speeds.Length).Where(slot => Carries && speeds[slot]?.Shortest > seconds));
         if (pace is { } due)
         {
@@ -56,7 +57,8 @@ internal sealed class RoundPacer(RunMachine run)
         PlannedSlot Limit(PlannedSlot slot, SiteSpeed? speed)
         {
             SiteEstimate? site = run.Sites.Find(slot.Client);
-            int expected = (int)(work * (site?.FullSteps > 0 ? site.FullSteps : plan.Local.StepsOn(site?.Examples ?? 0)));
+            double level = speed is { } own ? LevelOf(own, rows, work, seconds) : 0;
+            int expected = (int)(level * (site?.FullSteps > 0 ? site.FullSteps : plan.Local.StepsOn(site?.Examples ?? 0)));
             double end = Math.Min(speed is { } measured ? TrainingEnd(measured, seconds) : seconds, TrainingMax.TotalSeconds);
             var budget =
                 new SlotBudget(plan.StartedAt + TimeSpan.FromSeconds(end), 0) { StepsExpected = expected > 1 ? expected : null };

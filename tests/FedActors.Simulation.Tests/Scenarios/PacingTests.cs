@@ -101,6 +101,13 @@ public sealed class PacingTests
         }
     }
 
+    [Theory]
+    [InlineData(10, 0.7)]
+    [InlineData(25, 0.4)]
+    [InlineData(100, 0.1)]
+    public void A_site_that_does_a_tenth_of_its_task_is_scaled_up_less_the_more_rows_it_has(double rows, double level) =>
+        Assert.Equal(level, PacingPolicy.LevelOf(new(rows, Fixed: 0, Compute: 10, Upload: 0), rows: 100, work: 0.7, pace: 1), 9);
+
     [Fact]
     public void No_invariant_breaks_under_faults_while_an_operator_changes_the_pacing()
     {
