@@ -23,13 +23,14 @@ public sealed partial class ExitTests
     private static readonly Dictionary<Type, string> Reviewed = new()
     {
         [typeof(WireMessage.Open)] = "Boot Channels Software Versions",
-        [typeof(AggregatorMessage.Hello)] = "Capabilities Examples Region Working",
+        [typeof(AggregatorMessage.Hello)] = "Capabilities Examples IsTransferring Region Working",
         [typeof(AggregatorMessage.Goodbye)] = "",
         [typeof(AggregatorMessage.TaskAccepted)] = "Key",
         [typeof(AggregatorMessage.TaskDeclined)] = "Key Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
-        [typeof(Capabilities)] = "Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes Trainers UploadBytesPerSecond",
+        [typeof(Capabilities)] = "Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes RefusesChangedSites "
+            + "Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss HasMetricProblem Metrics Region Score Seal Steps TrainLoss WithinClip",
         [typeof(NamedMetric)] = "Count IsOfTraining Kind Name Total",
         [typeof(SiteScore)] = "By Value",

@@ -94,7 +94,7 @@ internal sealed class SettingTrials : IDisposable
         "data.source = declared, model.kind = logistic", "data.source = none, model.kind = none", "data.source = synthetic, data.synthetic { features = 4, classes = 3, examples-max = 60 }",
         "data { source = linear, linear { features = 3, examples = 20, test-examples = 5 } }, model.kind = linear", "training.optimizer = adam", "training.example-privacy { noise-multiplier = 1 }",
         "training.example-privacy { noise-multiplier = 1, mechanism = ftrl }, training.epochs = 4", "run.late = carry",
-        "run.deadline = auto, devices.compute { median = 20, slow-share = 0.3 }",
+        "run { deadline = auto, rounds = 12 }, devices.compute { median = 20, slow-share = 0.3 }",
         "run { adaptive-deadline.enabled = true, task-sizing.enabled = true }", "strategy.schedule { kind = linear }", "compression.values = int8",
         $"{Masks}, aggregation.encryption = secagg", Private, $"{Private}, privacy.adaptive-clip {{ enabled = true, count-noise = 5 }}",
         .. Each("dirichlet pathological shards quantity", kind => $"partition.kind = {kind}"), "partition { kind = quantity, distribution = power-law }",
