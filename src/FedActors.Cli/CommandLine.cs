@@ -63,7 +63,7 @@ internal static class CommandLine
         new("Experiment without a cluster",
             RunCommand.Build(), SimulateCommand.Build(Live.LiveSimulation.Execute), SweepCommand.Build(), ChaosCommand.Build(),
             AttackCommands.Build()),
-        new("Deploy on several machines", ProvisionCommand.Build(), AbsentCommands.BuildSeed(), AbsentCommands.BuildNode()),
+        new("Deploy on several machines", ProvisionCommand.Build(), InstallTrainerCommand.Build(), AbsentCommands.BuildSeed(), AbsentCommands.BuildNode()),
         new("Control a cluster's runs",
             StartCommand.Build(), RunControlCommands.BuildPause(), RunControlCommands.BuildResume(),
             RunControlCommands.BuildStop(),
@@ -77,7 +77,7 @@ internal static class CommandLine
             AbsentCommands.BuildForLauncher("test", "Build everything and run the tests."),
             AbsentCommands.BuildForLauncher("bench", "Run benchmarks, and compare the results with those of other tools."),
             AbsentCommands.BuildForLauncher("pack", "Build the NuGet packages and the Python wheel."),
-            AbsentCommands.BuildForLauncher("build-trainer", "Download and build the libtorch trainer in advance."),
+            AbsentCommands.BuildForLauncher("build-trainer", "Install libtorch in the clone's build output in advance."),
             AbsentCommands.BuildForLauncher("clean", "Remove the build output.")),
         new("Other", CompletionCommand.Build(), VersionCommand.Build()),
     ];

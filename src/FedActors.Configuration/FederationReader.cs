@@ -90,7 +90,7 @@ internal static class FederationReader
                 (DataSource.Declared or DataSource.None, var by) => by,
                 _ => null,
             },
-            WantsMetrics = !isNode && options is { Model.IsOfScript: true, DrawsUpdates: false, Run.Privacy: null }
+            WantsMetrics = !isNode && options is { Model.IsOfSiteCode: true, DrawsUpdates: false, Run.Privacy: null }
                 && options.Run is { Versions: null } or { Encryption: null },
         };
         RunOptions run = options.Run with

@@ -1,19 +1,31 @@
+using System.Runtime.Loader;
 using TorchSharp;
 
 // FedActors starts this program as a child process and communicates with it over its standard streams; see docs/PROTOCOL.md.
-if (NetworkSource.Parse(args) is not { } source)
+AssemblyLoadContext.Default.Resolving += (context, wanted) => wanted.Name != "TorchSharp" ? null
+    : context.LoadFromAssemblyPath(Path.Combine(AppContext.BaseDirectory, "torchsharp", "TorchSharp.dll"));
+try
 {
-    Console.Error.WriteLine($"FedActors starts this program when model.kind requires it. Usage: {NetworkSource.Usage}");
-    return 2;
+    TorchLibrary.Load();
+    return Serve(args);
 }
-
-if (TorchLibrary.Load() is { } flaw)
+catch (DllNotFoundException error)
 {
-    Console.Error.WriteLine(flaw);
+    Console.Error.WriteLine(error.Message);
     return 1;
 }
 
-// Use one thread, because multi-threaded sums would differ between machines.
-torch.set_num_threads(1);
-TrainerLoop.Run(new NetworkTrainer(source));
-return 0;
+// TorchSharp can be resolved only after the handler above is in place.
+[MethodImpl(MethodImplOptions.NoInlining)]
+static int Serve(string[] arguments)
+{
+    if (NetworkSource.Parse(arguments) is not { } source)
+    {
+        Console.Error.WriteLine($"FedActors starts this program when model.kind requires it. Usage: {NetworkSource.Usage}");
+        return 2;
+    }
+
+    torch.set_num_threads(int.Parse(Environment.GetEnvironmentVariable("OMP_NUM_THREADS") ?? "1"));
+    TrainerLoop.Run(new NetworkTrainer(source, Environment.GetEnvironmentVariable("FEDACTORS_DEVICE") ?? "cpu"));
+    return 0;
+}

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FedActors.Federation.Programs;
 using Sdcb.SimdCodecs.Png;
 
 namespace FedActors.EndToEnd.Tests;
@@ -82,9 +83,15 @@ public sealed class PictureClusterTests
     /// <summary>Returns a Python that has PyTorch. Skips the test if that or the libtorch trainer is unavailable.</summary>
     internal static string RequireTrainers()
     {
-        using Process build = Process.Start(new ProcessStartInfo(Path.Combine(Cluster.Root, "fedactors"), ["build-trainer"]))!;
-        build.WaitForExit();
-        Assert.SkipWhen(build.ExitCode != 0, "The trainer on libtorch cannot be built here.");
+        try
+        {
+            Assert.NotNull(TorchProgram.FindLibraries());
+        }
+        catch (LibtorchUnavailableException error)
+        {
+            Assert.Skip(error.Message);
+        }
+
         string?[] candidates = [Environment.GetEnvironmentVariable("FEDACTORS_PYTHON"), "python3", "/usr/bin/python3"];
         string? python = candidates.FirstOrDefault(command => !string.IsNullOrEmpty(command) && HasTorch(command));
         Assert.SkipWhen(python is null, "No Python here has PyTorch; ./fedactors test installs it if micromamba is on the PATH.");

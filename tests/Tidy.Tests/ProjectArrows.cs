@@ -42,7 +42,7 @@ public static class ProjectArrows
         ["Cli"] =
         [
             "Simulation", "Federation", "Data", "Configuration", "Reports", "Computations", "Sites",
-            "Daemon", "Export", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses",
+            "Daemon", "Export", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses", "Torch",
         ],
     };
 

@@ -29,9 +29,10 @@ internal static class Catalogue
         new("trainer", "local training of a 784-200-200-10 perceptron on one core", TrainerBench.Run, TorchPeer.Run),
         new("dpsgd", "local training with example-level differential privacy, compared with plain SGD, on one "
             + "core", PrivateTrainerBench.Run),
-        new("torch", "the convolutional network in its trainer process, compared with PyTorch, on one thread",
-            TorchBench.Speed, TorchBench.Privacy, TorchBench.Pipe, TorchLifeBench.Ends, TorchLifeBench.Tasks, TorchLifeBench.Garbage)
-        { QuickParts = 2 },
+        new("torch", "the CNN, ResNet-18 and LSTM in their trainer process, compared with PyTorch",
+            TorchSpeedBench.Cnn, TorchSpeedBench.Resnet, TorchSpeedBench.Lstm, TorchBench.Privacy, TorchBench.Pipe,
+            TorchLifeBench.Ends, TorchLifeBench.Tasks, TorchLifeBench.Garbage)
+        { QuickParts = 4 },
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",
             PythonBench.Whole, PythonBench.SmallLora, PythonBench.LargeLora) { QuickParts = 1 },

@@ -3,6 +3,7 @@ using System.Globalization;
 using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 using FedActors.Core.Clients;
+using FedActors.Federation.Programs;
 
 namespace FedActors.Bench.Learning;
 
@@ -34,7 +35,8 @@ internal static class TorchLifeBench
         trainer.Seconds(tasks / 10, OneStep);
         double before = ProcessFacts.Megabytes(trainer.Process, "VmRSS");
         trainer.Seconds(tasks - (tasks / 10), OneStep);
-        report.Ours($"trainer's memory growth from task {tasks / 10} to {tasks}", ProcessFacts.Megabytes(trainer.Process, "VmRSS") - before, "MB", atMost: 10, note: string.Create(CultureInfo.InvariantCulture, $"{before:0} MB before"));
+        report.Ours($"trainer's memory after {tasks} tasks over after {tasks / 10}",
+            ProcessFacts.Megabytes(trainer.Process, "VmRSS") / before, "times", atMost: 1.05, note: string.Create(CultureInfo.InvariantCulture, $"{before:0} MB before"));
         using var other = new TorchTrainer(600);
         Task load = Task.Run(() => other.Train(new LocalTraining()));
         bool same = trainer.Train(OneStep, round: 0).AsSpan().SequenceEqual(first);
@@ -49,16 +51,12 @@ internal static class TorchLifeBench
     /// </summary>
     public static void Garbage(BenchReport report)
     {
-        string root = AppContext.BaseDirectory.Split("/artifacts/")[0];
-        using (Process build = Process.Start(new ProcessStartInfo("dotnet", ["build", "-c", "Release", "-nodeReuse:false", "-v", "quiet", Path.Combine(root, "tests/My.Networks/My.Networks.csproj")]) { RedirectStandardOutput = true })!)
-        {
-            build.StandardOutput.ReadToEnd();
-        }
+        string assembly = $"{OwnPrograms.BuildOutputOf("My.Networks")}/My.Networks.dll";
 
         var local = new LocalTraining { BatchSize = 10, LearningRate = 0.001, Epochs = 1000 };
         float[][] updates = [.. new[] { "Calm", "Restless" }.Select(network =>
         {
-            using var trainer = new TorchTrainer(1000, $"data.blobs {{ features = 20, classes = 3 }}, model {{ kind = module, class = {network}, assembly = \"{root}/artifacts/bin/My.Networks/release/My.Networks.dll\" }}");
+            using var trainer = new TorchTrainer(1000, $"data.blobs {{ features = 20, classes = 3 }}, model {{ kind = module, class = {network}, assembly = \"{assembly}\" }}");
             return trainer.Train(local, round: 0);
         })];
         report.Ours($"{100 * local.Epochs:N0} steps under continuous garbage collection: identical "

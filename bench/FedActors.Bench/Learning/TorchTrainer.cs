@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using FedActors.Bench.Cluster;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Learning.Datasets;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Bench.Learning;
@@ -26,10 +28,12 @@ internal sealed class TorchTrainer : IDisposable
     private int _round;
 
     /// <param name="settings">The settings for the model and its examples.</param>
-    public TorchTrainer(int examples, string settings = Cnn)
+    public TorchTrainer(int examples, string settings = Cnn, ExampleSet? given = null)
     {
-        _task = FederatedTaskFactory.Create(FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(
-            $"name = torch, seed = 1, threads = 1, run.cohort = 1, data {{ source = blobs, centres = 1, blobs {{ examples = {examples}, test-examples = 10 }} }}, {settings}", "bench"))));
+        FederationOptions options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(
+            $"name = torch, seed = 1, threads = 1, run.cohort = 1, data {{ source = blobs, centres = 1, blobs {{ examples = {examples}, test-examples = 10 }} }}, {settings}", "bench")));
+        _task = given is null ? FederatedTaskFactory.Create(options)
+            : ProcessTask.Create(options, new SiteExamples([given], given, [given], null), new(_ => SystemRandomness.Instance));
         _update = new float[_task.Shape.Dimension];
         using TrainerLease lease = _task.Processes!.Take(null, CancellationToken.None);
         Process = lease.Process.Id;

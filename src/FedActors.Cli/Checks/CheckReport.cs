@@ -14,6 +14,9 @@ internal sealed record CheckReport
     /// <summary>Notes that describe the trainer and the data that were read.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
+    /// <summary>The features of a table, in the order in which the model receives them.</summary>
+    public IReadOnlyList<string> Inputs { get; init; } = [];
+
     public long? Examples { get; init; }
 
     public long? TestExamples { get; init; }

@@ -3,11 +3,12 @@ namespace FedActors.Cli.Checks;
 /// <summary>Formats a <see cref="CheckReport"/> as text.</summary>
 internal static class CheckText
 {
-    private const int NamesMax = 4;
+    private const int NamesMax = 4, NamesPerLine = 10;
 
     public static IEnumerable<string> Lines(CheckReport report) =>
     [
         .. Section("data", [.. report.Notes, Examples(report)]),
+        .. Section("inputs", report.Inputs.Chunk(NamesPerLine).Select(names => string.Join(", ", names))),
         .. Section("tensors", report.Tensors.GroupBy(tensor => (tensor.Role, tensor.Travels)).Select(role =>
             $"{role.Key.Role}: {Figures.Count(role.Count(), "tensor")}, {role.Sum(tensor => tensor.Values):#,0} values, "
             + $"{(role.Key.Travels ? "sent" : "kept at the site")}: {Names([.. role.Select(tensor => tensor.Name)])}")),

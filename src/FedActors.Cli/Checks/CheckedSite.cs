@@ -87,8 +87,12 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
                 Name = run.Name,
                 Run = run.Run,
                 Strategy = run.Strategy with { Catalogue = own.Strategy.Catalogue },
-                Model = model.IsOfScript ? ScriptInputs.Over(ScriptInputs.Of(run.Model), model) : model,
-                Data = own.Data with { AgreedSchema = followsRun && run.Data.Schema is { IsScaled: true } schema ? schema : null },
+                Model = model.IsOfSiteCode ? ScriptInputs.Over(ScriptInputs.Of(run.Model), model) : model,
+                Data = own.Data with
+                {
+                    AgreedSchema = followsRun && run.Data.Schema is { IsScaled: true } schema ? schema : null,
+                    ColumnOrder = run.Data.ColumnOrder.Count > 0 ? run.Data.ColumnOrder : own.Data.ColumnOrder,
+                },
             };
         }
 

@@ -44,6 +44,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             Examples = task.Processes?.ExamplesMax is null ? trainer.Examples
                 : trainer.SecondsLeft == 0 && !_run.IsEvaluation ? update?.Note.Examples : null,
             TestExamples = tested is { Metrics: not [] } ? tested.Examples : null,
+            Inputs = task.Card.Schema?.FeatureNames ?? [],
             Tensors = [.. Disclosures.Tensors(task)],
             DownloadBytes = (long)(task.Shape.Dimension * _run.Download.BitsPerValue / 8),
             UploadBytes = update?.BodyBytes,
@@ -90,7 +91,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
 
     private PolicyRefusal? Judge(SitePolicy policy, FederationOptions run) =>
         RunProtection.Of(run.Run).Judge(policy, run.Name, new SiteMemory(() => default))
-            ?? (site.Options.Model.IsOfScript ? ScriptInputs.Of(run.Model)?.Judge(policy, run.Name) : null);
+            ?? (site.Options.Model.IsOfSiteCode ? ScriptInputs.Of(run.Model)?.Judge(policy, run.Name) : null);
 
     private Evaluation? Evaluate()
     {

@@ -33,7 +33,7 @@ internal static class PartitionCommand
         if (FederatedTaskFactory.PictureOf(options, data) is not { } picture)
         {
             Console.Out.WriteLine($"{Screen.Printable(options.Name)} has no data to partition: "
-                + $"{(options.Model.IsOfScript ? "its script loads the data" : "its sites send updates without training")}.");
+                + $"{(options.Model.IsOfSiteCode ? "its script loads the data" : "its sites send updates without training")}.");
             return;
         }
 

@@ -11,13 +11,13 @@ internal static class PredictCommand
     {
         Option<string> data = Options.Required("--data", "FILE", "The table: delimited text, an Excel workbook, a Parquet file "
             + "or a folder of Parquet parts. Columns are matched by name, and the label column is optional. For an image "
-            + "model: an image or a folder of images.");
+            + "model: an image or a folder of images. For a text model: lines to continue.");
         Option<string?> to = Options.Text("--to", "OUT.csv", "The output file for the predictions, or - for standard output. "
             + "Default: standard output.");
         Option<string[]> keep = Options.Several("--keep", "COLUMN", "A column to copy into the output, such as a patient ID.");
         Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas and separate fields with semicolons, as "
             + "spreadsheets expect in many locales.");
-        Option<string?> run = Options.Text("--config", "FILE.conf", "For an image model defined by your script or module: the "
+        Option<string?> run = Options.Text("--config", "FILE.conf", "For a model defined by your own network or script: the "
             + "configuration used to train the model.");
         Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
             + "survival probability at this time.");
@@ -40,12 +40,17 @@ internal static class PredictCommand
                     + "model show` lists the coefficients.");
             }
 
-            if (card.Schema is { Picture: not null } pictures)
+            TableOptions said = DataShowCommand.Read(parsed.Settings);
+            if (trees is null && NetworkPredictions.TrainerOf(path, card, parsed.GetValue(run), parsed) is { } trainer)
             {
-                return OfPictures(path, card, pictures, answers, parsed.GetValue(run), () => ModelSource.Open(parsed));
+                return NetworkPredictions.Write(path, card, trainer, said, parsed.GetValue(keep)!, answers);
             }
 
-            TableOptions said = DataShowCommand.Read(parsed.Settings);
+            if (card.Schema is { Picture: not null } pictures)
+            {
+                return OfPictures(ModelSource.Open(parsed), pictures, answers);
+            }
+
             if (!ParquetFolder.Is(answers.Data))
             {
                 ModelSource.Require("--data", answers.Data);
@@ -90,21 +95,12 @@ internal static class PredictCommand
         return answers.Write(new TablePredictor(model, TablePredictor.OpenTable(answers.Data, schema, said), kept), model.Card, kept, "row");
     }
 
-    private static int OfPictures(string path, ModelCard card, Schema schema, Answers answers, string? run, Func<TrainedModel> open)
+    private static int OfPictures(TrainedModel model, Schema schema, Answers answers)
     {
         answers.RequirePlace();
-        if (!File.Exists(answers.Data) && !Directory.Exists(answers.Data))
-        {
-            throw new UsageException($"--data is {answers.Data}, which does not exist.");
-        }
-
-        using Scorer? own = run is null && card.Architecture?.IsDense == true ? new Scorer(open()) : null;
-        using NetworkScorer? network = own is not null ? null
-            : NetworkScorer.Open(path, card.Architecture, schema, run is null ? null : FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(run), [])));
-        return answers.Write(new ImagePredictor(schema, answers.Data, (pixels, scores) =>
-        {
-            own?.Score(pixels, scores);
-            network?.Score(pixels, scores);
-        }), card, ["file"], "image");
+        answers.RequireData();
+        using var scorer = new Scorer(model);
+        var predictor = new ImagePredictor(schema, answers.Data, (pixels, scores) => scorer.Score(pixels, scores));
+        return answers.Write(predictor, model.Card, ["file"], "image");
     }
 }

@@ -4,6 +4,14 @@ namespace FedActors.Cli.Predictions;
 /// <param name="To">The output file, or null for standard output.</param>
 internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, bool WantsJson)
 {
+    public void RequireData()
+    {
+        if (!Path.Exists(Data))
+        {
+            throw new UsageException($"--data is {Data}, which does not exist.");
+        }
+    }
+
     public void RequirePlace()
     {
         if (To is null)

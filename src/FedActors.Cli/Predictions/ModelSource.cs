@@ -13,6 +13,8 @@ internal static class ModelSource
 
     public static IReadOnlyList<Option> Chosen { get; } = [Model, Given];
 
+    public static bool HasOtherSchema(ParseResult parsed) => parsed.GetValue(Given) is not null;
+
     public static bool IsNamed(ParseResult parsed) => parsed.GetValue(Model) is not null;
 
     /// <summary>Returns the model's path and card without reading its tensors.</summary>

@@ -74,6 +74,9 @@ internal sealed record ModelOptions
     /// <summary>Whether a site's script trains the model. The script may load its own data.</summary>
     public bool IsOfScript => Kind == ModelKind.Python || IsAdapted;
 
+    /// <summary>Whether a site's own code trains the model. It can read settings, load data and define metrics.</summary>
+    public bool IsOfSiteCode => IsOfScript || Kind == ModelKind.Module;
+
     /// <summary>Whether the script was written for another framework and has its own data, optimiser and training loop.</summary>
     public bool IsAdapted => Kind is ModelKind.Flower or ModelKind.Nvflare;
 
@@ -131,6 +134,8 @@ internal sealed record TrainerOptions
 
     public long? ExamplesMax { get; init; }
 
+    public int Threads { get; init; } = 1;
+
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
     public long? MemoryBytesMax { get; init; }
@@ -141,4 +146,4 @@ internal sealed record TrainerOptions
 /// <param name="IsTrial">Whether the script is only being started as a check, before any run is known.</param>
 internal sealed record LocalSite(int Centre, string? Name, bool IsTrial);
 
-internal enum TrainingDevice { Auto, Cpu, Cuda }
+internal enum TrainingDevice { Auto, Cpu, Cuda, Mps }

@@ -41,6 +41,9 @@ internal static class ModelSettings
 
     public static SettingScope Script { get; } = When("model.kind = python, flower or nvflare", o => o.Model.IsOfScript);
 
+    public static SettingScope ScriptOrModule { get; } =
+        When("model.kind = python, module, flower or nvflare", o => o.Model.IsOfSiteCode);
+
     private static readonly SettingScope ForScripts = RunOrRegion with
     {
         Advice = use => use.Place == SettingPlace.Node ? "A site's own values belong in trainer.settings and trainer.arguments." : null,
@@ -75,9 +78,10 @@ internal static class ModelSettings
             .CountsNever()
             .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", FreeSection, o => o.Settings,
-            "Values for the script, with any keys and nesting. The script reads them from the dict fedactors.settings. A "
+            "Values for the script, with any keys and nesting. The script reads them from the dict fedactors.settings, and "
+            + "a module from NetworkContext. A "
             + "site's policy may restrict them (node.policy.settings).")
-            .In(ForScripts & Script)
+            .In(ForScripts & ScriptOrModule)
         .Set("arguments", Texts, o => o.Arguments,
             "The script's command line (sys.argv), such as [\"--epochs\", 2]. A site's policy may restrict it "
             + "(node.policy.arguments).")
@@ -87,7 +91,8 @@ internal static class ModelSettings
             + "program.")
             .CountsNever().In(SiteCode & Model(ModelKind.Module))
         .Set("class", TextOrNull, o => o.Class,
-            "With kind = module, the name of your class, which must derive from torch.nn.Module<Tensor, Tensor>. With kind = "
+            "With kind = module, the name of your class, which must derive from torch.nn.Module<Tensor, Tensor>; null if "
+            + "the assembly has only one. With kind = "
             + "nvflare, the Python class or function that creates the initial model, such as \"model.Net\" or "
             + "\"model.Net(classes=3)\".")
             .CountsNever().In(SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
@@ -149,7 +154,7 @@ internal static class ModelSettings
 
 internal static class TrainerSettings
 {
-    private static readonly SettingScope Process = When("a model trained by a separate process", o => o.Model.IsOfProcess)
+    public static SettingScope Process { get; } = When("a model trained by a separate process", o => o.Model.IsOfProcess)
         | (Nodes & When("the node's own table or images", FollowsRun));
 
     public static SettingSection<TrainerOptions> Section { get; } = new SettingSection<TrainerOptions>()
@@ -159,7 +164,7 @@ internal static class TrainerSettings
             .In(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", ModelSettings.FreeSection, o => o.Settings,
             "This site's own values for the script, such as the path to its data. They override the values in model.settings.")
-            .In(ModelSettings.Script)
+            .In(ModelSettings.ScriptOrModule)
         .Set("arguments", Texts, o => o.Arguments,
             "This site's own arguments for the script. They are appended to model.arguments.")
             .In(Model(ModelKind.Python, ModelKind.Nvflare))
@@ -168,6 +173,10 @@ internal static class TrainerSettings
             + "examples in the site's data, or 1048575 if the script counts its own examples. A larger limit reduces the "
             + "precision with which updates are summed.")
             .In(ModelSettings.Script)
+        .Set("threads", Whole(1, 1024), o => o.Threads,
+            "The number of CPU threads of each trainer process. With more than one, the last digits of the model can depend on "
+            + "this number.")
+            .In(Process)
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax,
             "If the trainer process neither completes a step nor responds for this long, the process is terminated and the "
             + "site declines the task.")

@@ -24,6 +24,11 @@ internal static class RequestSettings
             .In(Tables)
         .Set("columns", Texts, o => o.Request.Columns, (o, v) => o with { Request = o.Request with { Columns = v } },
             "The columns that the run uses as features. An empty list uses all available columns.").In(Tables)
+        .Set("column-order", Texts, o => o.ColumnOrder,
+            "All feature columns, in the order in which the model receives them, as pretrained weights require. An empty list "
+            + "leaves the order to FedActors; fedactors check prints it.")
+            .In((OwnTable | (SentToSites & When("sites that agree on columns, or a schema",
+                o => o.SitesAgreeOnColumns || o.Data.SchemaInForce is not null))).Strictly)
         .Set("ignored", Texts, o => o.Request.Ignored, (o, v) => o with { Request = o.Request with { Ignored = v } },
             "Columns that the run does not use as features. data.where can still refer to them.").In(Tables)
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },

@@ -130,9 +130,10 @@ internal static class TrainingSettings
             + "model.from.")
             .In(Everywhere)
         .Set("device", OneOf<TrainingDevice>(), o => o.Device,
-            "The device on which a script trains with model.kind = python; the script gets it from fedactors.device(). "
-            + "\"auto\" uses a GPU if PyTorch finds one. All other models train on the CPU.")
-            .CountsNever().In(Trainers & Model(ModelKind.Python))
+            "The device on which this site trains a TorchSharp network, or a script that calls fedactors.device(). \"auto\" uses "
+            + "CUDA if it is installed and has a GPU. A named device that is missing is an error. Dense models and trees use the "
+            + "CPU.")
+            .CountsNever().In(Trainers & TrainerSettings.Process & When("no Flower or NVFlare client", o => !o.Model.IsAdapted))
         .Set("table-defaults", Texts, o => o.TableDefaults,
             "Recorded automatically in the store: the names of the settings that took their default values for tabular data. "
             + "These settings revert to the general defaults if no site has tabular data.")

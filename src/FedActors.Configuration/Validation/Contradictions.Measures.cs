@@ -26,8 +26,8 @@ internal static partial class Contradictions
         const string Name = "run.best-by";
         string found = $"found {options.Run.BestMetric ?? by.Name()}, but";
         string builtIn = string.Join(", ", ModelMeasures.Names);
-        Refuse(root, by == ModelMeasure.Named && !options.Model.IsOfScript, Name,
-            $"{found} only scripts can define their own metrics; use one of {builtIn}.");
+        Refuse(root, by == ModelMeasure.Named && !options.Model.IsOfSiteCode, Name,
+            $"{found} only scripts and modules can define their own metrics; use one of {builtIn}.");
         Refuse(root, options.Run.Goal is null, Name,
             $"{found} it is not known whether higher or lower values are better; set run.best-direction = max or min. The "
             + $"direction is known for {builtIn}, dice, micro-f1 and perplexity.");
@@ -37,7 +37,7 @@ internal static partial class Contradictions
         Refuse(root, options.DrawsUpdates, Name,
             $"{found} updates are synthetic (model.kind = none or training.synthetic = true), so nothing is measured; remove "
             + "this setting.");
-        string? otherKind = options.Model.IsOfScript && options.Data.Source == DataSource.None ? null : OfOtherKind(by, options.Data);
+        string? otherKind = options.Model.IsOfSiteCode && options.Data.Source == DataSource.None ? null : OfOtherKind(by, options.Data);
         Refuse(root, otherKind is not null, Name, $"{found} {otherKind}");
         Refuse(root, !options.Strategy.Create(options.Run.Local).HasGlobalModel, Name,
             $"{found} with strategy.name = {options.Strategy.Name} there is no global model to evaluate, because some layers "

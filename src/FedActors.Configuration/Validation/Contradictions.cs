@@ -232,8 +232,8 @@ internal static partial class Contradictions
         ModelKind kind = options.Model.Kind;
         DataOptions data = options.Data;
         AdaptedClients.Refuse(root, options);
-        RefuseProcess(root, options);
-        Refuse(root, (kind == ModelKind.None) != (data.Source == DataSource.None) && !options.Model.IsOfScript, "model.kind",
+        RefuseProcess(root, options, isNode);
+        Refuse(root, (kind == ModelKind.None) != (data.Source == DataSource.None) && !options.Model.IsOfSiteCode, "model.kind",
             $"found {Show(kind)} with data.source = {Show(data.Source)}; model.kind = none and data.source = none must be used "
             + "together. Set both to \"none\" for a run with synthetic updates, or neither to train a model.");
         Refuse(root, kind == ModelKind.None && options.Model.From is not null, "model.from",
@@ -287,7 +287,7 @@ internal static partial class Contradictions
             + "or mlp.");
     }
 
-    private static void RefuseProcess(ConfigSection root, FederationOptions options)
+    private static void RefuseProcess(ConfigSection root, FederationOptions options, bool isNode)
     {
         string found = $"found {Show(options.Model.Kind)}, which is trained by a separate process;";
         Refuse(root, options.Model.IsKnownToSites && options.SyntheticTraining, "model.kind",
@@ -297,9 +297,11 @@ internal static partial class Contradictions
             $"{found} training.example-privacy needs per-example gradients, but that process computes gradients per batch. Use "
             + "privacy.mechanism, or another model.kind.");
         ModelKind kind = options.Model.Kind;
-        Refuse(root, options.Device == TrainingDevice.Cuda && kind != ModelKind.Python, "training.device",
-            $"found cuda, but model.kind = {Show(kind)} trains on the CPU; use model.kind = python with a GPU build of PyTorch, "
-            + "or remove this setting.");
+        bool choosesDevice = !options.Model.IsAdapted && (options.Model.IsOfProcess || (isNode && Scopes.FollowsRun(options)));
+        Refuse(root, options.Device is TrainingDevice.Cuda or TrainingDevice.Mps && !choosesDevice, "training.device",
+            $"found {Show(options.Device)}, but model.kind = {Show(kind)} "
+            + $"{(options.Model.IsAdapted ? "chooses its own device" : "trains on the CPU")}; use a TorchSharp network or "
+            + "model.kind = python, or remove this setting.");
         Refuse(root, !options.Model.IsOfScript && kind != ModelKind.Torchscript && options.Model.Script is not null, "model.script",
             $"found a script, but model.kind = {Show(kind)} does not use one; set kind = python or torchscript, or remove this "
             + "setting.");

@@ -48,6 +48,34 @@ internal sealed record Schema
     /// </summary>
     public Schema ByName() => this with { Columns = [.. Columns.OrderBy(column => Wording.Key(column.Name), StringComparer.Ordinal)] };
 
+    /// <summary>Returns the schema with its columns in the order of <c>data.column-order</c>, if that is set.</summary>
+    /// <exception cref="MalformedInputException">The list does not name each feature column exactly once.</exception>
+    public Schema InOrder(IReadOnlyList<string> order)
+    {
+        List<string> keys = [.. order.Select(Wording.Key)];
+        string[] names = [.. Columns.Select(column => column.Name)], omitted = [.. names.ExceptBy(keys, Wording.Key)];
+        string? flaw = order.Count == 0 ? null
+            : Twice(order) is { } twice ? $"it lists \"{twice}\" twice."
+            : order.ExceptBy(names.Select(Wording.Key), Wording.Key).FirstOrDefault() is { } unknown
+                ? $"\"{unknown}\" is not a feature of this run; the features are {Cells.List(names)}. Correct the name. To "
+                    + "use a constant or skipped column, declare the columns in data.schema."
+            : omitted.Length > 0 ? $"it omits {Cells.List(omitted)}. List every feature, or add the others to data.ignored." : null;
+        return flaw is not null ? throw new MalformedInputException("data.column-order", flaw)
+            : this with { Columns = [.. Columns.OrderBy(column => keys.IndexOf(Wording.Key(column.Name)))] };
+    }
+
+    /// <summary>Checks a schema whose order is already fixed against <c>data.column-order</c>.</summary>
+    /// <exception cref="MalformedInputException">The orders differ.</exception>
+    public void RequireOrder(IReadOnlyList<string> order)
+    {
+        if (!InOrder(order).Columns.SequenceEqual(Columns))
+        {
+            throw new MalformedInputException("data.column-order", "the run's schema (data.schema, or the one in model.from) has "
+                + $"the order {Cells.List([.. Columns.Select(column => column.Name)])}. Remove this setting, or write that schema "
+                + "or model file again in the new order.");
+        }
+    }
+
     /// <summary>Returns a description of the first inconsistency, or null if the schema is valid.</summary>
     public string? Validate()
     {

@@ -17,6 +17,9 @@ internal sealed record DataOptions
 
     public SplitKind Split { get; init; }
 
+    /// <summary>The feature columns in the order in which the model receives them; empty if the run does not state it.</summary>
+    public IReadOnlyList<string> ColumnOrder { get; init; } = [];
+
     public ImageOptions Pictures { get; init; } = new();
 
     public TextOptions Text { get; init; } = new();

@@ -96,7 +96,7 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         }
     }
 
-    private static string Open(string file, string? encoding)
+    public static string Open(string file, string? encoding)
     {
         Stream Bytes() => CheckedGzip.Open(File.OpenRead(file), file);
         string Text(Encoding known)

@@ -93,6 +93,7 @@ internal static class FederatedTaskFactory
     /// </exception>
     public static SeedTask CreateForSeed(FederationOptions options)
     {
+        options.Data.SchemaInForce?.RequireOrder(options.Data.ColumnOrder);
         if (options.Model.IsKnownToSites)
         {
             return ProcessTask.CreateForSeed(options);

@@ -1,30 +1,22 @@
 namespace FedActors.Federation.Tasks;
 
 /// <summary>Uses a trainer process to compute predictions for a model that FedActors cannot evaluate itself.</summary>
-internal sealed class NetworkScorer : IDisposable
+internal sealed class NetworkScorer(TrainerProcesses processes, ModelVector model, Schema schema) : IDisposable
 {
-    private readonly TrainerProcesses _processes;
-    private readonly ModelVector _model;
-    private readonly Schema _schema;
+    public NetworkScores Scores { get; } =
+        new(schema, examples => processes.Answer(examples, model.Values), processes.Ready.MixesRows);
 
-    private NetworkScorer(TrainerProcesses processes, ModelVector model, Schema schema) => (_processes, _model, _schema) = (processes, model, schema);
-
-    /// <param name="architecture">The architecture recorded in the model file; null if there is none.</param>
-    /// <param name="run">A configuration that specifies the trainer; null if the model file specifies it.</param>
-    /// <exception cref="MalformedInputException">
-    /// Neither the model file nor a configuration specifies the trainer, or the weights belong to a different neural network.
-    /// </exception>
-    public static NetworkScorer Open(string file, ModelArchitecture? architecture, Schema schema, FederationOptions? run)
+    /// <param name="run">The options that specify the trainer.</param>
+    /// <param name="heard">Receives the trainer's output.</param>
+    /// <exception cref="MalformedInputException">The weights belong to a different neural network.</exception>
+    public static NetworkScorer Open(string file, Schema schema, FederationOptions run, Action<string> heard)
     {
-        FederationOptions options = run ?? FederationReader.ReadText(architecture is null
-            ? throw new MalformedInputException(file, "this model needs your script or module, but the model file does not "
-                + "identify it. Specify the configuration used for training with --config FILE.conf.")
-            : $"model {{ kind = {architecture.Kind}{(architecture.Layers is null ? "" : $", layers = [{string.Join(", ", architecture.Layers.Select(layer => $"\"{layer}\""))}]")} }}, data {{ source = declared, declared {{ picture = [{string.Join(", ", schema.Picture!.ToArray())}], classes = {schema.OutputCount} }} }}", file);
-        TrainerProcesses processes = ProcessTask.Start(options, schema.Picture, schema.FeatureCount, schema.OutputCount);
+        TrainerProcesses processes = ProcessTask.Start(run, NetworkScores.StartOf(schema));
         try
         {
+            processes.Output.Heard = heard;
             StartingModel weights = new StartingModel(Path.GetFullPath(file)).Identified(out _);
-            return new NetworkScorer(processes, ProcessModel.Of(processes, options.Model with { From = weights }).First, schema);
+            return new NetworkScorer(processes, ProcessModel.Of(processes, run.Model with { From = weights }).First, schema);
         }
         catch
         {
@@ -33,15 +25,21 @@ internal sealed class NetworkScorer : IDisposable
         }
     }
 
-    public void Score(float[] features, double[] scores)
+    /// <summary>Returns the options for a built-in network, or null if the architecture is not one.</summary>
+    public static FederationOptions? OptionsOf(ModelArchitecture? architecture) =>
+        Enum.TryParse(architecture?.Kind, ignoreCase: true, out ModelKind kind)
+        && new ModelOptions { Kind = kind, Layers = architecture!.Layers ?? ConvolutionalNetwork.Usual } is { IsBuiltInNetwork: true } model
+            ? FederationReader.ReadText("", "the defaults") with { Model = model } : null;
+
+    /// <summary>Returns the schema of a run on images whose classes have numbers instead of names, or null.</summary>
+    public static Schema? ImageSchemaOf(FederationOptions run)
     {
-        int classes = _schema.OutputCount, rows = scores.Length / classes;
-        float[] answers = _processes.Answer(ExampleSet.Classification(features, _schema.FeatureCount, new int[rows], classes), _model.Values);
-        for (int i = 0; i < scores.Length; i++)
-        {
-            scores[i] = answers[(i / classes * (classes + 1)) + 1 + (i % classes)];
-        }
+        SiteExamples? loaded = run.Data.Source == DataSource.Idx ? ExampleLoader.Load(run, null) : null;
+        IEnumerable<int> classes = run.Data.Idx.Classes is [_, ..] chosen ? chosen
+            : Enumerable.Range(0, loaded?.Test.ClassCount ?? run.Data.Declared.Classes);
+        return (loaded?.Test.Picture ?? PictureShape.Of(run.Data.Declared.Picture)) is { } picture
+            ? LabelledImages.SchemaOf(picture, loaded?.ClassNames ?? [.. classes.Select(label => $"{label}")]) : null;
     }
 
-    public void Dispose() => _processes.Dispose();
+    public void Dispose() => processes.Dispose();
 }

@@ -55,7 +55,7 @@ internal sealed record NodeTask(
     {
         FederationOptions federation = options.Federation;
         int parts = federation.Data.Centres;
-        bool isWhole = parts == 1 && options.Centre is null && (federation.Data.IsOfFiles || federation.Model.IsOfScript);
+        bool isWhole = parts == 1 && options.Centre is null && (federation.Data.IsOfFiles || federation.Model.IsOfSiteCode);
         int part = isWhole ? 0 : options.Centre ?? client.Value;
         if (part >= parts)
         {

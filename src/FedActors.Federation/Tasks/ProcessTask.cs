@@ -73,9 +73,9 @@ internal static class ProcessTask
             {
                 Evaluator = centres.Pooled(first.Dimension),
                 ClassNames = examples?.ClassNames,
-                Card = FederatedTaskFactory.CardOf(options) with { Schema = examples?.Schema },
+                Card = FederatedTaskFactory.CardOf(options) with { Schema = examples?.Schema ?? ImageSchemaOf(options, examples) },
                 Picture = examples?.Picture(),
-                DataLines = [.. examples?.Notes ?? [], $"{processes.Ready.Software} trains"],
+                DataLines = [.. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains"],
                 Processes = processes,
                 Part = part,
                 Rest = rest,
@@ -99,8 +99,23 @@ internal static class ProcessTask
     }
 
     /// <summary>Starts a trainer process for a model that is already trained.</summary>
-    public static TrainerProcesses Start(FederationOptions options, PictureShape? picture, int features, int classes) => new(
-        CommandOf(options), new TrainerMessage.Start { Seed = 0, Centres = 1, Features = features, Picture = picture?.ToArray(), Classes = classes }, processesMax: 1, TimeProvider.System);
+    public static TrainerProcesses Start(FederationOptions options, TrainerMessage.Start start) => new(CommandOf(options),
+        start with { Settings = SettingsOf(options), Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments] },
+        processesMax: 1, TimeProvider.System);
+
+    /// <summary>Describes images whose classes have no folder names, so that the model file is enough for predictions.</summary>
+    private static Schema? ImageSchemaOf(FederationOptions options, SiteExamples? examples) =>
+        options.Model.IsBuiltInNetwork && options.Site is null && examples?.Train[0] is { Picture: { } picture, ClassCount: var count }
+            ? LabelledImages.SchemaOf(picture, examples.ClassNames
+                ?? [.. (options.Data.Idx.Classes is [_, ..] chosen ? chosen : Enumerable.Range(0, count)).Select(label => $"{label}")])
+            : null;
+
+    /// <summary>A saved network may have pretrained weights, which depend on the order of its inputs.</summary>
+    private static string[] OrderNotes(FederationOptions options, Schema? schema) =>
+        options is { Model.Kind: ModelKind.Module or ModelKind.Torchscript, Data.ColumnOrder: [] } && schema?.Columns.Count > 1
+            ? [$"the network receives {Cells.List([.. schema.Columns.Select(column => column.Name)])} in this order; a run "
+                + "can state another in data.column-order"]
+            : [];
 
     private static uint FirstSeedOf(FederationOptions options) => new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();
 
@@ -153,7 +168,7 @@ internal static class ProcessTask
 
     // A node runs its script in a single process, so that the script's variables persist between rounds.
     private static int ProcessesMaxOf(FederationOptions options) =>
-        options is { Site: not null, Model.IsOfScript: true } ? 1 : Math.Min(options.ThreadCount, options.Data.Centres);
+        options is { Site: not null, Model.IsOfScript: true } ? 1 : Math.Clamp(options.ThreadCount / options.Trainer.Threads, 1, options.Data.Centres);
 
     /// <summary>Returns the run's script settings, with the site's own settings taking precedence.</summary>
     private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(
@@ -167,9 +182,8 @@ internal static class ProcessTask
             ModelKind.Torchscript => TorchProgram.CommandFor(options, "torchscript", FileOf("model.script", options.Model.Script,
                 "a file written by torch.jit.script(model).save(...)")),
             ModelKind.Module => TorchProgram.CommandFor(
-                options, "module", FileOf("model.assembly", options.Model.Assembly, "the .dll that contains your module"),
-                options.Model.Class ?? throw new MalformedInputException("model.class", "the setting is missing. Specify the "
-                    + "class of your module, for example class = MyNetworks.Small.")),
+                options, ["module", FileOf("model.assembly", options.Model.Assembly, "the .dll that contains your module"),
+                    .. options.Model.Class is { } name ? [name] : Array.Empty<string>()]),
             ModelKind.Cnn => TorchProgram.CommandFor(options, ["cnn", .. options.Model.Layers]),
             _ => TorchProgram.CommandFor(options, SettingType.Kebab(options.Model.Kind)),
         };
@@ -201,9 +215,9 @@ internal static class ProcessTask
             environment["FEDACTORS_ADAPTER"] = AdaptedClients.Describe(options);
         }
 
-        foreach (string variable in ThreadVariables.Where(name => Environment.GetEnvironmentVariable(name) is null))
+        foreach (string variable in ThreadVariables.Where(name => options.Trainer.Threads > 1 || Environment.GetEnvironmentVariable(name) is null))
         {
-            environment[variable] = "1";
+            environment[variable] = $"{options.Trainer.Threads}";
         }
 
         return new TrainerCommand { Program = options.Trainer.Python, Arguments = [Path.Combine(library, "fedactors", "__main__.py"), script], Directory = Path.GetDirectoryName(script), Environment = environment };

@@ -13,6 +13,7 @@ internal static class TableLoader
         Table table = selected.Table;
         if (given is not null)
         {
+            given.RequireOrder(options.Data.ColumnOrder);
             selected.RequireOffered(given, isOfRun: opened is null);
             table = table.By(given, isReadNext: true);
         }
@@ -22,7 +23,9 @@ internal static class TableLoader
         // A hand-written schema usually has no scaling parameters, so they are fitted to the data here. The schema is used
         // unchanged if the sites agreed on it or the initial model was trained with it.
         bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
-        Schema schema = given is null ? SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName() : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
+        Schema schema = given is null
+            ? (SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName()).InOrder(options.Data.ColumnOrder)
+            : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
         (int[] test, int[] train) = options.Data.Split == SplitKind.Shuffled
             ? Shuffled(rows, csv.TestShare, options.Seed)

@@ -33,6 +33,9 @@ internal sealed class ImagePredictor : IPredictor
         }
     }
 
+    /// <summary>Whether all examples are scored together, because each prediction depends on the others.</summary>
+    public bool IsOneBlock { get; init; }
+
     public long Rows { get; private set; }
 
     public long Unscored { get; private set; }
@@ -44,7 +47,7 @@ internal sealed class ImagePredictor : IPredictor
     public IEnumerable<Prediction> Run()
     {
         int classes = _schema.OutputCount;
-        foreach (string[] block in _files.Chunk(BlockFiles))
+        foreach (string[] block in _files.Chunk(IsOneBlock ? _files.Length : BlockFiles))
         {
             var pixels = new float[block.Length * _shape.Length];
             var scores = new double[block.Length * classes];

@@ -8,7 +8,8 @@ internal sealed class TablePredictor : IPredictor
 {
     private const int BlockRows = 256;
 
-    private readonly TrainedModel _model;
+    private readonly TrainedModel? _model;
+    private readonly Action<float[], double[]>? _score;
     private readonly Schema _schema;
     private readonly Table _table;
     private readonly RowEncoder _rows;
@@ -18,14 +19,20 @@ internal sealed class TablePredictor : IPredictor
     /// <param name="kept">The columns to output with the predictions.</param>
     /// <exception cref="MalformedInputException">The table lacks a required column.</exception>
     public TablePredictor(TrainedModel model, Table table, IReadOnlyList<string> kept)
+        : this(model.Card.Schema ?? throw new ArgumentException("The model has no schema.", nameof(model)), null, table, kept) =>
+        _model = model;
+
+    /// <param name="score">Computes the scores of a block of encoded rows.</param>
+    public TablePredictor(Schema schema, Action<float[], double[]>? score, Table table, IReadOnlyList<string> kept)
     {
-        (_model, _table) = (model, table);
-        _schema = model.Card.Schema ?? throw new ArgumentException("Rows cannot be read because the model has no "
-            + "schema.", nameof(model));
+        (_schema, _score, _table) = (schema, score, table);
         _rows = new RowEncoder(table, _schema, kept);
-        _counts = !_rows.HasLabel || model.AnswerCount > ScoreCounts.ClassesMax ? null
-            : model.IsClassifier ? ScoreCounts.ForClasses(model.AnswerCount) : ScoreCounts.ForValues();
+        _counts = !_rows.HasLabel || schema.OutputCount > ScoreCounts.ClassesMax ? null
+            : schema.Label.IsClass ? ScoreCounts.ForClasses(schema.OutputCount) : ScoreCounts.ForValues();
     }
+
+    /// <summary>Whether all examples are scored together, because each prediction depends on the others.</summary>
+    public bool IsOneBlock { get; init; }
 
     public long Rows { get; private set; }
 
@@ -53,20 +60,27 @@ internal sealed class TablePredictor : IPredictor
     /// <exception cref="MalformedInputException">The file is damaged part way through.</exception>
     public IEnumerable<Prediction> Run()
     {
-        using var scorer = new Scorer(_model);
+        using Scorer? scorer = _model is null ? null : new Scorer(_model);
         using CellRows rows = _table.OpenRows();
-        int width = _schema.FeatureCount, answers = _model.AnswerCount;
-        float[] features = new float[BlockRows * width];
-        double[] scores = new double[BlockRows * answers];
-        var block = new EncodedRow[BlockRows];
-        for (int count = BlockRows; count == BlockRows;)
+        int width = _schema.FeatureCount, answers = _schema.OutputCount;
+        int size = IsOneBlock ? checked((int)_table.Profile.Rows + 1) : BlockRows;
+        float[] features = new float[size * width];
+        var block = new EncodedRow[size];
+        for (int count = size; count == size;)
         {
-            for (count = 0; count < BlockRows && _rows.Read(rows, features.AsSpan(count * width, width)) is { } row; count++)
+            for (count = 0; count < size && _rows.Read(rows, features.AsSpan(count * width, width)) is { } row; count++)
             {
                 block[count] = row;
             }
 
-            scorer.Score(features.AsSpan(0, count * width), scores.AsSpan(0, count * answers));
+            if (count == 0)
+            {
+                yield break;
+            }
+
+            double[] scores = new double[count * answers];
+            scorer?.Score(features.AsSpan(0, count * width), scores);
+            _score?.Invoke(features[..(count * width)], scores);
             for (int row = 0; row < count; row++)
             {
                 yield return Answer(block[row], scores.AsSpan(row * answers, answers));
@@ -88,7 +102,7 @@ internal sealed class TablePredictor : IPredictor
 
         if (_counts is not null && row.Truth is { } truth)
         {
-            if (_model.IsClassifier)
+            if (_schema.Label.IsClass)
             {
                 _counts.Add((int)truth, scores);
             }
@@ -99,6 +113,6 @@ internal sealed class TablePredictor : IPredictor
         }
 
         double[] all = scores.ToArray();
-        return answer with { Scores = all, Class = _model.IsClassifier ? Array.IndexOf(all, all.Max()) : -1 };
+        return answer with { Scores = all, Class = _schema.Label.IsClass ? Array.IndexOf(all, all.Max()) : -1 };
     }
 }

@@ -61,7 +61,11 @@ public static partial class TrainerLoop
             }
             catch (Exception error) when (error is not IOException)
             {
-                pipe.Write(FrameKind.Failed, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Failed(error.Message) { IsShareable = error is ShareableException }, TrainerJson.Default.Failed));
+                var failed = new TrainerMessage.Failed(error.Message)
+                {
+                    IsShareable = error is ShareableException, NeedsSettings = error is TrainerException { NeedsSettings: true },
+                };
+                pipe.Write(FrameKind.Failed, JsonSerializer.SerializeToUtf8Bytes(failed, TrainerJson.Default.Failed));
             }
         }
 

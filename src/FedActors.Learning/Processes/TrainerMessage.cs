@@ -126,6 +126,9 @@ public static class TrainerMessage
         /// for another site.
         /// </summary>
         public bool IsOfSite { get; init; }
+
+        /// <summary>Whether a prediction depends on the other examples, so that they must all be scored together.</summary>
+        public bool MixesRows { get; init; }
     }
 
     /// <summary>The name and shape of one tensor in the trainer's model.</summary>

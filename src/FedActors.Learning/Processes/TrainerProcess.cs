@@ -300,7 +300,7 @@ internal sealed class TrainerProcess : IDisposable
 
         // For a process ended by a signal, .NET reports the exit code as 128 plus the signal number.
         reason ??= _process.ExitCode > 128 ? "was terminated by signal "
-            + $"{_process.ExitCode - 128}{(_process.ExitCode == 137 ? ", which the system sends when memory runs out" : "")}"
+            + $"{_process.ExitCode - 128}{(_process.ExitCode == 137 ? ", which the system sends when memory runs out (see training.batch-size)" : "")}"
             : _process.ExitCode == 0 ? "exited before its task was finished: the script must keep requesting tasks, with \"for "
                 + "task in fedactors.tasks(model):\""
             : $"ended with exit code {_process.ExitCode}";

@@ -59,6 +59,8 @@ internal sealed record TrainerCommand
     /// <summary>The maximum memory that a process may use, in bytes, before it is terminated.</summary>
     public long MemoryBytesMax { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 * 3;
 
-    /// <summary>Returns the command line, for messages.</summary>
-    public override string ToString() => string.Join(' ', [Program, .. Arguments]);
+    /// <summary>The name of the trainer in messages; null to show the command line.</summary>
+    public string? Title { get; init; }
+
+    public override string ToString() => Title ?? string.Join(' ', [Program, .. Arguments]);
 }

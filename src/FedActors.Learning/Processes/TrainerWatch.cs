@@ -103,7 +103,7 @@ internal sealed class TrainerWatch : IDisposable
 
         long held = _process.MemoryHeld();
         return held > _command.MemoryBytesMax ? $"it used {held >> 20} MB of memory; the limit is "
-            + $"{_command.MemoryBytesMax >> 20} MB (trainer.memory-max)" : null;
+            + $"{_command.MemoryBytesMax >> 20} MB (trainer.memory-max). A smaller training.batch-size needs less" : null;
     }
 
     private void Tell(bool keep) => _pipe.TryWrite(FrameKind.Stop, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Stop(keep), TrainerJson.Default.Stop));

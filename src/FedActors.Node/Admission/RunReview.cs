@@ -79,7 +79,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             ? new PolicyRefusal("example-privacy",
                 $"run {run}: training.example-privacy is not set, but node.example-privacy.epsilon-max requires it")
             : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, site.Ledgers.Memory(options))
-                ?? (options.Federation.Model.IsOfScript ? description.Method.Script?.Judge(policy, run) : null);
+                ?? (options.Federation.Model.IsOfSiteCode ? description.Method.Script?.Judge(policy, run) : null);
     }
 
     /// <param name="ofRows">

@@ -23,7 +23,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     {
         Federation = options.Federation with
         {
-            Model = description is null || !options.Federation.Model.IsOfScript ? options.Federation.Model
+            Model = description is null || !options.Federation.Model.IsOfSiteCode ? options.Federation.Model
                 : ScriptInputs.Over(description.Method.Script, options.Federation.Model),
             Data = Data?.Rows?.Data ?? (options.Federation.Data is var own && description?.Data is { } asked
                 ? own with
@@ -35,7 +35,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     };
 
     /// <summary>Whether a script loads its own data, so that the node cannot describe the data.</summary>
-    public bool HasOwnData => options.Federation.Model.IsOfScript && Data is { IsDescribed: false };
+    public bool HasOwnData => options.Federation.Model.IsOfSiteCode && Data is { IsDescribed: false };
 
     public DataSetRules Rules => options.Rules;
 

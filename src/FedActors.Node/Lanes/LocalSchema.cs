@@ -84,7 +84,7 @@ internal static class LocalSchema
     {
         string own = HostFailure.MessageOf(error).TrimEnd('.');
         var ofScript = error.Data[typeof(TrainerProcesses)] as TrainerException;
-        bool isOfScript = part.HasOwnData || (part.Options.Federation.Model.IsOfScript && ofScript is not null);
+        bool isOfScript = part.HasOwnData || (part.Options.Federation.Model.IsOfSiteCode && ofScript is not null);
         if (error is not MalformedInputException || error.Data.Contains(typeof(SiteLedgers))
             || (!isOfScript && part.Data is not { IsDescribed: true } && error is not DataRequestException))
         {

@@ -290,7 +290,7 @@ internal sealed class RunFollower(
         }
 
         // Generated data, partitioned data and the data of a host program's trainer are the same in every run.
-        bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer) || node.Options.Federation.Model.IsOfScript;
+        bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer) || node.Options.Federation.Model.IsOfSiteCode;
         NodeOptions own = dependsOnRun ? LocalSchema.ForTraining(brief, part, _log) : node.Options;
         var run = new HostedRun(brief.Run)
         {
@@ -313,8 +313,8 @@ internal sealed class RunFollower(
         }
 
         FederationOptions own = node.Options.Federation;
-        bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
-        bool isOfScript = part.HasOwnData || (own.Model.IsOfScript && error.Data.Contains(typeof(TrainerProcesses)));
+        bool hasInputs = own.Model.IsOfSiteCode && part.Description?.Method.Script is not null;
+        bool isOfScript = part.HasOwnData || (own.Model.IsOfSiteCode && error.Data.Contains(typeof(TrainerProcesses)));
         RunRefusal reason = LocalSchema.RefusalOf(brief.Schema, part, error);
         bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
             || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.Approval is not null;

@@ -10,8 +10,8 @@ internal static class SessionFollower
     {
         // Generated data never change, and a host program's trainer controls when its data are read.
         FederationOptions own = node.Options.Federation;
-        bool hasScript = node.Trainer is null && own.Model.IsOfScript;
-        bool rereads = node.Trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
+        bool hasScript = node.Trainer is null && own.Model.IsOfSiteCode;
+        bool rereads = node.Trainer is null && !own.DrawsUpdates && (own.Model.IsOfSiteCode || own.Data.IsOfFiles);
         for (NodeTask task = first; ;)
         {
             var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = hasScript };

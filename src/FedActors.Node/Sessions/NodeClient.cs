@@ -59,7 +59,7 @@ internal static class NodeClient
     {
         string kind = options.Federation.TrainerKind;
         string[] kinds = kind is not (FederationOptions.ProcessKind or FederationOptions.ScriptKind) ? [kind]
-            : options.Federation.Model.IsOfScript ? [FederationOptions.ProcessKind, FederationOptions.ScriptKind]
+            : options.Federation.Model.IsOfSiteCode ? [FederationOptions.ProcessKind, FederationOptions.ScriptKind]
             : [FederationOptions.ProcessKind];
         bool tellsClasses = options.TellsExamplesPerClass && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax;
         long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;

@@ -1,51 +1,79 @@
+using System.Runtime.Loader;
+using Microsoft.Win32.SafeHandles;
+
 namespace FedActors.Torch.Native;
 
 /// <summary>
 /// Loads libtorch before TorchSharp searches for it. If TorchSharp's own search fails, it copies half a gigabyte of files and
 /// then reports a missing package.
 /// </summary>
-internal static class TorchLibrary
+internal static partial class TorchLibrary
 {
-    private const string Wrapper = "libLibTorchSharp.so";
+    private const string Wrapper = "LibTorchSharp";
 
-    /// <summary>Loads the native libraries. TorchSharp later finds them by name, because they are already loaded.</summary>
-    /// <returns>The reason why libtorch cannot be loaded, or null on success.</returns>
-    public static string? Load()
+    private static readonly Lock Gate = new();
+    private static nint _torch;
+
+    /// <summary>Loads the native libraries, once.</summary>
+    /// <exception cref="DllNotFoundException">They are not installed, or do not work on this system.</exception>
+    public static void Load()
     {
-        string directory = Path.Combine(AppContext.BaseDirectory, "runtimes", "linux-x64", "native");
-        try
+        lock (Gate)
         {
-            NativeLibrary.Load(Path.Combine(directory, "libtorch.so"));
-            if (!NativeLibrary.TryLoad(Path.Combine(directory, Wrapper), out _))
-            {
-                NativeLibrary.Load(ForOlderSystems(Path.Combine(directory, Wrapper)));
-            }
-
-            return null;
-        }
-        catch (Exception error) when (error is DllNotFoundException or BadImageFormatException or IOException or UnauthorizedAccessException)
-        {
-            return $"libtorch cannot be loaded on this system ({RuntimeInformation.OSDescription}, {RuntimeInformation.RuntimeIdentifier}): {error.Message.ReplaceLineEndings(" ")}";
+            _torch = _torch != 0 ? _torch : Load(LibtorchFolders.Find()
+                ?? throw new DllNotFoundException("libtorch is not installed. Run `fedactors install-trainer`."));
         }
     }
 
     /// <summary>
-    /// Returns the path of a patched copy of the library that works with an older libstdc++. The copy is created once and moved
-    /// into place atomically, because several processes may start at the same time.
+    /// Makes this thread run TorchScript operation by operation, as PyTorch runs the original module. The optimiser would
+    /// rewrite the graph after a few calls, so a result would depend on the tasks that the process has already run.
     /// </summary>
-    private static string ForOlderSystems(string original)
+    public static unsafe void DisableScriptOptimiser()
     {
-        string copy = Path.Combine(AppContext.BaseDirectory, "older-systems", Wrapper);
-        if (!File.Exists(copy) || File.GetLastWriteTimeUtc(copy) < File.GetLastWriteTimeUtc(original))
-        {
-            byte[] library = File.ReadAllBytes(original);
-            SymbolVersions.Forgive(library, ["GLIBCXX_3.4.30", "GLIBCXX_3.4.32"]);
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            string made = $"{copy}.{Environment.ProcessId}";
-            File.WriteAllBytes(made, library);
-            File.Move(made, copy, overwrite: true);
-        }
-
-        return copy;
+        string name = OperatingSystem.IsWindows()
+            ? "?setGraphExecutorOptimize@jit@torch@@YAX_N@Z" : "_ZN5torch3jit24setGraphExecutorOptimizeEb";
+        ((delegate* unmanaged<byte, void>)NativeLibrary.GetExport(_torch, name))(0);
     }
+
+    private static nint Load(string folder)
+    {
+        string PathOf(string name) => Path.Combine(folder, LibtorchFolders.FileName(name));
+        try
+        {
+            nint library = NativeLibrary.Load(PathOf("torch_cpu"));
+            NativeLibrary.Load(PathOf("torch"));
+            nint wrapper = NativeLibrary.TryLoad(PathOf(Wrapper), out nint loaded) ? loaded
+                : OperatingSystem.IsLinux() ? LoadOnOlderLinux(PathOf(Wrapper)) : NativeLibrary.Load(PathOf(Wrapper));
+
+            // TorchSharp asks for the wrapper and for CUDA's libraries by name.
+            AssemblyLoadContext.Default.ResolvingUnmanagedDll += (_, name) => name == Wrapper ? wrapper
+                : NativeLibrary.TryLoad(PathOf(Path.GetFileNameWithoutExtension(name)), out nint other) ? other : 0;
+            return library;
+        }
+        catch (Exception error)
+            when (error is DllNotFoundException or BadImageFormatException or IOException or UnauthorizedAccessException)
+        {
+            string advice = OperatingSystem.IsMacOS() ? " It needs OpenMP: brew install libomp."
+                : OperatingSystem.IsWindows() ? " It needs the Microsoft Visual C++ Redistributable." : "";
+            throw new DllNotFoundException($"libtorch in {folder} cannot be loaded on {RuntimeInformation.OSDescription}."
+                + $"{advice} {error.Message.ReplaceLineEndings(" ")}");
+        }
+    }
+
+    /// <summary>Loads a copy that works with an older libstdc++. It is in memory, because the folder may be read-only.</summary>
+    private static nint LoadOnOlderLinux(string original)
+    {
+        const uint CloseOnExec = 1;
+        byte[] library = File.ReadAllBytes(original);
+        SymbolVersions.Forgive(library, ["GLIBCXX_3.4.30", "GLIBCXX_3.4.32"]);
+        int descriptor = CreateMemoryFile(Wrapper, CloseOnExec);
+        using SafeFileHandle file = descriptor >= 0 ? new(descriptor, ownsHandle: true)
+            : throw new IOException($"memfd_create failed: {Marshal.GetLastPInvokeErrorMessage()}");
+        RandomAccess.Write(file, library, 0);
+        return NativeLibrary.Load($"/proc/self/fd/{descriptor}");
+    }
+
+    [LibraryImport("libc", EntryPoint = "memfd_create", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int CreateMemoryFile(string name, uint flags);
 }

@@ -8,7 +8,7 @@ namespace FedActors.Torch.Networks;
 internal static class BuiltInModules
 {
     /// <summary>Creates the module with its initial weights.</summary>
-    public static Network Create(BuiltInNetwork network, uint seed)
+    public static Network Create(BuiltInNetwork network, uint seed, Device device)
     {
         (Step module, PictureShape? picture) = network switch
         {
@@ -18,12 +18,13 @@ internal static class BuiltInModules
             _ => throw new ArgumentException($"{network} has no TorchSharp module", nameof(network)),
         };
         new NetworkTensors(module).Load(network.Initialise(seed).Values);
-        return picture is null ? Network.Of(module) : Network.Of(module).Seeing(picture);
+        Network made = Network.Of(module, device) with { IsBuiltIn = true };
+        return picture is null ? made : made.Seeing(picture);
     }
 
     private static Step Of(ConvolutionalNetwork network)
     {
-        List<(string, Step)> steps = [];
+        List<(string, Step)> steps = [("layout", new ChannelsLast())];
         var weights = new Queue<(string Name, int[] Dimensions)>(network.Weights);
         bool isFlat = false;
         foreach ((int index, NetworkLayer layer) in network.Layers.Index())
@@ -31,7 +32,7 @@ internal static class BuiltInModules
             if (layer is NetworkLayer.Pool(var by))
             {
                 // Pooling before ReLU gives the same result with less work.
-                steps.Insert(steps is [.., (_, TorchSharp.Modules.ReLU)] ? steps.Count - 1 : steps.Count, ($"pool{index}", new Pooling(by)));
+                steps.Insert(steps is [.., (_, TorchSharp.Modules.ReLU)] ? steps.Count - 1 : steps.Count, ($"pool{index}", nn.MaxPool2d(by)));
                 continue;
             }
 
@@ -51,7 +52,8 @@ internal static class BuiltInModules
             }
 
             (string name, int[] sizes) = weights.Dequeue();
-            steps.Add((name, convolution is null ? nn.Linear(sizes[1], sizes[0]) : nn.Conv2d(sizes[1], sizes[0], sizes[2], padding: convolution.IsPadded ? sizes[2] / 2 : 0)));
+            steps.Add((name, convolution is null ? nn.Linear(sizes[1], sizes[0])
+                : ChannelsLast.Convert(nn.Conv2d(sizes[1], sizes[0], sizes[2], padding: convolution.IsPadded ? sizes[2] / 2 : 0))));
         }
     }
 
@@ -60,6 +62,7 @@ internal static class BuiltInModules
         int before = ResidualNetwork.FirstChannels;
         List<(string, Step)> steps =
         [
+            ("layout", new ChannelsLast()),
             ("conv1", ResidualBlock.Convolution(network.Picture.Channels, before, 3)), ("bn1", ResidualBlock.Norm(before)), ("relu", nn.ReLU()),
         ];
         for (int part = 0; part < ResidualNetwork.Parts; part++)

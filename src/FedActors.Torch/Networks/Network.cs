@@ -1,19 +1,56 @@
+using TorchSharp;
 using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
-/// <summary>
-/// A common wrapper for two different module types: modules loaded from TorchScript files and modules created from classes.
-/// </summary>
+/// <summary>A module on its device: a built-in network, a user's class or a TorchScript file.</summary>
 /// <param name="Module">The module, which holds the tensors and the training mode.</param>
-/// <param name="Answer">
-/// The forward function, from float32[rows, features] or float32[rows, channels, height, width] to float32[rows, outputs].
-/// </param>
-internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Answer)
+/// <param name="Forward">The forward function for a batch on the device.</param>
+internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, Device Device)
 {
-    /// <summary>Wraps a module that maps one tensor to another.</summary>
-    public static Network Of(nn.Module<Tensor, Tensor> module) => new(module, module.call);
+    /// <summary>The number of rows that pass through a network at once, if splitting a batch cannot change the result.</summary>
+    public const int ChunkRows = 256;
+
+    /// <summary>Whether the network is built in, and therefore known to treat each example on its own.</summary>
+    public bool IsBuiltIn { get; init; }
+
+    /// <summary>Whether an example's output depends on the rest of its batch even in evaluation mode.</summary>
+    public bool MixesRows { get; init; }
+
+    /// <summary>The operations whose mode tracing has fixed, such as dropout.</summary>
+    public IReadOnlyList<string> TracedOperations { get; init; } = [];
+
+    /// <summary>Moves a module to the device. This replaces its parameters, so collect them afterwards.</summary>
+    public static Network Of(nn.Module<Tensor, Tensor> module, Device device)
+    {
+        int CountParameters() => module.parameters().DistinctBy(HostMemory.IdentityOf).Count();
+        int before = CountParameters();
+        module.to(device);
+        return CountParameters() == before ? new Network(module, module.call, device) : throw new ArgumentException(
+            $"TorchSharp separates tied parameters when it moves a module to {device}. Keep the parameter in one layer and "
+            + "use it through torch.nn.functional, or set training.device = cpu");
+    }
+
+    /// <summary>Runs the network on a batch from any device.</summary>
+    public Tensor Run(Tensor input) => Forward(input.to(Device));
 
     /// <summary>Returns a network that reshapes each input row into an image first.</summary>
-    public Network Seeing(PictureShape picture) => this with { Answer = rows => Answer(rows.view(-1, picture.Channels, picture.Height, picture.Width)) };
+    public Network Seeing(PictureShape picture) =>
+        this with { Forward = rows => Forward(rows.reshape(-1, picture.Channels, picture.Height, picture.Width)) };
+
+    /// <summary>Returns a network that rejects outputs whose shape does not fit the examples.</summary>
+    public Network Returning(int width, string what) => this with
+    {
+        Forward = input =>
+        {
+            long rows = input.shape[0];
+            Tensor output = Forward(input);
+
+            // A network that ends with squeeze() drops the dimensions of size 1.
+            return output.dim() < 2 && Math.Min(rows, width) == 1 && output.numel() == rows * width ? output.reshape(rows, width)
+                : output.shape.SequenceEqual([rows, width]) ? output
+                : throw new ShareableException($"the network returns a tensor of shape [{string.Join(", ", output.shape)}] for "
+                    + $"{rows} examples; expected one row per example, with {width} {what}");
+        },
+    };
 }

@@ -1,111 +1,168 @@
+using TorchSharp;
+using TorchSharp.Modules;
 using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
 /// <summary>
 /// A module's float32 tensors as one vector, sorted by name. Buffers, such as the running means of batch normalisation, and
-/// frozen parameters are included but not trained.
+/// frozen parameters are included but not trained. A tied tensor appears under each name that the module lists.
 /// </summary>
 internal sealed class NetworkTensors
 {
     private readonly nn.Module _module;
-    private readonly IReadOnlyList<Place> _all;
-    private readonly HashSet<string> _buffers;
-    private IReadOnlyList<nn.Module> _still = [];
 
-    public NetworkTensors(nn.Module module)
-        : this(module, module.named_parameters().Select(pair => (pair.name, (Tensor)pair.parameter, pair.parameter.requires_grad))
-            .Concat(module.named_buffers().Select(pair => (pair.name, pair.buffer, false))).Where(tensor => tensor.Item2.dtype == ScalarType.Float32))
-    {
-    }
+    // In the module's order, so that the last name of a tied tensor sets its value, as in PyTorch's load_state_dict.
+    private readonly Place[] _all;
+    private readonly (Tensor Buffer, Tensor Initial)[] _otherBuffers;
+    private readonly nn.Module[] _still;
 
-    private NetworkTensors(nn.Module module, IEnumerable<(string Name, Tensor Tensor, bool IsTrained)> tensors)
+    /// <param name="names">The tensors of the vector; null for all. The others keep their present values.</param>
+    /// <exception cref="ArgumentException">A trainable parameter is not float32, or none is selected.</exception>
+    public NetworkTensors(nn.Module module, IReadOnlyList<string>? names = null)
     {
-        List<Place> all = [];
-        foreach ((string name, Tensor tensor, bool isTrained) in tensors.OrderBy(tensor => tensor.Name, StringComparer.Ordinal))
+        Place[] found =
+        [
+            .. module.named_parameters().Select(pair => new Place(pair.name, pair.parameter, IsBuffer: false)),
+            .. module.named_buffers().Select(pair => new Place(pair.name, pair.buffer, IsBuffer: true)),
+        ];
+        if (Array.Find(found, place => place.IsTrained && place.Tensor.dtype != float32) is { } odd)
         {
-            all.Add(new Place(name, tensor, isTrained, Length));
-            Length = checked(Length + (int)tensor.numel());
+            throw new ArgumentException($"the parameter {odd.Name} is {odd.Tensor.dtype}, but FedActors trains float32 "
+                + "parameters. Convert the network first, in PyTorch with model.float()");
         }
 
-        _buffers = [.. module.named_buffers().Select(pair => pair.name)];
-        (_module, _all, Trained) = (module, all, [.. all.Where(place => place.IsTrained).Select(place => (place.Tensor, place.Start))]);
+        (_module, _all) = (module, [.. found.Where(place => names?.Contains(place.Name) ?? CanBeAveraged(place))]);
+        foreach (Place place in Sorted)
+        {
+            place.Start = Length;
+            Length = checked(Length + (int)place.Tensor.numel());
+        }
+
+        Trained = [.. _all.Where(place => place.IsTrained).DistinctBy(place => HostMemory.IdentityOf(place.Tensor))
+            .Select(place => ((Parameter)place.Tensor, place.Start))];
+        if (Trained.Count == 0)
+        {
+            throw new ArgumentException(names is null ? "the network has no trainable parameters. Save it without "
+                    + "torch.jit.freeze, and with requires_grad set on some parameters"
+                : $"training.parameters selects only tensors that cannot be trained: {string.Join(", ", names)}");
+        }
+
+        Place[] rest = [.. found.Where(place => !_all.Any(chosen => chosen.Name == place.Name))];
+        Freeze(rest);
+        _otherBuffers = [.. rest.Where(place => place.IsBuffer).Select(place => (place.Tensor, place.Tensor.clone()))];
+        _still = [.. module.named_modules().Where(layer => rest.Any(place => place.Name == $"{layer.name}.running_mean"))
+            .Select(layer => layer.module)];
     }
 
     /// <summary>The length of the model vector.</summary>
     public int Length { get; }
 
-    /// <summary>The trained parameters, each with its offset in the vector.</summary>
-    public IReadOnlyList<(Tensor Tensor, int Start)> Trained { get; }
+    /// <summary>Each trained parameter once, with its offset in the vector.</summary>
+    public IReadOnlyList<(Parameter Tensor, int Start)> Trained { get; }
+
+    public IReadOnlyList<TrainerMessage.Tensor> Shapes =>
+    [
+        .. Sorted.Select(place => new TrainerMessage.Tensor(place.Name, [.. place.Tensor.shape.Select(size => (int)size)])
+        {
+            Role = place.IsBuffer ? TrainerMessage.Tensor.Buffer : place.IsTrained ? null : TrainerMessage.Tensor.Frozen,
+        }),
+    ];
+
+    public IEnumerable<Tensor> Buffers => _all.Where(place => place.IsBuffer).Select(place => place.Tensor);
+
+    private IEnumerable<Place> Sorted => _all.OrderBy(place => place.Name, StringComparer.Ordinal);
 
     /// <summary>Returns a parameter's offset in the vector, or null if it is not trained.</summary>
-    public int? StartOf(Tensor? parameter) => parameter is null ? null : Trained.Where(trained => trained.Tensor.Handle == parameter.Handle).Select(trained => (int?)trained.Start).FirstOrDefault();
-
-    public IReadOnlyList<TrainerMessage.Tensor> Shapes => [.. _all.Select(place => new TrainerMessage.Tensor(place.Name, [.. place.Tensor.shape.Select(size => (int)size)])
-    {
-        Role = _buffers.Contains(place.Name) ? TrainerMessage.Tensor.Buffer : null,
-    })];
-
-    /// <summary>Returns a tensor's values in libtorch's memory. They are valid for the lifetime of the tensor.</summary>
-    public static Span<float> ValuesOf(Tensor tensor) => MemoryMarshal.Cast<byte, float>(tensor.bytes);
-
-    /// <summary>
-    /// Selects a subset of the tensors. The others keep their values, and libtorch computes no gradients for them.
-    /// </summary>
-    /// <exception cref="ArgumentException">None of the named tensors is a trainable parameter.</exception>
-    public NetworkTensors Only(IReadOnlyList<string> names)
-    {
-        ILookup<bool, Place> chosen = _all.ToLookup(place => names.Contains(place.Name));
-        if (!chosen[true].Any(place => place.IsTrained))
-        {
-            throw new ArgumentException("training.parameters selects only tensors that cannot be trained: "
-                + $"{string.Join(", ", names)}");
-        }
-
-        foreach (Place place in chosen[false].Where(place => place.IsTrained))
-        {
-            place.Tensor.requires_grad = false;
-        }
-
-        string[] buffers = [.. chosen[false].Where(place => !place.IsTrained).Select(place => place.Name[..Math.Max(0, place.Name.LastIndexOf('.'))])];
-        return new NetworkTensors(_module, chosen[true].Select(place => (place.Name, place.Tensor, place.IsTrained)))
-        {
-            _still = [.. _module.named_modules().Where(module => buffers.Contains(module.name)).Select(module => module.module)],
-        };
-    }
+    public int? StartOf(Tensor? parameter) => parameter is null ? null : Trained
+        .Where(trained => HostMemory.IdentityOf(trained.Tensor) == HostMemory.IdentityOf(parameter))
+        .Select(trained => (int?)trained.Start).FirstOrDefault();
 
     /// <summary>Whether a module is kept in evaluation mode during training.</summary>
     public bool IsStill(nn.Module module) => _still.Contains(module);
 
-    /// <summary>
-    /// Puts modules with frozen buffers into evaluation mode, so that batch normalisation uses its running statistics without
-    /// updating them.
-    /// </summary>
-    public void KeepRest()
+    /// <summary>Sets training mode, except for the normalisation layers whose running statistics are frozen.</summary>
+    public void BeginTraining()
     {
-        foreach (nn.Module module in _still)
-        {
-            module.eval();
-        }
+        _module.train();
+        Array.ForEach(_still, layer => layer.eval());
     }
 
-    /// <summary>Copies a model vector into the module's tensors.</summary>
+    /// <summary>
+    /// Copies a model vector into the module. The other buffers, such as batch counters, return to their initial values, so that
+    /// a task does not depend on the tasks before it.
+    /// </summary>
     public void Load(ReadOnlySpan<float> model)
     {
+        if (model.Length != Length)
+        {
+            throw new ShareableException($"received a model with {model.Length} values, but the network expects {Length}");
+        }
+
+        using IDisposable untracked = no_grad();
+        Array.ForEach(_otherBuffers, other => other.Buffer.copy_(other.Initial));
         foreach (Place place in _all)
         {
-            model.Slice(place.Start, (int)place.Tensor.numel()).CopyTo(ValuesOf(place.Tensor));
+            using DisposeScope scope = NewDisposeScope();
+            place.Tensor.copy_(HostMemory.TensorOf(model.Slice(place.Start, (int)place.Tensor.numel()), place.Tensor.shape));
         }
     }
 
     /// <summary>Copies the module's tensors into a model vector.</summary>
-    public void Save(Span<float> model, bool buffersOnly = false)
+    public void Save(Span<float> model) => Save(model, place => place.Tensor);
+
+    /// <summary>Writes the gradients of the parameters and the values of the buffers.</summary>
+    public void SaveGradients(Span<float> result)
     {
-        foreach (Place place in _all.Where(place => !buffersOnly || _buffers.Contains(place.Name)))
+        result.Clear();
+        Save(result, place => place.IsBuffer ? place.Tensor : GradientOf(place.Tensor));
+    }
+
+    /// <summary>Returns a parameter's dense gradient, or null if it took no part in the forward pass.</summary>
+    public static Tensor? GradientOf(Tensor parameter) =>
+        parameter.grad is not { } gradient ? null : gradient.is_sparse ? gradient.to_dense() : gradient;
+
+    /// <summary>Discards the gradients, so that the next backward pass assigns them instead of adding to zeros.</summary>
+    public void ForgetGradients()
+    {
+        foreach ((Tensor tensor, _) in Trained)
         {
-            ValuesOf(place.Tensor).CopyTo(model[place.Start..]);
+            tensor.grad = null;
         }
     }
 
-    private sealed record Place(string Name, Tensor Tensor, bool IsTrained, int Start);
+    /// <summary>An attention mask with infinite values is a constant, and is not exchanged.</summary>
+    private static bool CanBeAveraged(Place place)
+    {
+        using DisposeScope scope = NewDisposeScope();
+        return place.Tensor.dtype == float32 && !(place.IsBuffer && place.Tensor.isinf().any().ToBoolean());
+    }
+
+    private void Freeze(Place[] rest)
+    {
+        foreach (Place place in rest.Where(place => place.IsTrained))
+        {
+            place.Tensor.requires_grad = StartOf(place.Tensor) is null ? false : throw new ArgumentException(
+                $"training.parameters selects a tensor that is tied to {place.Name}. Select both names, or neither");
+        }
+    }
+
+    private void Save(Span<float> vector, Func<Place, Tensor?> select)
+    {
+        foreach (Place place in _all)
+        {
+            using DisposeScope scope = NewDisposeScope();
+            if (select(place) is { } tensor)
+            {
+                HostMemory.Read(tensor).CopyTo(vector[place.Start..]);
+            }
+        }
+    }
+
+    private sealed record Place(string Name, Tensor Tensor, bool IsBuffer)
+    {
+        public int Start { get; set; }
+
+        public bool IsTrained => !IsBuffer && Tensor.requires_grad;
+    }
 }

@@ -28,7 +28,7 @@ internal sealed class ResidualBlock : nn.Module<Tensor, Tensor>
 
     /// <summary>Creates a convolution without a bias, because the normalisation layer that follows has its own bias.</summary>
     public static nn.Module<Tensor, Tensor> Convolution(int inputs, int outputs, int window, int stride = 1) =>
-        nn.Conv2d(inputs, outputs, window, stride: stride, padding: window / 2, bias: false);
+        ChannelsLast.Convert(nn.Conv2d(inputs, outputs, window, stride: stride, padding: window / 2, bias: false));
 
     /// <summary>Creates a group normalisation layer.</summary>
     public static nn.Module<Tensor, Tensor> Norm(int channels) => nn.GroupNorm(ResidualNetwork.Groups, channels);

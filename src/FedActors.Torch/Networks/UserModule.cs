@@ -7,31 +7,43 @@ namespace FedActors.Torch.Networks;
 /// <summary>Loads a user's network from an assembly.</summary>
 internal static class UserModule
 {
-    /// <summary>
-    /// Creates the module. If the class has a constructor that takes the number of features and the number of outputs, that
-    /// constructor is used; otherwise the parameterless constructor is used.
-    /// </summary>
-    /// <exception cref="ArgumentException">The class does not exist, is not a module, or cannot be constructed.</exception>
-    public static nn.Module<Tensor, Tensor> Create(string path, string name, TrainerMessage.Start start)
+    /// <summary>Returns the module class with the given name, or the assembly's only one if the name is null.</summary>
+    /// <exception cref="ArgumentException">There is no such class.</exception>
+    public static Type Find(string path, string? name)
     {
-        Type[] modules = [.. Load(path).GetExportedTypes().Where(type => type is { IsAbstract: false, ContainsGenericParameters: false } && type.IsAssignableTo(typeof(nn.Module<Tensor, Tensor>)))];
-        Type type = Array.Find(modules, type => type.FullName == name || type.Name == name) ?? throw new ArgumentException(
-            $"{Path.GetFileName(path)} has no public class {name} that is a torch.nn.Module<Tensor, Tensor>; "
-            + $"{(modules.Length == 0 ? "the assembly has no such classes" : "it has " + string.Join(", ", modules.Select(type => type.FullName)))}");
+        Type[] modules = [.. Load(path).GetExportedTypes().Where(type =>
+            type is { IsAbstract: false, ContainsGenericParameters: false }
+            && type.IsAssignableTo(typeof(nn.Module<Tensor, Tensor>)))];
+        string names = string.Join(", ", modules.Select(type => type.FullName).Order(StringComparer.Ordinal));
+        return Array.FindAll(modules, type => name is null || type.FullName == name || type.Name == name) switch
+        {
+            [var only] => only,
+            [] => throw new ArgumentException(
+                $"{Path.GetFileName(path)} has no public class {(name is null ? "" : $"{name} ")}that is a "
+                + $"torch.nn.Module<Tensor, Tensor>{(modules.Length == 0 ? "" : $"; it has {names}")}"),
+            _ => Array.Find(modules, type => type.FullName == name) ?? throw new ArgumentException(
+                $"{Path.GetFileName(path)} has several networks: {names}. Name one in model.class"),
+        };
+    }
+
+    /// <summary>Creates the module with the constructor that takes the most information.</summary>
+    /// <exception cref="ArgumentException">The class cannot be constructed.</exception>
+    public static nn.Module<Tensor, Tensor> Create(Type type, int features, NetworkContext context)
+    {
         try
         {
-            int outputs = start.Classes > 0 ? start.Classes : start.Targets;
-            object? made = type.GetConstructor([typeof(int), typeof(int)]) is { } sized ? sized.Invoke([start.Features, outputs])
-                : type.GetConstructor([]) is { } plain ? plain.Invoke([])
-                : throw new ArgumentException(
-                    $"{type.FullName} needs a public constructor that takes either no arguments or (int features, int outputs)");
+            object made = type.GetConstructor([typeof(NetworkContext)])?.Invoke([context])
+                ?? type.GetConstructor([typeof(int), typeof(int)])?.Invoke([features, context.Outputs])
+                ?? type.GetConstructor([])?.Invoke([])
+                ?? throw new ArgumentException($"{type.FullName} needs a public constructor that takes a NetworkContext, "
+                    + "(int features, int outputs), or no arguments");
             return (nn.Module<Tensor, Tensor>)made is var module && module.parameters().Any() ? module
                 : throw new ArgumentException($"{type.FullName} has no parameters to train: its constructor must end with "
                     + "RegisterComponents()");
         }
         catch (TargetInvocationException error)
         {
-            throw new ArgumentException($"{type.FullName} cannot be created: {FirstLine.Of(error.InnerException!)}");
+            throw new ArgumentException($"{type.FullName} cannot be created: {TorchError.Describe(error.InnerException!)}");
         }
     }
 
@@ -47,7 +59,7 @@ internal static class UserModule
         catch (Exception error) when (error is IOException or BadImageFormatException or InvalidOperationException)
         {
             throw new ArgumentException(
-                $"{path} cannot be loaded as an assembly: {FirstLine.Of(error)}. Build your project and specify its .dll");
+                $"{path} cannot be loaded as an assembly: {TorchError.Describe(error)}. Build your project and specify its .dll");
         }
     }
 }

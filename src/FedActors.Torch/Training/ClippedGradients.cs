@@ -63,6 +63,13 @@ internal sealed class ClippedGradients : IDisposable
         }
 
         using var gradients = new ClippedGradients(network, tensors);
+        int[] starts = [.. gradients._layers.SelectMany(layer => new[] { layer.Weight?.Start, layer.Bias?.Start }).OfType<int>()];
+        if (starts.Distinct().Count() < starts.Length)
+        {
+            // The layers' separate norms would understate the norm of their summed gradient.
+            return "two layers share a parameter";
+        }
+
         tryOut();
         return gradients.Odd();
     }

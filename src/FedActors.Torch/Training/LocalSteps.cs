@@ -1,173 +1,145 @@
-using System.Numerics.Tensors;
 using TorchSharp;
 using static TorchSharp.torch;
-using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>
-/// Runs one training task. libtorch computes the gradients, and the FedActors optimiser updates the weights in place, so that
-/// the training settings have the same meaning for every model.
-/// </summary>
-internal sealed unsafe class LocalSteps : IDisposable
+/// <summary>Runs one training task in tensor operations, on the network's device. Call it inside a dispose scope.</summary>
+internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamples examples, TrainerMessage.Train task)
+    : IDisposable
 {
-    private readonly Network _network;
-    private readonly NetworkTensors _tensors;
-    private readonly Examples _examples;
-    private readonly TrainerMessage.Train _task;
-    private readonly float[]? _constant;
-    private readonly Scratch _scratch;
-    private readonly OptimiserState _optimiser;
-    private readonly int[] _order;
-    private readonly int _batch;
+    private readonly TensorOptimiser _optimiser = new(task, tensors.Trained.Count);
+    private readonly optim.Optimizer? _custom = (network.Module as ICustomOptimizer)
+        ?.CreateOptimizer([.. tensors.Trained.Select(trained => trained.Tensor)], task.LearningRate);
 
-    public LocalSteps(Network network, NetworkTensors tensors, Examples examples, TrainerMessage.Train task, float[] anchor, float[]? correction)
-    {
-        (_network, _tensors, _examples, _task) = (network, tensors, examples, task);
-        _constant = ConstantOf(task, anchor, correction);
-        _order = [.. Enumerable.Range(0, examples.About.Rows)];
+    /// <summary>The centre of the proximal term; null if there is no such term.</summary>
+    public Tensor? Anchor { get; init; }
 
-        // A task that only computes a gradient uses all examples, unless it requests the gradient of a single step.
-        _batch = task.BatchSize == 0 || (task.GradientOnly && task.StepsMax != 1) ? _order.Length : Math.Min(task.BatchSize, _order.Length);
-        LocalTraining local = task.Local;
-        _scratch = new Scratch(OptimiserState.ScratchLength(local, tensors.Length));
-        _optimiser = new OptimiserState(local, _scratch, tensors.Length);
-    }
+    /// <summary>The vector that is added to every gradient; null for none.</summary>
+    public Tensor? Correction { get; init; }
+
+    /// <summary>Smaller batches are skipped.</summary>
+    public int RowsMin { get; init; } = 1;
+
+    /// <summary>A task that only computes a gradient uses all examples, unless it requests the gradient of one step.</summary>
+    public static int BatchOf(TrainerMessage.Train task, int rows) =>
+        task.BatchSize == 0 || (task.GradientOnly && task.StepsMax != 1) ? rows : Math.Min(task.BatchSize, rows);
 
     public void Dispose()
     {
-        ForgetGradients();
-        _scratch.Dispose();
+        tensors.ForgetGradients();
+        _optimiser.Dispose();
+        _custom?.Dispose();
     }
 
     /// <summary>Runs the task, and writes the trained model or the mean gradient to the result.</summary>
     public TrainerMessage.Trained Run(Span<float> result, TrainerTurn turn)
     {
-        var random = new SeededRandom(_task.Seed, 0, 0, RandomPurpose.BatchOrder);
         double loss = 0;
         long seen = 0;
-        bool goesOn = true;
-        for (int epoch = 0; epoch < (_task.GradientOnly ? 1 : _task.Epochs) && goesOn; epoch++)
+        foreach (ReadOnlyMemory<int> rows in Batches())
         {
-            if (_batch < _order.Length)
+            (loss, seen) = (loss + AddGradients(rows.Span), seen + rows.Length);
+            if (!double.IsFinite(loss))
             {
-                random.Shuffle(_order.AsSpan());
+                throw new ShareableException($"the loss is {loss} in step {turn.Steps + 1}. Lower the learning rate "
+                    + $"(currently {task.LearningRate}) or check that the features are finite");
             }
 
-            for (int start = 0; start < _order.Length && goesOn; start += _batch)
+            if (task.GradientOnly)
             {
-                int rows = Math.Min(_batch, _order.Length - start);
-                double sum = AddGradients(_order.AsSpan(start, rows));
-                (loss, seen) = (loss + sum, seen + rows);
-                if (!double.IsFinite(sum))
-                {
-                    throw new ShareableException($"the loss is {sum} in step {turn.Steps + 1}. Lower the learning rate "
-                        + $"(currently {_task.LearningRate}) or check that the features are finite");
-                }
+                tensors.SaveGradients(result);
+                return new TrainerMessage.Trained(examples.Count, 0, loss / seen);
+            }
 
-                if (_task.GradientOnly)
-                {
-                    TakeGradients(result);
-                    return new TrainerMessage.Trained(_order.Length, 0, loss / seen);
-                }
-
-                Step();
-                goesOn = turn.GoesOn();
+            Step();
+            if (!turn.GoesOn())
+            {
+                break;
             }
         }
 
-        _tensors.Save(result);
-        return new TrainerMessage.Trained(_order.Length, turn.Steps, loss / seen);
+        tensors.Save(result);
+        return new TrainerMessage.Trained(examples.Count, turn.Steps, loss / seen);
     }
 
-    /// <summary>Returns the constant part of the strategy's gradient term: correction - mu * anchor.</summary>
-    private static float[]? ConstantOf(TrainerMessage.Train task, float[] anchor, float[]? correction)
+    private IEnumerable<ReadOnlyMemory<int>> Batches()
     {
-        if (task.Proximal == 0)
+        var random = new SeededRandom(task.Seed, 0, 0, RandomPurpose.BatchOrder);
+        int[] order = [.. Enumerable.Range(0, examples.Count)];
+        int batch = BatchOf(task, order.Length);
+        for (int epoch = 0; epoch < task.Epochs; epoch++)
         {
-            return correction;
-        }
+            if (batch < order.Length)
+            {
+                random.Shuffle(order.AsSpan());
+            }
 
-        float[] constant = correction ?? new float[anchor.Length];
-        TensorPrimitives.MultiplyAdd(anchor, (float)-task.Proximal, constant, constant);
-        return constant;
+            for (int start = 0; start + RowsMin <= order.Length; start += batch)
+            {
+                yield return order.AsMemory(start, Math.Min(batch, order.Length - start));
+            }
+        }
     }
 
-    /// <summary>
-    /// Adds the mean gradient over the given examples to each parameter's gradient, and returns the sum of the examples'
-    /// losses.
-    /// </summary>
+    /// <summary>Computes the mean gradient of a batch, and returns the sum of the examples' losses.</summary>
     private double AddGradients(ReadOnlySpan<int> rows)
     {
+        // A user's network gets the whole batch, because layers such as batch normalisation combine its examples.
+        int chunk = network.IsBuiltIn ? Network.ChunkRows : rows.Length;
         double sum = 0;
-        for (int start = 0; start < rows.Length; start += Examples.PartRows)
+        for (int start = 0; start < rows.Length; start += chunk)
         {
             using DisposeScope scope = NewDisposeScope();
-            (Tensor features, Tensor answers) = _examples.Load(rows[start..Math.Min(rows.Length, start + Examples.PartRows)]);
-            Tensor losses = _examples.LossesOf(_examples.Ask(_network, features), answers);
-            (Examples.Weighted(losses, answers, _task.ClassWeights).sum() / rows.Length).backward();
-            foreach (float loss in NetworkTensors.ValuesOf(losses))
-            {
-                sum += loss;
-            }
+            (Tensor objective, double loss) = Forward(rows[start..Math.Min(rows.Length, start + chunk)], rows.Length);
+            objective.backward();
+            sum += loss;
         }
 
         return sum;
     }
 
-    private void Step()
+    /// <summary>Releases the intermediate results on return, so that only those that the backward pass needs remain.</summary>
+    private (Tensor Objective, double Loss) Forward(ReadOnlySpan<int> rows, int batch)
     {
         using DisposeScope scope = NewDisposeScope();
-        _optimiser.Begin();
-        foreach ((Tensor tensor, int start) in _tensors.Trained)
+        (Tensor inputs, Tensor targets) = examples.Load(rows);
+        Tensor output = network.Run(inputs), target = targets.to(network.Device);
+        if (network.Module is ICustomLoss custom)
         {
-            // A layer that did not take part in the forward pass has no gradient.
-            if (tensor.grad?.contiguous() is not { } gradient)
+            Tensor mean = Losses.MeanOf(custom, output, target);
+            return (mean.MoveToOuterDisposeScope(), mean.ToDouble() * batch);
+        }
+
+        Tensor losses = Losses.Of(output, target);
+        Tensor objective = Losses.Weighted(losses, target, task.ClassWeights).sum() / batch;
+        return (objective.MoveToOuterDisposeScope(), losses.sum().ToDouble());
+    }
+
+    private void Step()
+    {
+        using IDisposable untracked = no_grad();
+        foreach ((int index, (Tensor weights, int start)) in tensors.Trained.Index())
+        {
+            using DisposeScope scope = NewDisposeScope();
+            if (NetworkTensors.GradientOf(weights) is not { } gradient)
             {
                 continue;
             }
 
-            Span<float> weights = NetworkTensors.ValuesOf(tensor), values = NetworkTensors.ValuesOf(gradient);
-            if (_task.Proximal != 0)
+            Tensor PartOf(Tensor vector) => vector.narrow(0, start, weights.numel()).view(weights.shape);
+            gradient = Anchor is null ? gradient : gradient.add_(weights - PartOf(Anchor), task.Proximal);
+            gradient = Correction is null ? gradient : gradient.add_(PartOf(Correction));
+            if (_custom is null)
             {
-                TensorPrimitives.MultiplyAdd(weights, (float)_task.Proximal, values, values);
+                _optimiser.Step(index, weights, gradient);
             }
-
-            if (_constant is not null)
+            else
             {
-                TensorPrimitives.Add(values, _constant.AsSpan(start, values.Length), values);
-            }
-
-            // Both spans are in libtorch's native memory, so they need no pinning. The weight pointer is shifted back, because
-            // the optimiser's offsets are relative to the start of the whole model vector.
-            _optimiser.Step((float*)Unsafe.AsPointer(ref weights[0]) - start, (float*)Unsafe.AsPointer(ref values[0]), start, values.Length);
-        }
-
-        ForgetGradients();
-    }
-
-    private void TakeGradients(Span<float> result)
-    {
-        using DisposeScope scope = NewDisposeScope();
-        result.Clear();
-        _tensors.Save(result, buffersOnly: true);
-        foreach ((Tensor tensor, int start) in _tensors.Trained)
-        {
-            if (tensor.grad?.contiguous() is { } gradient)
-            {
-                NetworkTensors.ValuesOf(gradient).CopyTo(result[start..]);
+                weights.grad = gradient;
             }
         }
-    }
 
-    /// <summary>
-    /// Discards the gradients, so that the next backward pass assigns them instead of adding to zeroed tensors.
-    /// </summary>
-    private void ForgetGradients()
-    {
-        foreach ((Tensor tensor, _) in _tensors.Trained)
-        {
-            tensor.grad = null;
-        }
+        _custom?.step();
+        tensors.ForgetGradients();
     }
 }

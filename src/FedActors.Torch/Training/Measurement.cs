@@ -1,78 +1,76 @@
-using System.Numerics.Tensors;
 using TorchSharp;
 using static TorchSharp.torch;
-using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
 /// <summary>Evaluates a network on a set of examples.</summary>
-internal static class Measurement
+internal sealed class Measurement
 {
-    /// <summary>Evaluates the network in chunks.</summary>
-    /// <param name="network">The network, in evaluation mode.</param>
+    private readonly Dictionary<string, NamedMetric> _metrics = [];
+    private readonly List<float> _answers = [];
+    private int _classes;
+
     /// <param name="wantsAnswers">
     /// Whether to return a row for each example: the true label, followed by the class probabilities or predicted values.
     /// </param>
-    public static (TrainerMessage.Evaluated Result, float[] Answers) Of(Network network, Examples examples, bool wantsAnswers)
+    public static (TrainerMessage.Evaluated Result, float[] Answers) Of(Network network, IExamples examples, bool wantsAnswers)
     {
-        int rows = examples.About.Rows, width = examples.HasClasses ? examples.About.Classes : examples.About.Targets, truths = examples.HasClasses ? 1 : width;
-        var answers = new float[wantsAnswers ? rows * (truths + width) : 0];
-        int[] order = [.. Enumerable.Range(0, rows)];
-        var probabilities = new float[width];
-        double loss = 0;
-        int right = 0;
-        using IDisposable isMeasured = no_grad();
-        for (int start = 0; start < rows; start += Examples.PartRows)
+        var sums = new Measurement();
+        using IDisposable untracked = no_grad();
+        network.Module.eval();
+        foreach (int[] rows in Enumerable.Range(0, examples.Count).Chunk(network.MixesRows ? int.MaxValue : Network.ChunkRows))
         {
             using DisposeScope scope = NewDisposeScope();
-            Tensor made = examples.Ask(network, examples.Load(order.AsSpan(start, Math.Min(Examples.PartRows, rows - start))).Features).contiguous();
-            ReadOnlySpan<float> values = NetworkTensors.ValuesOf(made);
-            for (int row = start, at = 0; at < values.Length; row++, at += width)
-            {
-                ReadOnlySpan<float> truth = examples.Answers.AsSpan(row * truths, truths), found = values.Slice(at, width);
-                if (examples.HasClasses)
-                {
-                    TensorPrimitives.SoftMax(found, probabilities);
-                    loss -= LogOf(found, (int)truth[0]);
-                    right += TensorPrimitives.IndexOfMax(found) == (int)truth[0] && found.Count(found[(int)truth[0]]) == 1 ? 1 : 0;
-                    found = probabilities;
-                }
-                else
-                {
-                    float distance = TensorPrimitives.Distance(found, truth);
-                    loss += (double)distance * distance / width;
-                }
-
-                if (wantsAnswers)
-                {
-                    truth.CopyTo(answers.AsSpan(row * (truths + width)));
-                    found.CopyTo(answers.AsSpan((row * (truths + width)) + truths));
-                }
-            }
+            (Tensor inputs, Tensor targets) = examples.Load(rows);
+            sums.Add(network.Module, network.Run(inputs), targets.to(network.Device), wantsAnswers);
         }
 
-        double mean = loss / rows;
+        NamedMetric[] all = [.. sums._metrics.Values];
+        string[] invalid = [.. all.Where(metric => !metric.IsValid).Select(metric => metric.Name)];
+        double? loss = invalid.Contains("loss") ? null : sums._metrics["loss"].Value;
+        bool hasNames = network is { IsBuiltIn: false, Module: not jit.ScriptModule } && loss is not null;
         return (new TrainerMessage.Evaluated
         {
-            Examples = rows,
-            Loss = double.IsFinite(mean) ? mean : null,
-            Accuracy = examples.HasClasses ? (double)right / rows : null,
-            Classes = examples.HasClasses ? width : 0,
-        }, answers);
+            Examples = examples.Count,
+            Loss = loss,
+            Accuracy = sums._metrics.GetValueOrDefault("accuracy")?.Value,
+            Classes = sums._classes,
+            IsCustom = network.Module is ICustomLoss,
+            Metrics = hasNames ? [.. all.Where(metric => metric.IsValid)] : null,
+            Problem = hasNames && invalid.Length > 0
+                ? $"metrics with an invalid name, total or count are dropped: {string.Join(", ", invalid)}" : null,
+        }, [.. sums._answers]);
     }
 
-    /// <summary>
-    /// Returns the log probability of a class. The result stays accurate even if the probability itself would underflow to
-    /// zero.
-    /// </summary>
-    private static double LogOf(ReadOnlySpan<float> found, int label)
+    private void Add(nn.Module module, Tensor output, Tensor target, bool wantsAnswers)
     {
-        double most = TensorPrimitives.Max(found), sum = 0;
-        foreach (float value in found)
+        // Sum in float64 on the CPU, because MPS has no such type.
+        Tensor found = output.cpu().to_type(float64), truth = target.cpu();
+        long rows = truth.shape[0];
+        Add(new Metric("loss", module is ICustomLoss custom
+            ? Losses.MeanOf(custom, output, target).ToDouble() * rows : Losses.Of(found, truth).sum().ToDouble(), rows));
+        bool hasClasses = !truth.is_floating_point() && truth.dim() == 1 && found.shape is [_, > 1];
+        if (hasClasses)
         {
-            sum += Math.Exp(value - most);
+            (_classes, found) = ((int)found.shape[1], found.softmax(1));
+            Add(new Metric("accuracy", (found.argmax(1).eq(truth) & found.isfinite().all(1)).sum().ToDouble(), rows));
         }
 
-        return found[label] - most - Math.Log(sum);
+        if (wantsAnswers && (hasClasses || (truth.is_floating_point() && found.dim() <= 2 && found.numel() == truth.numel())))
+        {
+            _answers.AddRange(HostMemory.Read(cat([truth.reshape(rows, -1).to_type(float64), found.reshape(rows, -1)], 1)));
+        }
+
+        foreach (Metric metric in (module as ICustomMetrics)?.Metrics(output, target) ?? [])
+        {
+            Add(metric.Name != "loss" && !(hasClasses && metric.Name == "accuracy") ? metric
+                : throw new ShareableException($"FedActors computes the metric {metric.Name} itself. Give yours another name"));
+        }
+    }
+
+    private void Add(Metric part)
+    {
+        NamedMetric sum = _metrics.GetValueOrDefault(part.Name) ?? new NamedMetric(part.Name, MetricKind.Mean, 0, 0);
+        _metrics[part.Name] = sum with { Total = sum.Total + part.Total, Count = sum.Count + part.Count };
     }
 }

@@ -3,134 +3,166 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>Trains a TorchSharp network on the examples that FedActors sends.</summary>
-/// <param name="source">Creates the network.</param>
-internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
+/// <summary>Trains a TorchSharp network on the examples that FedActors sends, or on those that the network loads.</summary>
+/// <param name="device">The value of <c>training.device</c>.</param>
+internal sealed class NetworkTrainer(NetworkSource source, string device) : ITrainerProgram
 {
-    private readonly Dictionary<int, Examples> _sets = [];
-    private TrainerMessage.Start? _start;
-    private Network? _network;
-    private NetworkTensors? _tensors;
+    private readonly Dictionary<int, IExamples> _sets = [];
+    private readonly Dictionary<int, SiteData> _sites = [];
+    private IExamples? _sample;
+    private bool? _needsTwoRows;
 
-    private Network Network => _network ?? throw new InvalidOperationException(
-        "The trainer must receive Start before any other request.");
+    public Network Network { get => field ?? throw NotStarted(); private set; }
+
+    public NetworkTensors Tensors { get => field ?? throw NotStarted(); private set; }
+
+    private NetworkProbe Probe => new(Tensors, _sample!);
 
     public (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start)
     {
-        random.manual_seed(start.Seed);
-        _start = start;
-        _network = Fitting(source.Create(start), start);
-        _tensors = new NetworkTensors(_network.Module);
-        var first = new float[_tensors.Length];
-        _tensors.Save(first);
-        float[] answer = AnswerOf(_network, start);
-        if (start.Classes > 1 && answer.Min() >= 0 && Math.Abs(answer.Sum() - 1) < 1e-4)
+        var context = new NetworkContext(start);
+        try
         {
-            Console.Error.WriteLine(
-                "the network's outputs sum to 1, as if a softmax had been applied. The loss applies softmax itself, so return "
-                + "the logits instead");
+            Device chosen = TorchDevice.Choose(device);
+            random.manual_seed(start.Seed);
+            Network = source.Create(start, context, chosen);
+            Tensors = new NetworkTensors(Network.Module);
+            var first = new float[Tensors.Length];
+            Tensors.Save(first);
+            _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start);
+            Network = Probe.Fit(Network, start, Warn);
+            return (Describe(start), first);
         }
-
-        var ready = new TrainerMessage.Ready
+        catch (Exception error)
         {
-            Protocol = TrainerMessage.Protocol, Software =
-                $"TorchSharp {typeof(torch).Assembly.GetName().Version?.ToString(3)} on the CPU", Parameters = _tensors.Shapes,
-            ExamplePrivacyFlaw = PrivacyFlaw(),
-        };
-        return (ready, first);
+            throw new TrainerException(TorchError.Describe(error), isOver: false)
+            {
+                NeedsSettings = start.IsTrial && context.HasReadSettings,
+            };
+        }
     }
 
     public string? TrainOnly(IReadOnlyList<string> trained, float[] first)
     {
-        _tensors = Load(first).Only(trained);
+        Tensors.Load(first);
+        Tensors = new NetworkTensors(Network.Module, trained);
         return PrivacyFlaw();
     }
 
-    public void Take(TrainerMessage.Examples about, float[] features, float[] answers) => _sets[about.Set] = new Examples(about, features, answers);
+    public void Take(TrainerMessage.Examples about, float[] features, float[] answers) =>
+        _sets[about.Set] = new SentExamples(about, features, answers);
 
-    public TrainerMessage.Trained Train(TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
+    public TrainerMessage.Trained Train(
+        TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
     {
-        NetworkTensors tensors = Load(model);
-        Network.Module.train();
-        tensors.KeepRest();
-
-        // Seed the network's own randomness, such as dropout, with the task's random seed.
-        random.manual_seed(task.Seed);
+        CustomTraining.Require(Network.Module, task);
+        IExamples examples = task.Set > 0 ? _sets[task.Set] : new CustomExamples(_sites[task.Centre].Train);
+        int batch = LocalSteps.BatchOf(task, examples.Count);
         try
         {
+            using DisposeScope scope = NewDisposeScope();
+            int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(examples.Count, batch, model) : 1;
+            Tensors.Load(model);
+            Tensors.BeginTraining();
+
+            // Seed the network's own randomness, such as dropout, with the task's random seed.
+            random.manual_seed(task.Seed);
             if (task.ExamplePrivacy is not null)
             {
-                using var hidden = new PrivateTraining(Network, tensors, _sets[task.Set], task);
+                using var hidden = new PrivateTraining(Network, Tensors, examples, task);
                 return hidden.Run(result, turn);
             }
 
-            using var training = new LocalSteps(Network, tensors, _sets[task.Set], task, anchor, correction);
+            using var training = new LocalSteps(Network, Tensors, examples, task)
+            {
+                Anchor = task.Proximal == 0 ? null : OnDevice(anchor),
+                Correction = correction is null ? null : OnDevice(correction),
+                RowsMin = rowsMin,
+            };
             return training.Run(result, turn);
         }
-        catch (ExternalException error)
+        catch (Exception error) when (error is not (ShareableException or OperationCanceledException))
         {
-            throw new InvalidOperationException($"libtorch: {FirstLine.Of(error)}");
+            // libtorch has no exception type for a failed allocation, so every failure names the setting.
+            throw new InvalidOperationException(
+                $"{TorchError.Describe(error)}, on a batch of up to {batch} examples (training.batch-size)");
         }
     }
 
     public (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, float[] model)
     {
-        Load(model);
-        Network.Module.eval();
-        return Measurement.Of(Network, _sets[asked.Set], asked.WantsAnswers);
-    }
-
-    /// <summary>
-    /// Runs the network on one example, so that a size mismatch is reported at startup instead of in every task. Images keep
-    /// their shape, unless the network accepts only flat rows.
-    /// </summary>
-    private static Network Fitting(Network network, TrainerMessage.Start start)
-    {
-        Network? seeing = PictureShape.Of(start.Picture) is { } picture ? network.Seeing(picture) : null;
-        string? flaw = FlawOf(seeing ?? network, start);
-        return flaw is null ? seeing ?? network : seeing is not null && FlawOf(network, start) is null ? network : throw new ArgumentException(flaw);
-    }
-
-    /// <summary>Returns the network's output for one example whose features are all zero.</summary>
-    private static float[] AnswerOf(Network network, TrainerMessage.Start start)
-    {
-        var one = new Examples(new TrainerMessage.Examples(0, 1, start.Features, start.Classes, start.Targets), new float[start.Features], new float[Math.Max(1, start.Targets)]);
-        using IDisposable isMeasured = no_grad();
-        using DisposeScope scope = NewDisposeScope();
-        network.Module.eval();
-        return [.. NetworkTensors.ValuesOf(one.Ask(network, one.Load([0]).Features).contiguous())];
-    }
-
-    private static string? FlawOf(Network network, TrainerMessage.Start start)
-    {
         try
         {
-            AnswerOf(network, start);
-            return null;
+            Tensors.Load(model);
+            random.manual_seed(0);
+            IExamples examples = asked.Set > 0 ? _sets[asked.Set]
+                : new CustomExamples(asked.IsTraining ? SiteOf(asked.Centre).Train : SiteOf(asked.Centre).Test!);
+            return Measurement.Of(Network, examples, asked.WantsAnswers);
         }
-        catch (ShareableException error)
+        catch (Exception error) when (error is not ShareableException)
         {
-            return error.Message;
-        }
-        catch (ExternalException error)
-        {
-            return $"the network does not accept examples of {start.Features} features as a tensor of shape [rows, "
-                + $"{string.Join(", ", start.Picture ?? [start.Features])}]: {FirstLine.Of(error)}";
+            throw new InvalidOperationException(TorchError.Describe(error));
         }
     }
 
-    private string? PrivacyFlaw() => ClippedGradients.FlawOf(Network, _tensors!, () => FlawOf(Network, _start!));
+    private static void Warn(string text) => Console.Error.WriteLine($"fedactors: {text}");
 
-    private NetworkTensors Load(float[] model)
+    private static InvalidOperationException NotStarted() => new("The trainer must receive Start before any other request.");
+
+    private Tensor OnDevice(float[] vector) => HostMemory.TensorOf(vector, vector.Length).to(Network.Device);
+
+    /// <summary>A node loads only its own site's data.</summary>
+    private SiteData SiteOf(int centre) => _sites.GetValueOrDefault(centre) ?? _sites.Values.Single();
+
+    private CustomExamples LoadSites(TrainerMessage.Start start)
     {
-        NetworkTensors tensors = _tensors!;
-        if (model.Length != tensors.Length)
+        ICustomData data = Network.Module as ICustomData ?? throw new ArgumentException(
+            $"data.source = none needs a network that implements {nameof(ICustomData)}. Implement it, or set data.source");
+        foreach (int site in start.IsAlone ? [start.Centre] : Enumerable.Range(0, start.Centres))
         {
-            throw new ShareableException($"received a model with {model.Length} values, but the network expects "
-                + $"{tensors.Length}");
+            random.manual_seed(start.Seed + site + 1);
+            _sites[site] = data.LoadData(site) is { Train.Count: > 0 } loaded ? loaded
+                : throw new ArgumentException($"LoadData returns no training examples for site {site}");
         }
 
-        tensors.Load(model);
-        return tensors;
+        return _sites.Values.DistinctBy(site => site.Test is { Count: > 0 }).Count() == 1
+            ? new CustomExamples(SiteOf(start.Centre).Train)
+            : throw new ArgumentException("LoadData must return test examples for all sites or for none");
     }
+
+    private TrainerMessage.Ready Describe(TrainerMessage.Start start) => new()
+    {
+        Protocol = TrainerMessage.Protocol,
+        Software = $"TorchSharp {typeof(torch).Assembly.GetName().Version?.ToString(3)} on "
+            + (Network.Device.type != DeviceType.CPU ? $"{Network.Device}"
+                : get_num_threads() > 1 ? $"the CPU with {get_num_threads()} threads" : "the CPU"),
+        Parameters = Tensors.Shapes,
+        ExamplePrivacyFlaw = PrivacyFlaw(),
+        MixesRows = Network.MixesRows,
+        Examples = _sites.Count == 0 ? [] : [.. Enumerable.Range(0, start.Centres).Select(site => SiteOf(site).Train.Count)],
+        HasTests = _sites.Values.Any(site => site.Test is { Count: > 0 }),
+        TestsPerSite = _sites.Count > 1,
+    };
+
+    private int RowsMinOf(int rows, int batch, float[] model)
+    {
+        if (_needsTwoRows is null && (batch == 1 || rows % batch == 1))
+        {
+            Tensors.Load(model);
+            _needsTwoRows = Probe.NeedsTwoRows(Network);
+            if (_needsTwoRows == true && batch > 1)
+            {
+                Warn("a batch of one row is skipped, because batch normalisation needs two");
+            }
+        }
+
+        return _needsTwoRows != true ? 1 : batch > 1 ? 2 : throw new ShareableException("batch normalisation cannot train on "
+            + "one example at a time. Set training.batch-size to 2 or more, and give each site at least two examples");
+    }
+
+    private string? PrivacyFlaw() =>
+        Network.Device.type != DeviceType.CPU ? "they are computed on the CPU, so they need training.device = cpu"
+        : Network.Module is ICustomLoss or ICustomOptimizer || _sites.Count > 0 ? "it has its own loss, optimizer or data"
+        : ClippedGradients.FlawOf(Network, Tensors, () => Probe.OutputOf(Network, 0, 1))
+            ?? (Network.MixesRows ? "it mixes the examples of a batch" : null);
 }

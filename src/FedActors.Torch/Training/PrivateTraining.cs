@@ -16,22 +16,20 @@ internal sealed unsafe class PrivateTraining : IDisposable
 {
     private readonly Network _network;
     private readonly NetworkTensors _tensors;
-    private readonly Examples _examples;
+    private readonly IExamples _examples;
     private readonly TrainerMessage.Train _task;
-    private readonly Scratch _scratch;
     private readonly Tensor _gradient;
-    private readonly OptimiserState _optimiser;
+    private readonly TensorOptimiser _optimiser;
     private readonly PrivateSteps _steps;
     private readonly ClippedGradients _clipped;
 
-    public PrivateTraining(Network network, NetworkTensors tensors, Examples examples, TrainerMessage.Train task)
+    public PrivateTraining(Network network, NetworkTensors tensors, IExamples examples, TrainerMessage.Train task)
     {
         (_network, _tensors, _examples, _task) = (network, tensors, examples, task);
         LocalTraining local = task.Local;
-        _scratch = new Scratch(OptimiserState.ScratchLength(local, tensors.Length));
         _gradient = empty(Scratch.Rounded(tensors.Length));
-        _optimiser = new OptimiserState(local, _scratch, tensors.Length);
-        _steps = new PrivateSteps(local, examples.About.Rows, task.Round, (int)_gradient.numel(), new GivenSecret(task.Secret!));
+        _optimiser = new TensorOptimiser(task, tensors.Trained.Count);
+        _steps = new PrivateSteps(local, examples.Count, task.Round, (int)_gradient.numel(), new GivenSecret(task.Secret!));
         _clipped = new ClippedGradients(network, tensors);
     }
 
@@ -40,22 +38,22 @@ internal sealed unsafe class PrivateTraining : IDisposable
     /// </summary>
     public TrainerMessage.Trained Run(Span<float> result, TrainerTurn turn)
     {
-        Span<float> gradient = NetworkTensors.ValuesOf(_gradient);
+        Span<float> gradient = HostMemory.ValuesOf(_gradient);
         float* values = (float*)Unsafe.AsPointer(ref gradient[0]);
-        var order = new int[_examples.About.Rows];
+        var order = new int[_examples.Count];
         do
         {
             gradient.Clear();
             int drawn = _steps.Next(order);
-            for (int start = 0; start < drawn; start += Examples.PartRows)
+            for (int start = 0; start < drawn; start += Network.ChunkRows)
             {
-                AddGradients(order.AsSpan(start, Math.Min(Examples.PartRows, drawn - start)));
+                AddGradients(order.AsSpan(start, Math.Min(Network.ChunkRows, drawn - start)));
             }
 
             _steps.Protect(values);
             if (_task.GradientOnly)
             {
-                result.Clear();
+                _tensors.SaveGradients(result);
                 foreach ((Tensor tensor, int start) in _tensors.Trained)
                 {
                     gradient.Slice(start, (int)tensor.numel()).CopyTo(result[start..]);
@@ -64,13 +62,10 @@ internal sealed unsafe class PrivateTraining : IDisposable
                 return new TrainerMessage.Trained(order.Length, 0, null);
             }
 
-            _optimiser.Begin();
-            foreach ((Tensor tensor, int start) in _tensors.Trained)
+            foreach ((int index, (Tensor tensor, int start)) in _tensors.Trained.Index())
             {
-                fixed (float* weights = NetworkTensors.ValuesOf(tensor))
-                {
-                    _optimiser.Step(weights - start, values + start, start, (int)tensor.numel());
-                }
+                using DisposeScope scope = NewDisposeScope();
+                _optimiser.Step(index, tensor, _gradient.narrow(0, start, tensor.numel()).view(tensor.shape));
             }
         }
         while (turn.GoesOn() && turn.Steps < _task.Local.StepsOn(order.Length));
@@ -83,15 +78,15 @@ internal sealed unsafe class PrivateTraining : IDisposable
         _clipped.Dispose();
         _steps.Dispose();
         _gradient.Dispose();
-        _scratch.Dispose();
+        _optimiser.Dispose();
     }
 
     private void AddGradients(ReadOnlySpan<int> rows)
     {
         using DisposeScope scope = NewDisposeScope();
         (Tensor features, Tensor answers) = _examples.Load(rows);
-        Tensor losses = _examples.LossesOf(_examples.Ask(_network, features), answers);
-        _clipped.AddTo(Examples.Weighted(losses, answers, _task.ClassWeights), _steps.ClipNorm, 1 / _steps.ExpectedBatch, _gradient);
+        Tensor losses = Losses.Of(_network.Run(features), answers);
+        _clipped.AddTo(Losses.Weighted(losses, answers, _task.ClassWeights), _steps.ClipNorm, 1 / _steps.ExpectedBatch, _gradient);
     }
 
     /// <summary>The secret that the node generated for this task.</summary>

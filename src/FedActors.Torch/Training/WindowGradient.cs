@@ -57,7 +57,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
         _sum = zeros(_single.shape);
     }
 
-    private Span<float> Single => NetworkTensors.ValuesOf(_single)[(_firstRow * (int)_single.shape[1])..];
+    private Span<float> Single => HostMemory.ValuesOf(_single)[(_firstRow * (int)_single.shape[1])..];
 
     public override float SquaredNorm(int example)
     {
@@ -86,7 +86,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
     {
         if (share != 0)
         {
-            Span<float> sum = NetworkTensors.ValuesOf(_sum)[^Single.Length..];
+            Span<float> sum = HostMemory.ValuesOf(_sum)[^Single.Length..];
             TensorPrimitives.MultiplyAdd(Single, share, sum, sum);
         }
     }
@@ -98,7 +98,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
         bias?.add_(sum.select(0, _weightRows));
     }
 
-    private static float* At(Tensor tensor) => At(NetworkTensors.ValuesOf(tensor));
+    private static float* At(Tensor tensor) => At(HostMemory.ValuesOf(tensor));
 
     /// <summary>Returns a pointer to the first value. The memory must be pinned or native.</summary>
     private static float* At(Span<float> values) => (float*)Unsafe.AsPointer(ref values[0]);

@@ -51,6 +51,10 @@ public sealed class OwnNetworkTests : IDisposable
         RequireRefusal($"kind = torchscript, script = \"{file}\"", "cannot be read as a TorchScript file");
     }
 
+    [Fact]
+    public void An_assembly_with_several_networks_asks_for_the_class() =>
+        RequireRefusal($"kind = module, assembly = \"{OwnAssembly.Path}\"", "Name one in model.class");
+
     private static void RequireLearningTwice(string model)
     {
         Outcome first = Run(model), again = Run(model);

@@ -1,11 +1,12 @@
 using FedActors.Configuration.Options;
 using FedActors.Core;
+using FedActors.Federation.Programs;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>Tests the convolutional network on small generated images. The first test to run builds the trainer.</summary>
+/// <summary>Tests the convolutional network on small generated images. The first test to run installs libtorch.</summary>
 public sealed class TorchTaskTests
 {
     private const string Pictures = "data { source = blobs, centres = 2, blobs { features = 64, classes = 3, examples = 120, test-examples = 60 } }, run { cohort = 2, rounds = 2 }, model.kind = cnn";
@@ -74,17 +75,19 @@ public sealed class TorchTaskTests
         return Outcome.Of(options, task: task);
     }
 
+    internal static void RequireLibtorch() => TaskOf(() => TorchProgram.FindLibraries());
+
     /// <summary>Creates the task. Skips the test if the trainer is unavailable.</summary>
     internal static FederatedTask TaskOf(FederationOptions options) => TaskOf(() => FederatedTaskFactory.Create(options));
 
     /// <summary>Creates a task with the given factory. Skips the test if the trainer is unavailable.</summary>
-    internal static FederatedTask TaskOf(Func<FederatedTask> create)
+    internal static T TaskOf<T>(Func<T> create)
     {
         try
         {
             return create();
         }
-        catch (MalformedInputException error) when (error.Message.Contains("could not be fetched", StringComparison.Ordinal) || error.Message.Contains("this model is trained by libtorch, which is available for", StringComparison.Ordinal))
+        catch (LibtorchUnavailableException error)
         {
             Assert.Skip(error.Message);
             throw;

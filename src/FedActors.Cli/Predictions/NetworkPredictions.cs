@@ -1,0 +1,50 @@
+using System.CommandLine;
+
+namespace FedActors.Cli.Predictions;
+
+/// <summary>Predictions of a model that only a trainer process can run.</summary>
+internal static class NetworkPredictions
+{
+    /// <summary>Returns the options that specify the model's trainer, or null if FedActors runs the model itself.</summary>
+    /// <remarks>A model file never names code, so that opening a file from someone else cannot run any.</remarks>
+    public static FederationOptions? TrainerOf(string path, ModelCard card, string? config, ParseResult parsed)
+    {
+        if (config is not null && Read(config) is { Model.IsOfProcess: true } run)
+        {
+            return run;
+        }
+
+        bool isOwn = card is { Architecture: null, Schema: not null } && ModelSource.OpenFitted(parsed) is null
+            && (card.Schema.Picture is not null || !IsDense(path, card, parsed));
+        return !isOwn ? NetworkScorer.OptionsOf(card.Architecture) : throw new MalformedInputException(path, "this model needs "
+            + "your script or module, but the model file does not identify it. Specify the configuration used for training "
+            + "with --config FILE.conf.");
+    }
+
+    public static int Write(string path, ModelCard card, FederationOptions run, TableOptions said, string[] kept, Answers answers)
+    {
+        answers.RequirePlace();
+        answers.RequireData();
+        bool isText = card.Schema is null && (run.Model.Kind == ModelKind.Lstm || run.Data.Source == DataSource.Text);
+        Schema schema = card.Schema ?? (isText ? TextPredictor.SchemaOf(run.Data.Text) : NetworkScorer.ImageSchemaOf(run))
+            ?? throw new UsageException("the model file does not describe the model's inputs and classes. For images, specify "
+                + "the run's configuration with --config FILE.conf. Otherwise give the schema with --schema FILE.json; "
+                + "docs/PROTOCOL.md#model-files has an example.");
+        using var network = NetworkScorer.Open(path, schema, run, line => Console.Error.WriteLine(Screen.Printable(line)));
+        IPredictor predictor = !isText ? network.Scores.Open(answers.Data, said, kept)
+            : new TextPredictor(run.Data.Text, ModelSource.Require("--data", answers.Data), network.Scores.Score);
+        (string[] shown, string each) = isText ? (["text"], "line") : schema.Picture is null ? (kept, "row") : (["file"], "image");
+        return answers.Write(predictor, card with { Schema = schema }, shown, each);
+    }
+
+    /// <summary>A run that records a schema also records a dense model's architecture. Other programs record neither.</summary>
+    private static bool IsDense(string path, ModelCard card, ParseResult parsed) =>
+        card.RunId is null || (ModelSource.HasOtherSchema(parsed)
+            && new WeightsFile(path).Stored.Tensors.Any(tensor => tensor.Name == "layers.0.weight"));
+
+    private static FederationOptions Read(string config)
+    {
+        ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(config), []);
+        return root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadAlone(root);
+    }
+}

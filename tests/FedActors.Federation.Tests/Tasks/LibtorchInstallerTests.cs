@@ -1,0 +1,87 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using FedActors.Configuration.Options;
+using FedActors.Core;
+using FedActors.Federation.Programs;
+
+namespace FedActors.Federation.Tests.Tasks;
+
+/// <summary>Installs from folders of small packages that are laid out like the official ones.</summary>
+public sealed class LibtorchInstallerTests : IDisposable
+{
+    private const string Native = "runtimes/win-x64/native";
+
+    private static readonly LibtorchPackages Cpu = new("win-x64", TrainingDevice.Cpu), Cuda = new("win-x64", TrainingDevice.Cuda);
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("fedactors-packages-").FullName;
+
+    public LibtorchInstallerTests()
+    {
+        Write(Cpu.Wrapper, [], ($"{Native}/LibTorchSharp.dll", "wrapper"), ("runtimes/linux-x64/native/other.so", "other"));
+        Write(Cpu.Library, [], ($"{Native}/torch_cpu.dll", "cpu"));
+        Write(Cuda.Library, [Part("fragment2").Id, Part("primary").Id, Part("fragment1").Id]);
+        Write(Part("primary"), [], ($"{Native}/torch_cuda.dll", "a"),
+            ($"{Native}/torch_cuda.dll.sha", Convert.ToHexStringLower(SHA256.HashData("abc"u8))));
+        WriteFragment(1, "b");
+        WriteFragment(2, "c");
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_split_library_is_joined_and_another_device_replaces_it()
+    {
+        Install(Cuda);
+        Assert.Equal(["abc", "wrapper"], Installed());
+
+        Install(Cpu);
+        Assert.Equal(["cpu", "wrapper"], Installed());
+    }
+
+    [Theory]
+    [InlineData("is missing")]
+    [InlineData("is damaged")]
+    [InlineData("do not match")]
+    public void A_bad_package_is_refused_and_the_earlier_installation_stays(string reason)
+    {
+        Install(Cpu);
+        string file = Path.Combine(_folder, Part("fragment2").File);
+        File.Delete(file);
+        if (reason == "is damaged")
+        {
+            File.WriteAllText(file, "half a download");
+        }
+        else if (reason == "do not match")
+        {
+            WriteFragment(2, "x");
+        }
+
+        Assert.Contains(reason, Assert.Throws<MalformedInputException>(() => Install(Cuda)).Message);
+        Assert.Equal(["cpu", "wrapper"], Installed());
+    }
+
+    [Fact]
+    public void A_platform_without_packages_is_told_the_alternative() => Assert.Contains("not on linux-arm64. Use model.kind = python",
+        Assert.Throws<LibtorchUnavailableException>(() => new LibtorchPackages("linux-arm64", TrainingDevice.Cpu)).Message);
+
+    private static LibtorchPackages.Package Part(string name) => Cuda.Library with { Id = $"{Cuda.Library.Id}-part1-{name}" };
+
+    private void Install(LibtorchPackages packages) => LibtorchInstaller.Install(packages, _folder, $"{_folder}/home", _ => { });
+
+    private string[] Installed() => [.. Directory.GetFiles($"{_folder}/home/{Native}")
+        .Where(file => Path.GetExtension(file) is not (".txt" or ".sha")).Select(File.ReadAllText).Order()];
+
+    private void WriteFragment(int number, string text) =>
+        Write(Part($"fragment{number}"), [], ($"fragments/win-x64/native/torch_cuda.dll.fragment{number}", text));
+
+    private void Write(LibtorchPackages.Package package, string[] needs, params (string Name, string Text)[] files)
+    {
+        using ZipArchive archive = ZipFile.Open(Path.Combine(_folder, package.File), ZipArchiveMode.Create);
+        string manifest = $"<package>{string.Concat(needs.Select(id => $"<dependency id='{id}' />"))}</package>";
+        foreach ((string name, string text) in files.Append(($"{package.Id}.nuspec", manifest)))
+        {
+            using var writer = new StreamWriter(archive.CreateEntry(name).Open());
+            writer.Write(text);
+        }
+    }
+}
