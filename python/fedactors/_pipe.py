@@ -14,6 +14,7 @@ from typing import Any, Callable, Iterable, NamedTuple
 
 PROTOCOL = 1
 START, READY, EXAMPLES, TAKEN, TRAIN, PROGRESS, TRAINED, EVALUATE, EVALUATED, STOP, FAILED, PART = range(1, 13)
+FINISH = 22
 
 
 # Payloads up to this size are read with their frame. Larger ones stay in the pipe until they are needed.

@@ -12,7 +12,7 @@ from ._errors import ShareableError, warn_once
 from ._evaluation import Evaluator
 from ._fork import FORK
 from ._frameworks import seed_task
-from ._pipe import EVALUATED, EXAMPLES, FAILED, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
+from ._pipe import EVALUATED, EXAMPLES, FAILED, FINISH, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
 from ._sites import Sites, announce_examples
 from ._task import Task
 from .models import ArrayModel, LinearModel, TorchModel
@@ -62,6 +62,7 @@ def tasks(
         "software": trained.software,
         **trained.describe(),
         "has_tests": test is not None or evaluate is not None,
+        "finishes": session.finishes,
         **announce_examples(data),
     }
     sites = Sites(trained, model)
@@ -73,6 +74,8 @@ def tasks(
     while True:
         pipe = session.pipe
         kind, text, numbers, turn = pipe.questions.get()
+        if kind == FINISH:
+            return
         try:
             if kind == EXAMPLES:
                 sets[text["set"]] = _examples(trained, text, numbers, sees)

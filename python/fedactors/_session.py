@@ -26,6 +26,8 @@ read: set[str] = set()
 state: dict[Any, Any] = {}
 #: Whether the site must keep this process even if the script's variables are unchanged.
 keeps_process = False
+#: Whether the task loop returns at the end of a run. Otherwise the process ends inside the loop.
+finishes = False
 #: Whether the model has been described to FedActors.
 is_ready = False
 

@@ -20,6 +20,11 @@ internal sealed class TrainingSteps(TrainingJob job, RunLog log, Action<string> 
         using (job.Store)
         {
             _run.Perform(Perform);
+            if (!stop.IsCancellationRequested)
+            {
+                job.Trainers?.Finish();
+            }
+
             return _addValidation(_scored!) with { Outcome = _run.Outcome };
         }
     }

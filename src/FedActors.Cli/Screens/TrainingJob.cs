@@ -34,7 +34,7 @@ internal sealed record TrainingJob
     public IDisposable? Store { get; init; }
 
     /// <summary>The trainer processes that the steps use, or null. They are ended after the last step.</summary>
-    public IDisposable? Trainers { get; init; }
+    public Learning.Processes.TrainerProcesses? Trainers { get; init; }
 
     /// <summary>Cross-validates the model, and reports progress as lines of text.</summary>
     /// <returns>A function that adds the scores to the run's summary.</returns>

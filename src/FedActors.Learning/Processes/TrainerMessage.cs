@@ -121,6 +121,9 @@ public static class TrainerMessage
         /// <summary>Whether the trainer supports <see cref="FrameKind.Fork"/>.</summary>
         public bool Forks { get; init; }
 
+        /// <summary>Whether the trainer supports <see cref="FrameKind.Finish"/>.</summary>
+        public bool Finishes { get; init; }
+
         /// <summary>
         /// Whether the trainer has read <see cref="Start.Site"/> or <see cref="Start.Centre"/>, and therefore cannot be reused
         /// for another site.

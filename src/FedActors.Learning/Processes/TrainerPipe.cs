@@ -211,4 +211,7 @@ public enum FrameKind : uint
     /// To a trainer that supports forking: create a process for one site. From the trainer: the new process's id.
     /// </summary>
     Fork = 21,
+
+    /// <summary>To a trainer that supports it: the run has ended. The trainer does its remaining work and exits.</summary>
+    Finish = 22,
 }

@@ -62,6 +62,8 @@ internal sealed class TrainerProcess : IDisposable
     /// <summary>Whether a request is still in progress. A process whose request was abandoned cannot be reused.</summary>
     public bool IsBusy { get; private set; }
 
+    public bool HasTrained { get; private set; }
+
     public long MemoryOwned => _process.MemoryOwned();
 
     public bool Has(ExampleSet examples) => _held.Exists(held => ReferenceEquals(held.Examples, examples));
@@ -147,7 +149,7 @@ internal sealed class TrainerProcess : IDisposable
             }
 
             _pipe.ReadFloats(result);
-            (IsBusy, _state) = (false, null);
+            (IsBusy, HasTrained, _state) = (false, true, null);
             return trained;
         }
         catch (Exception error) when (error is IOException or JsonException)
@@ -158,6 +160,30 @@ internal sealed class TrainerProcess : IDisposable
 
     public (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model) =>
         Ask(FrameKind.Evaluate, JsonSerializer.SerializeToUtf8Bytes(asked, TrainerJson.Default.Evaluate), FrameKind.Evaluated, TrainerJson.Default.Evaluated, model);
+
+    /// <summary>Reports the end of the run, and waits until the process has exited.</summary>
+    /// <exception cref="TrainerException">The process fails, or exceeds its time or memory limit.</exception>
+    public void Finish()
+    {
+        using TrainerWatch watch = Watch();
+        try
+        {
+            _pipe.Write(FrameKind.Finish, "{}"u8.ToArray());
+            _process.WaitForExit(Timeout.InfiniteTimeSpan);
+        }
+        catch (IOException error)
+        {
+            throw Ended(watch, error);
+        }
+
+        if (_process.ExitCode != 0)
+        {
+            throw Ended(watch, new EndOfStreamException());
+        }
+
+        // Wait until the last lines of output have been forwarded.
+        _words.Last();
+    }
 
     /// <summary>
     /// Closes the process's standard input, which signals the process to exit. Kills the process if it does not exit in time.

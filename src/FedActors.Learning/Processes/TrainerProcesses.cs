@@ -17,7 +17,7 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly List<TrainerProcess> _resting = [];
     private readonly Dictionary<int, (TrainerProcess Process, long Bytes)> _own = [];
     private readonly ConcurrentDictionary<int, SemaphoreSlim> _turns = new();
-    private readonly Lock _forking = new();
+    private readonly Lock _forking = new(), _finishing = new();
     private readonly long _examplesBytesMax;
     private readonly ModelShape? _whole;
     private readonly HashSet<string> _warned = [];
@@ -298,6 +298,30 @@ internal sealed class TrainerProcesses : IDisposable
         _ = lease.Site is { } site ? _turns[site].Release() : 0;
     }
 
+    /// <summary>
+    /// Lets each idle script run the code after its loop, one at a time because simulated sites share a directory. A process that
+    /// has not trained is skipped, because it would save untrained weights. Failures are logged and do not fail the run.
+    /// </summary>
+    public void Finish()
+    {
+        lock (_finishing)
+        {
+            while (Ready.Finishes && TakeTrained() is { } process)
+            {
+                try
+                {
+                    process.Finish();
+                }
+                catch (TrainerException error)
+                {
+                    WarnOnce($"The code after the script's loop did not finish: {error.Message}.", toOutput: true);
+                }
+
+                process.Dispose();
+            }
+        }
+    }
+
     /// <summary>Terminates idle processes immediately, and busy processes when their current work finishes.</summary>
     public void Dispose()
     {
@@ -338,6 +362,25 @@ internal sealed class TrainerProcesses : IDisposable
                     + "before the task loop. Create that object inside the loop, or keep it in task.state";
                 throw new TrainerException(flaw, isOver: false, told: flaw);
             }
+        }
+    }
+
+    private TrainerProcess? TakeTrained()
+    {
+        lock (_resting)
+        {
+            foreach (int site in _own.Keys.Order())
+            {
+                if (_own[site].Process is { HasTrained: true } own)
+                {
+                    _own.Remove(site);
+                    return own;
+                }
+            }
+
+            TrainerProcess? process = _resting.Find(each => each.HasTrained);
+            _resting.Remove(process!);
+            return process;
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly WorkPool _work = new(1);
     private readonly ManualResetEventSlim _hasLeft = new();
     private readonly TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile bool _isLeaving;
+    private volatile bool _isLeaving, _hasRunEnded;
 
     private NodeHost(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
@@ -109,6 +109,7 @@ internal sealed class NodeHost : IAsyncDisposable
         await _client.StopAsync(EndMax);
         WriteReceipts();
         await _link.DisposeAsync();
+        FinishScript();
         _training?.Dispose();
         _answering?.Dispose();
         _work.Dispose();
@@ -183,6 +184,7 @@ internal sealed class NodeHost : IAsyncDisposable
         switch (happened)
         {
             case LinkEvent.Connected { Terms.RunId: var step }:
+                _hasRunEnded = false;
                 _node.Admission.Join();
                 _training?.Enter(step);
                 _client.Rename(_gate.Part?.Run ?? step);
@@ -223,7 +225,19 @@ internal sealed class NodeHost : IAsyncDisposable
         _stepEnded.TrySetResult();
     }
 
-    private Task EndReviewAsync() => _review?.EndAsync() ?? Task.CompletedTask;
+    private Task EndReviewAsync()
+    {
+        _hasRunEnded = true;
+        return _review?.EndAsync() ?? Task.CompletedTask;
+    }
+
+    private void FinishScript()
+    {
+        if (_hasRunEnded)
+        {
+            _training?.Finish();
+        }
+    }
 
     private async Task EndRunAsync(string detail, bool endsLane)
     {
@@ -237,6 +251,11 @@ internal sealed class NodeHost : IAsyncDisposable
         if (_run.Name is not null)
         {
             _stepEnded.TrySetResult();
+        }
+        else
+        {
+            // A host without a run name is not disposed until the next run starts.
+            _ = Task.Run(FinishScript);
         }
 
         if (endsLane)

@@ -59,6 +59,9 @@ internal sealed class RunTraining : IDisposable
     /// <summary>Switches the strategy's saved state to the given run.</summary>
     public void Enter(string run) => _memory.Enter(run);
 
+    /// <inheritdoc cref="TrainerProcesses.Finish"/>
+    public void Finish() => _task.Processes?.Finish();
+
     public void Dispose()
     {
         _pool.Dispose();

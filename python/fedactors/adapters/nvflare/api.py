@@ -23,7 +23,7 @@ class _Context:
         return self
 
     def __exit__(self, *error: Any) -> None:
-        pass
+        shutdown()
 
 
 default_context = _Context()
@@ -40,13 +40,14 @@ def init(rank: Any = None, config_file: str | None = None) -> _Context:
 
 
 def is_running(ctx: Any = None) -> bool:
-    """Waits for the next task. After the last one FedActors ends the process."""
-    exchange.pending()
-    return True
+    """Waits for the next task. Returns False once the run has ended."""
+    return exchange.pending() is not None
 
 
 def receive(timeout: float | None = None, ctx: Any = None) -> Any:
     request = exchange.pending()
+    if request is None:
+        return None
     if request.received is None:
         request.received = request.open()
     return request.received
@@ -54,6 +55,9 @@ def receive(timeout: float | None = None, ctx: Any = None) -> Any:
 
 def send(model: Any, clear_cache: bool = True, ctx: Any = None) -> None:
     request = exchange.request
+    if exchange.is_closed and request.is_sent:
+        not_carried_over("a model sent after the script's loop", "Only the result of a task leaves the site")
+        return
     if request.received is None or request.is_sent:
         raise ShareableError("the script calls flare.send without a task. Call flare.receive() before each flare.send(...)")
     if not hasattr(model, "params"):
@@ -109,7 +113,8 @@ def clear(ctx: Any = None) -> None:
 
 
 def shutdown(ctx: Any = None) -> None:
-    """Does nothing: there is no connection to close."""
+    """Ends the script's loop. If the run has another task, the script starts again."""
+    exchange.is_closed = True
 
 
 _measured: list[Any] = []

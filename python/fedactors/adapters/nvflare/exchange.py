@@ -9,7 +9,7 @@ import threading
 from dataclasses import dataclass, field
 from typing import Any, Callable
 
-from .._errors import AdapterError
+from .._errors import AdapterError, not_carried_over
 
 
 @dataclass
@@ -32,10 +32,12 @@ class Request:
 class Exchange:
     def __init__(self, script: str) -> None:
         self._script = script
-        self._requests: queue.Queue[Request] = queue.Queue()
+        self._requests: queue.Queue[Request | None] = queue.Queue()
         self._outcomes: queue.Queue[BaseException | None] = queue.Queue()
         self._is_running = False
         self._request: Request | None = None
+        #: Whether the script gets no more tasks, because the run has ended or the script has called shutdown.
+        self.is_closed = False
 
     def ask(self, request: Request) -> None:
         """Runs a task. Returns when the script has responded and waits for the next task, or has exited; re-raises its errors."""
@@ -43,8 +45,20 @@ class Exchange:
             self._requests.put(request)
         else:
             # A script without a loop serves one task and is restarted for the next, as in NVFlare.
-            self._is_running, self._request = True, request
+            self._is_running, self.is_closed, self._request = True, False, request
             threading.Thread(target=self._run, name="script", daemon=True).start()
+        self._wait()
+
+    def finish(self) -> None:
+        """Ends the script's loop. Returns when the script has exited; re-raises its errors."""
+        if self._is_running:
+            self.request.logged.clear()
+            self._requests.put(None)
+            self._wait()
+            if self.request.logged:
+                not_carried_over("metrics tracked after the script's loop", "Only the metrics of a task are reported")
+
+    def _wait(self) -> None:
         if (error := self._outcomes.get()) is not None:
             raise error
 
@@ -58,12 +72,13 @@ class Exchange:
             )
         return self._request
 
-    def pending(self) -> Request:
-        """Returns the task that awaits a response. The script blocks here between tasks."""
-        if self.request.is_sent:
+    def pending(self) -> Request | None:
+        """Returns the task that awaits a response, or None after the last. The script blocks here between tasks."""
+        if self.request.is_sent and not self.is_closed:
             self._outcomes.put(None)
-            self._request = self._requests.get()
-        return self.request
+            request = self._requests.get()
+            self._request, self.is_closed = request or self._request, request is None
+        return None if self.is_closed else self.request
 
     def _run(self) -> None:
         outcome: BaseException | None = None

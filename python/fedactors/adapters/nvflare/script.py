@@ -67,7 +67,9 @@ class Script:
             warn_once("model.settings has no effect: the script does not read the received model's meta. Use model.arguments.")
         # A script that never checks is_evaluate would train when asked to evaluate.
         has_tests = "is_evaluate" in names
+        session.finishes = True
         serve_client(self._tensors, "a script for NVFlare's Client API", self._train, self._evaluate if has_tests else None)
+        self._exchange.finish()
 
     def _train(self, turn: Turn) -> Result:
         def take(model: Any) -> None:
