@@ -10,9 +10,11 @@ from typing import Any, Callable
 from ..._errors import ShareableError
 from .._errors import not_carried_over
 from .._results import numbers_of
+from .types import ConfigKey
 
 #: Set before the script starts.
 exchange: Any = None
+site = ""
 config: dict[str, Any] = {}
 
 
@@ -71,7 +73,7 @@ def system_info(ctx: Any = None) -> dict[str, str]:
 
 
 def get_config(ctx: Any = None) -> dict[str, Any]:
-    return {**config, **system_info()}
+    return {**config, **system_info(), ConfigKey.TASK_NAME: get_task_name()}
 
 
 def get_job_id(ctx: Any = None) -> str:
@@ -79,7 +81,7 @@ def get_job_id(ctx: Any = None) -> str:
 
 
 def get_site_name(ctx: Any = None) -> str:
-    return exchange.request.site
+    return site
 
 
 def get_task_name(ctx: Any = None) -> str:

@@ -18,7 +18,6 @@ class Request:
 
     #: NVFlare's name for the task: train or validate.
     name: str
-    site: str
     #: Builds the FLModel when the script first receives it.
     open: Callable[[], Any]
     #: Consumes the FLModel that the script sends.

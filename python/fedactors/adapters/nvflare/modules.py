@@ -11,9 +11,9 @@ from typing import Any
 from . import api, tracking, types
 
 _CONTENTS: dict[str, dict[str, Any]] = {
-    "nvflare.client.config": {"TransferType": types.TransferType, "ExchangeFormat": types.ExchangeFormat},
+    "nvflare.client.config": {name: getattr(types, name) for name in ("ConfigKey", "ExchangeFormat", "TransferType")},
     "nvflare.client.decorator": {"train": api.train, "evaluate": api.evaluate},
-    "nvflare.apis.analytix": {"AnalyticsDataType": types.AnalyticsDataType},
+    "nvflare.apis.analytix": {"AnalyticsDataType": types.AnalyticsDataType, "LogWriterName": types.LogWriterName},
     "nvflare.apis.fl_constant": {"FLMetaKey": types.MetaKey},
     "nvflare.app_common.abstract.fl_model": {"FLModel": types.FLModel, "ParamsType": types.ParamsType, "MetaKey": types.MetaKey},
     "nvflare.app_common.app_constant": {"ModelName": types.ModelName},

@@ -18,7 +18,7 @@ from .._tensors import Tensors, watching_state_dicts
 from . import api, modules
 from .exchange import Exchange, Request
 from .first_model import first_model
-from .types import MetaKey
+from .types import ConfigKey, MetaKey
 
 # Entries of a result's meta that NVFlare's own classes add, or that are used here.
 _KNOWN_META = {"current_round", "start_round", "total_rounds", "job_id", "site_name", "validate_type", "initial_metrics"}
@@ -36,11 +36,26 @@ def _is_layer(value: Any) -> bool:
     return isinstance(value, list) and all(hasattr(part, "shape") for part in value)
 
 
+def _config(form: str) -> dict[str, Any]:
+    return {
+        ConfigKey.TASK_EXCHANGE: {
+            ConfigKey.EXCHANGE_FORMAT: form,
+            ConfigKey.SERVER_EXPECTED_FORMAT: form,
+            ConfigKey.TRANSFER_TYPE: "FULL",
+            ConfigKey.TRAIN_WITH_EVAL: False,
+            ConfigKey.TRAIN_TASK_NAME: "train",
+            ConfigKey.EVAL_TASK_NAME: "validate",
+            ConfigKey.SUBMIT_MODEL_TASK_NAME: "submit_model",
+            ConfigKey.LAUNCH_ONCE: True,
+        }
+    }
+
+
 class Script:
     def __init__(self, path: str, options: dict[str, Any]) -> None:
         self._exchange = api.exchange = Exchange(path)
         # Reading the site's name now gives every simulated site its own process, for evaluation too.
-        self._site = site_name()
+        api.site = site_name()
         sys.argv[:] = [for_site(argument) for argument in list.__iter__(sys.argv)]
         self._flare = modules.install()
         with open(path, "rb") as file:
@@ -59,7 +74,7 @@ class Script:
         self._lengths = {name: len(value) if _is_layer(value) else None for name, value in first.items()}
         self._tensors = Tensors(_flat(first), layouts)
         form = "pytorch" if any(hasattr(value, "detach") for value in first.values()) else "numpy"
-        api.config = {"TASK_EXCHANGE": {"exchange_format": form, "server_expected_format": form, "launch_once": True}}
+        api.config = _config(form)
 
     def serve(self) -> None:
         names = {getattr(node, "attr", None) or getattr(node, "id", None) for node in ast.walk(self._tree)}
@@ -93,7 +108,8 @@ class Script:
 
         def receive() -> Any:
             seed_task(turn.seed)
-            meta = {**copy.deepcopy(session.settings), "current_round": turn.round - 1, "total_rounds": turn.rounds}
+            meta = {**api.system_info(), **copy.deepcopy(session.settings)}
+            meta.update(start_round=0, current_round=turn.round - 1, total_rounds=turn.rounds)
             return self._flare.FLModel(params=self._params(), current_round=turn.round - 1, total_rounds=turn.rounds, meta=meta)
 
         def send(model: Any) -> None:
@@ -107,7 +123,7 @@ class Script:
 
         # Make the script's start-up randomness, such as a data split, the same after a restart.
         seed_all((session.start["seed"] + session.centre) % 2**32)
-        request = Request(name, self._site, receive, send)
+        request = Request(name, receive, send)
         self._exchange.ask(request)
         for key, values in request.logged.items():
             results[0].metrics.setdefault(key, statistics.fmean(values))

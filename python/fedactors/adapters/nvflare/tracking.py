@@ -4,12 +4,40 @@ from __future__ import annotations
 
 from typing import Any
 
+from . import api
 from .api import log
+
+
+class _Sender:
+    def add(self, tag: str, value: Any, data_type: Any, **options: Any) -> bool:
+        log(tag, value, data_type)
+        return True
+
+    def shutdown(self) -> None:
+        """Does nothing: tracking has no connection of its own."""
+
+
+_sender = _Sender()
+
+
+def init(rank: Any = None, config_file: str | None = None) -> _Sender:
+    api.init(rank, config_file)
+    return _sender
+
+
+def get_context(ctx: Any = None) -> Any:
+    return ctx or _sender
+
+
+def shutdown(ctx: Any = None) -> None:
+    """Ends the script's loop only if `ctx` is the context of the Client API."""
+    if ctx is api.default_context:
+        api.shutdown()
 
 
 class _Writer:
     def __init__(self, ctx: Any = None) -> None:
-        pass
+        self.ctx = get_context(ctx)
 
     def flush(self) -> None:
         """Does nothing: values are sent with the task's result."""

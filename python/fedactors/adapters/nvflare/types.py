@@ -12,10 +12,30 @@ def _words(name: str, *words: str) -> Any:
 
 ParamsType = _words("ParamsType", "FULL", "DIFF")
 TransferType = _words("TransferType", "FULL", "DIFF")
-ExchangeFormat = _words("ExchangeFormat", "raw", "pytorch", "numpy")
+ExchangeFormat = _words("ExchangeFormat", "raw", "pytorch", "numpy", "keras_layer_weights")
 AnalyticsDataType = _words(
-    "AnalyticsDataType", "SCALAR", "SCALARS", "METRIC", "METRICS", "PARAMETER", "PARAMETERS", "TAG", "TAGS", "TEXT", "IMAGE"
-)
+    "AnalyticsDataType", "SCALAR", "SCALARS", "METRIC", "METRICS", "PARAMETER", "PARAMETERS", "TAG", "TAGS", "TEXT", "IMAGE",
+    "MODEL", "LOG_RECORD", "INIT_DATA",
+)  # fmt: skip
+
+
+class LogWriterName(Enum):
+    MLFLOW = "MLFLOW"
+    TORCH_TB = "TORCH_TENSORBOARD"
+    WANDB = "WEIGHTS_AND_BIASES"
+
+
+class ConfigKey:
+    TASK_EXCHANGE = "TASK_EXCHANGE"
+    TASK_NAME = "TASK_NAME"
+    EVAL_TASK_NAME = "eval_task_name"
+    EXCHANGE_FORMAT = "exchange_format"
+    LAUNCH_ONCE = "launch_once"
+    SERVER_EXPECTED_FORMAT = "server_expected_format"
+    SUBMIT_MODEL_TASK_NAME = "submit_model_task_name"
+    TRAIN_TASK_NAME = "train_task_name"
+    TRAIN_WITH_EVAL = "train_with_eval"
+    TRANSFER_TYPE = "transfer_type"
 
 
 class MetaKey:
@@ -23,6 +43,9 @@ class MetaKey:
     INITIAL_METRICS = "initial_metrics"
     CURRENT_ROUND = "current_round"
     TOTAL_ROUNDS = "total_rounds"
+    START_ROUND = "start_round"
+    VALIDATE_TYPE = "validate_type"
+    SUBMIT_MODEL_NAME = "submit_model_name"
     JOB_ID = "job_id"
     SITE_NAME = "site_name"
 
@@ -49,8 +72,13 @@ class FLModel:
         meta: Any = None,
     ) -> None:
         self.params_type = None if params is None and params_type is None else ParamsType(params_type or "FULL")
-        self.params, self.optimizer_params, self.metrics, self.meta = params, optimizer_params, metrics, meta or {}
+        self.params, self.optimizer_params, self.metrics = params, optimizer_params, metrics
+        self.meta = {} if meta is None else meta
         self.start_round, self.current_round, self.total_rounds = start_round, current_round, total_rounds
+
+    def summary(self) -> dict[str, Any]:
+        """Describes the fields that are set. A dict is represented by its size."""
+        return {name: len(value) if isinstance(value, dict) else value for name, value in vars(self).items() if value}
 
     def __repr__(self) -> str:
         return f"FLModel(round {self.current_round}, {len(self.params or ())} tensors, metrics {self.metrics})"
