@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from typing import Any, Callable
 
 from .. import _session as session
-from .._errors import ShareableError
+from .._errors import ShareableError, warn_once
 from .._serve import tasks
 from ._errors import AdapterError, missing_module
-from ._results import Result
+from ._results import Result, whole_weight
 from ._tensors import Tensors
 
 
@@ -27,7 +27,9 @@ class _Model(dict):  # type: ignore[type-arg]
     software: str
 
 
-def serve_client(tensors: Tensors, software: str, train: Callable[[Turn], Result], test: Callable[[Turn], Result] | None) -> None:
+def serve_client(
+    tensors: Tensors, software: str, train: Callable[[Turn], Result], test: Callable[[Turn], Result] | None, weight_scale: int
+) -> None:
     model = _Model(tensors.shared)
     model.buffers, model.software = tensors.buffers, software
     turn = Turn(seed=session.start["seed"])
@@ -41,19 +43,29 @@ def serve_client(tensors: Tensors, software: str, train: Callable[[Turn], Result
             result = test(turn)
         except ModuleNotFoundError as error:
             raise AdapterError(missing_module(error)) from None
-        return {**result.metrics, "num_examples": result.weight}
+        return {**_weighted(result), "num_examples": int(result.weight)}
 
     for task in tasks(model, evaluate=None if test is None else evaluate):
         turn = Turn(task.round, task.rounds, task.seed)
         try:
             result = train(turn)
+            task.count(whole_weight(result.weight, weight_scale))
         except ShareableError as error:
             task.flaw = str(error)
+            if session.is_shared:
+                # A local run does not print the reason if the other sites complete the round.
+                warn_once(f"a site declines its task: {error}.")
             continue
-        task.count(result.weight)
         task.report(result.metrics)
         if "train_loss" in result.metrics and "loss" not in result.metrics:
             task.report(loss=result.metrics["train_loss"])
+
+
+def _weighted(result: Result) -> dict[str, Any]:
+    """Returns an evaluation's metrics. A metric's own count can be a fraction, unlike the number of examples."""
+    if result.weight % 1:
+        return {name: (value, result.weight) for name, value in result.metrics.items()}
+    return result.metrics if result.weight else {}
 
 
 def for_site(text: str) -> str:

@@ -2,26 +2,49 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from typing import Any, Mapping
 
-from .._errors import ShareableError
+from .._errors import ShareableError, warn_once
 from ._errors import not_carried_over
+
+# Rounding changes a weight of at least this size by at most 0.1%.
+_ROUNDED_MIN = 500
 
 
 @dataclass
 class Result:
-    weight: int
+    weight: float
     metrics: dict[str, float]
 
 
-def weight_of(value: Any, name: str) -> int:
+def weight_of(value: Any) -> float | None:
+    """Returns the value as a weight, or None if it is not a finite number of at least 0."""
     try:
-        if float(value) >= 1 and float(value).is_integer():
-            return int(float(value))
-    except (TypeError, ValueError):
-        pass
-    raise ShareableError(f"the client's {name} is the site's weight and must be a whole number of at least 1")
+        return float(value) if 0 <= float(value) < math.inf else None
+    except (TypeError, ValueError, OverflowError):
+        return None
+
+
+def whole_weight(weight: float, scale: int) -> int:
+    """Returns the weight of an update. A factor that all sites share does not change the weighted mean.
+
+    The site must choose the factor, because its policy compares the product with the disclosure threshold.
+    """
+    if weight == 0:
+        raise ShareableError("the client's weight is 0, so the site contributes nothing to this round")
+    scaled = weight * scale
+    whole = round(scaled)
+    if math.isclose(whole, scaled, rel_tol=1e-12):
+        return whole
+    if scaled < _ROUNDED_MIN:
+        raise ShareableError(
+            "the client's weight is a fraction, but updates are summed exactly, with whole weights. Set trainer.weight-scale to "
+            f"the same factor at every site, such as {1000 * scale}; a common factor does not change the weighted mean"
+        )
+    warn_once("the client's weight is rounded to a whole number, by at most 0.1%. See trainer.weight-scale.")
+    return whole
 
 
 def numbers_of(metrics: Mapping[Any, Any], prefix: str = "") -> dict[str, float]:

@@ -131,6 +131,8 @@ internal sealed record TrainerOptions
 
     public long? ExamplesMax { get; init; }
 
+    public int WeightScale { get; init; } = 1;
+
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
     public long? MemoryBytesMax { get; init; }

@@ -163,6 +163,10 @@ internal static class TrainerSettings
         .Set("arguments", Texts, o => o.Arguments,
             "This site's own arguments for the script. They are appended to model.arguments.")
             .In(Model(ModelKind.Python, ModelKind.Nvflare))
+        .Set("weight-scale", Whole(1, 1_000_000_000), o => o.WeightScale,
+            "The factor that makes a client's fractional weights whole. Every site must use the same factor. A site's policy "
+            + "treats the product as its number of examples.")
+            .In(Model(ModelKind.Flower, ModelKind.Nvflare))
         .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
             "The maximum number of examples that the script may report for a task (task.count). null uses the number of "
             + "examples in the site's data, or 1048575 if the script counts its own examples. A larger limit reduces the "

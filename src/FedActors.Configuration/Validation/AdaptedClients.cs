@@ -53,6 +53,7 @@ internal static class AdaptedClients
         ["kind"] = SettingType.Kebab(options.Model.Kind),
         ["class"] = options.Model.Class,
         ["checkpoint"] = options.Model.Checkpoint,
+        ["weight_scale"] = options.Trainer.WeightScale,
         ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
 }

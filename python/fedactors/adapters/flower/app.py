@@ -29,6 +29,7 @@ _FIRST_NODE = 2
 class App:
     def __init__(self, path: str, options: dict[str, Any]) -> None:
         project = Project(path)
+        self._weight_scale: int = options["weight_scale"]
         self._node_config = flattened(options["own_settings"])
         self._run_config = project.run_config(flattened(session.settings), self._node_config)
         # Newer Flower releases cannot create messages without the identity that their runtime sets.
@@ -46,7 +47,8 @@ class App:
     def serve(self) -> None:
         tell_differences(self._plan)
         has_tests = evaluates(self._client) and 0 not in self._plan.values("fraction_evaluate")
-        serve_client(self._tensors, f"Flower {flwr.__version__}", self._train, self._evaluate if has_tests else None)
+        test = self._evaluate if has_tests else None
+        serve_client(self._tensors, f"Flower {flwr.__version__}", self._train, test, self._weight_scale)
 
     def _plan_of(self, server: Any) -> Plan:
         if server is not None:
@@ -75,8 +77,10 @@ class App:
 
     def _call(self, kind: str, turn: Turn, context: Any) -> tuple[Result, Any]:
         message = self._messages.request(kind, turn.round, self._tensors.current(copy=False), context.node_id)
-        weight, metrics, records = self._messages.result(kind, self._client(message, context))
-        return Result(weight_of(weight, "number of examples"), numbers_of(metrics)), records
+        stated, metrics, records = self._messages.result(kind, self._client(message, context))
+        if (weight := weight_of(stated)) is None:
+            raise ShareableError("the client's number of examples is the site's weight and must be a finite number of at least 0")
+        return Result(weight, numbers_of(metrics)), records
 
     def _train(self, turn: Turn) -> Result:
         if self._plan.rounds not in (None, turn.rounds):
@@ -92,6 +96,8 @@ class App:
             session.state["context"] = context.state
             # Evaluation can see the state only in the process that trained.
             session.keeps_process = True
+        if result.weight == 0:
+            return result
         if len(records) != 1:
             raise ShareableError(f"the train reply has {len(records)} ArrayRecords. Exactly one can be averaged: the model")
         self._tensors.take(arrays_of(next(iter(records.values()))))

@@ -54,6 +54,7 @@ def _config(form: str) -> dict[str, Any]:
 class Script:
     def __init__(self, path: str, options: dict[str, Any]) -> None:
         self._exchange = api.exchange = Exchange(path)
+        self._weight_scale: int = options["weight_scale"]
         # Reading the site's name now gives every simulated site its own process, for evaluation too.
         api.site = site_name()
         sys.argv[:] = [for_site(argument) for argument in list.__iter__(sys.argv)]
@@ -81,9 +82,9 @@ class Script:
         if session.settings and not names & {"meta", "patch"}:
             warn_once("model.settings has no effect: the script does not read the received model's meta. Use model.arguments.")
         # A script that never checks is_evaluate would train when asked to evaluate.
-        has_tests = "is_evaluate" in names
+        test = self._evaluate if "is_evaluate" in names else None
         session.finishes = True
-        serve_client(self._tensors, "a script for NVFlare's Client API", self._train, self._evaluate if has_tests else None)
+        serve_client(self._tensors, "a script for NVFlare's Client API", self._train, test, self._weight_scale)
         self._exchange.finish()
 
     def _train(self, turn: Turn) -> Result:
@@ -118,8 +119,10 @@ class Script:
             steps = meta.pop(MetaKey.NUM_STEPS_CURRENT_ROUND, None)
             for key in set(meta) - _KNOWN_META - set(session.settings):
                 not_carried_over(f'"{key}" in the meta of the script\'s FLModel', "Only params and metrics leave the site")
-            weight = 1 if steps is None else weight_of(steps, MetaKey.NUM_STEPS_CURRENT_ROUND)
-            results.append(Result(weight, numbers_of(model.metrics or meta.get(MetaKey.INITIAL_METRICS) or {})))
+            weight = weight_of(steps)
+            if steps is not None and not weight:
+                warn_once("NUM_STEPS_CURRENT_ROUND is not a positive number, so the site's weight is 1, as in NVFlare's FedAvg.")
+            results.append(Result(weight or 1, numbers_of(model.metrics or meta.get(MetaKey.INITIAL_METRICS) or {})))
 
         # Make the script's start-up randomness, such as a data split, the same after a restart.
         seed_all((session.start["seed"] + session.centre) % 2**32)
