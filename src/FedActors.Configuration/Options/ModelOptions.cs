@@ -136,6 +136,8 @@ internal sealed record TrainerOptions
 
     public int Threads { get; init; } = 1;
 
+    public int WeightScale { get; init; } = 1;
+
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
     public long? MemoryBytesMax { get; init; }
