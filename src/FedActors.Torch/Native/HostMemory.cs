@@ -17,7 +17,7 @@ internal static class HostMemory
     public static ReadOnlySpan<float> Read(Tensor tensor) => ValuesOf(tensor.detach().cpu().to_type(float32).contiguous());
 
     /// <summary>Returns the memory of a contiguous float32 tensor on the CPU.</summary>
-    public static Span<float> ValuesOf(Tensor tensor) => MemoryMarshal.Cast<byte, float>(tensor.bytes);
+    public static Span<float> ValuesOf(Tensor tensor) => tensor.numel() == 0 ? [] : MemoryMarshal.Cast<byte, float>(tensor.bytes);
 
     /// <summary>
     /// Returns a value that is equal for all names of a tied tensor. A handle points to a C++ tensor, whose only field points

@@ -62,8 +62,7 @@ internal static class BuiltInModules
         int before = ResidualNetwork.FirstChannels;
         List<(string, Step)> steps =
         [
-            ("layout", new ChannelsLast()),
-            ("conv1", ResidualBlock.Convolution(network.Picture.Channels, before, 3)), ("bn1", ResidualBlock.Norm(before)), ("relu", nn.ReLU()),
+            ("conv1", ResidualBlock.Convolution(network.Picture.Channels, before, 3)), ("bn1", ResidualBlock.Norm(before)), ("relu", nn.ReLU(inplace: true)),
         ];
         for (int part = 0; part < ResidualNetwork.Parts; part++)
         {

@@ -22,13 +22,13 @@ internal sealed class ResidualBlock : nn.Module<Tensor, Tensor>
 
     public override Tensor forward(Tensor input)
     {
-        Tensor inner = nn.functional.relu(bn1.call(conv1.call(input)));
-        return nn.functional.relu(bn2.call(conv2.call(inner)) + (downsample?.call(input) ?? input));
+        Tensor inner = bn1.call(conv1.call(input)).relu_();
+        return bn2.call(conv2.call(inner)).add_(downsample?.call(input) ?? input).relu_();
     }
 
     /// <summary>Creates a convolution without a bias, because the normalisation layer that follows has its own bias.</summary>
     public static nn.Module<Tensor, Tensor> Convolution(int inputs, int outputs, int window, int stride = 1) =>
-        ChannelsLast.Convert(nn.Conv2d(inputs, outputs, window, stride: stride, padding: window / 2, bias: false));
+        nn.Conv2d(inputs, outputs, window, stride: stride, padding: window / 2, bias: false);
 
     /// <summary>Creates a group normalisation layer.</summary>
     public static nn.Module<Tensor, Tensor> Norm(int channels) => nn.GroupNorm(ResidualNetwork.Groups, channels);

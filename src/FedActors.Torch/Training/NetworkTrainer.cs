@@ -26,10 +26,10 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             Device chosen = TorchDevice.Choose(device);
             random.manual_seed(start.Seed);
             Network = source.Create(start, context, chosen);
+            _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start);
             Tensors = new NetworkTensors(Network.Module);
             var first = new float[Tensors.Length];
             Tensors.Save(first);
-            _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start);
             Network = Probe.Fit(Network, start, Warn);
             return (Describe(start), first);
         }
@@ -49,8 +49,16 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         return PrivacyFlaw();
     }
 
-    public void Take(TrainerMessage.Examples about, float[] features, float[] answers) =>
+    public void Take(TrainerMessage.Examples about, float[] features, float[] answers)
+    {
+        if (_sets.Count == 0)
+        {
+            // Return the copies of the initial model to the system before libtorch allocates the memory for training.
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        }
+
         _sets[about.Set] = new SentExamples(about, features, answers);
+    }
 
     public TrainerMessage.Trained Train(
         TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
