@@ -9,9 +9,6 @@ from typing import Any, Mapping
 from .._errors import ShareableError, warn_once
 from ._errors import not_carried_over
 
-# Rounding changes a weight of at least this size by at most 0.1%.
-_ROUNDED_MIN = 500
-
 
 @dataclass
 class Result:
@@ -38,12 +35,13 @@ def whole_weight(weight: float, scale: int) -> int:
     whole = round(scaled)
     if math.isclose(whole, scaled, rel_tol=1e-12):
         return whole
-    if scaled < _ROUNDED_MIN:
-        raise ShareableError(
-            "the client's weight is a fraction, but updates are summed exactly, with whole weights. Set trainer.weight-scale to "
-            f"the same factor at every site, such as {1000 * scale}; a common factor does not change the weighted mean"
-        )
-    warn_once("the client's weight is rounded to a whole number, by at most 0.1%. See trainer.weight-scale.")
+    advice = (
+        f"Set trainer.weight-scale to the same factor at every site, such as {1000 * scale}; a common factor does not change the "
+        "weighted mean"
+    )
+    if scaled < 1:
+        raise ShareableError(f"the client's weight is below 1, but updates are summed exactly, with whole weights. {advice}")
+    warn_once(f"the client's weight is rounded to a whole number, because updates are summed exactly. {advice}.")
     return whole
 
 

@@ -102,7 +102,10 @@ internal static class TorchProgram
                 // request it again for the next.
                 ["MALLOC_MMAP_MAX_"] = "0",
                 ["MALLOC_TRIM_THRESHOLD_"] = "2000000000",
-                ["MALLOC_TOP_PAD_"] = "67108864",
+                ["MALLOC_TOP_PAD_"] = "4194304",
+
+                // Huge pages reduce the address translations in large matrix products.
+                ["GLIBC_TUNABLES"] = Environment.GetEnvironmentVariable("GLIBC_TUNABLES") ?? "glibc.malloc.hugetlb=1",
             },
         };
     }

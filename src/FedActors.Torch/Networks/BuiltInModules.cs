@@ -19,6 +19,10 @@ internal static class BuiltInModules
         };
         new NetworkTensors(module).Load(network.Initialise(seed).Values);
         Network made = Network.Of(module, device) with { IsBuiltIn = true };
+
+        // These two keep megabytes of activations for each row. On few cores, small chunks save memory and cost no time.
+        made = device.type == DeviceType.CPU && network is not ConvolutionalNetwork
+            ? made with { ChunkRows = 8 * Math.Max(2, get_num_threads()) } : made;
         return picture is null ? made : made.Seeing(picture);
     }
 

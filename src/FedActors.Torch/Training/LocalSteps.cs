@@ -85,7 +85,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     private double AddGradients(ReadOnlySpan<int> rows)
     {
         // A user's network gets the whole batch, because layers such as batch normalisation combine its examples.
-        int chunk = network.IsBuiltIn ? Network.ChunkRows : rows.Length;
+        int chunk = network.IsBuiltIn ? network.ChunkRows : rows.Length;
         double sum = 0;
         for (int start = 0; start < rows.Length; start += chunk)
         {

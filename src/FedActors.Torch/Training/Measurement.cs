@@ -18,7 +18,7 @@ internal sealed class Measurement
         var sums = new Measurement();
         using IDisposable untracked = no_grad();
         network.Module.eval();
-        foreach (int[] rows in Enumerable.Range(0, examples.Count).Chunk(network.MixesRows ? int.MaxValue : Network.ChunkRows))
+        foreach (int[] rows in Enumerable.Range(0, examples.Count).Chunk(network.MixesRows ? int.MaxValue : network.ChunkRows))
         {
             using DisposeScope scope = NewDisposeScope();
             (Tensor inputs, Tensor targets) = examples.Load(rows);

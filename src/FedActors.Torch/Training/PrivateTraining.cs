@@ -45,9 +45,9 @@ internal sealed unsafe class PrivateTraining : IDisposable
         {
             gradient.Clear();
             int drawn = _steps.Next(order);
-            for (int start = 0; start < drawn; start += Network.ChunkRows)
+            for (int start = 0; start < drawn; start += _network.ChunkRows)
             {
-                AddGradients(order.AsSpan(start, Math.Min(Network.ChunkRows, drawn - start)));
+                AddGradients(order.AsSpan(start, Math.Min(_network.ChunkRows, drawn - start)));
             }
 
             _steps.Protect(values);
