@@ -90,6 +90,17 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal(filters[0].Replace("--filter-class", "--filter-not-class"), filters[1]);
     }
 
+    [Theory]
+    [InlineData("seed", "FedActors.Seed")]
+    [InlineData("node", "FedActors.Node")]
+    public void A_chain_of_links_to_the_launcher_starts_the_program_of_its_clone(string command, string program)
+    {
+        AddProject(program, 42, passed: 0, failed: 0, skipped: 0);
+        File.CreateSymbolicLink(_directory["bin/relative"], "../fedactors");
+        File.CreateSymbolicLink(_directory["python/tests/absolute"], _directory["bin/relative"]);
+        Assert.Equal(42, Launch("python/tests/absolute", command).Code);
+    }
+
     [Fact]
     public void A_failed_test_fails_the_launcher()
     {
