@@ -11,7 +11,7 @@ public sealed class ClusterBenchTests
     public async Task Two_nodes_of_the_load_program_pass_three_rounds_and_three_members_answer()
     {
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Bench", "release", "FedActors.Bench.dll"));
+        start.ArgumentList.Add(Shared.BuiltProgram.PathOf("FedActors.Bench"));
         start.ArgumentList.Add("cluster-smoke");
         start.ArgumentList.Add("--gate");
         using Process bench = Process.Start(start)!;

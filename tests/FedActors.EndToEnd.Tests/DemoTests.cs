@@ -70,7 +70,7 @@ public sealed class DemoTests : IDisposable
     private Process Start(params string[] arguments)
     {
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = _directory };
-        foreach (string argument in arguments.Prepend("demo").Prepend(Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll")))
+        foreach (string argument in arguments.Prepend("demo").Prepend(Shared.BuiltProgram.PathOf("FedActors.Cli")))
         {
             start.ArgumentList.Add(argument);
         }

@@ -20,7 +20,7 @@ internal sealed class HostProcess : Site
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "..", "..", program, "release", $"{program}.dll"));
+        start.ArgumentList.Add(Shared.BuiltProgram.PathOf(program));
         foreach (string argument in arguments)
         {
             start.ArgumentList.Add(argument);

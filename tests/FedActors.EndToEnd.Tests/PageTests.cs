@@ -149,7 +149,7 @@ public sealed partial class PageTests
 
         public PageProcess(string kit)
         {
-            string program = Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll");
+            string program = Shared.BuiltProgram.PathOf("FedActors.Cli");
             _process = Process.Start(new ProcessStartInfo("dotnet", [program, "page", "--kit", kit, "--no-browser"]) { RedirectStandardOutput = true })!;
             Link = _process.StandardOutput.ReadLine()!.Split(' ')[0];
         }

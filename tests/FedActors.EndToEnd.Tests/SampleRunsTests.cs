@@ -71,7 +71,7 @@ public sealed class SampleRunsTests : IDisposable
             File.Copy(Path.Combine(Cluster.Root, "samples", file), Path.Combine(_directory.FullName, "samples", file));
         }
 
-        string program = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll"));
+        string program = BuiltProgram.PathOf("FedActors.Cli");
         File.WriteAllText(Path.Combine(_directory.CreateSubdirectory("tools").FullName, "fedactors"), $"#!/bin/sh\nexec dotnet '{program}' \"$@\"\n");
     }
 

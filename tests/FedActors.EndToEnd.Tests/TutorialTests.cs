@@ -96,7 +96,7 @@ public sealed class TutorialTests : IDisposable
             File.Copy(Path.Combine(Cluster.Root, sample, "Data.cs"), Path.Combine(_clone.CreateSubdirectory(sample).FullName, "Data.cs"));
         }
 
-        string program = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll"));
+        string program = BuiltProgram.PathOf("FedActors.Cli");
         File.WriteAllText(Path.Combine(_clone.FullName, "fedactors"), $"#!/bin/sh\nexec dotnet '{program}' \"$@\"\n");
         var start = new ProcessStartInfo { WorkingDirectory = _clone.FullName };
         if (Path.GetDirectoryName(python) is { Length: > 0 } folder)

@@ -20,7 +20,8 @@ public sealed class InstallationTests : IDisposable
         string version = $"0.1.0-test{Environment.ProcessId}", packages = Path.Combine(_directory, "packages");
         foreach (string project in (string[])["src/FedActors.Cli", "packages/Hosting", "packages/Templates"])
         {
-            await RunAsync("dotnet", "pack", "--no-build", "-c", "Release", Path.Combine(Checkout.Root, project), "-o", packages, $"-p:PackageVersion={version}", "-nodeReuse:false", "--nologo");
+            await RunAsync("dotnet", "pack", "--no-build", "-c", BuiltProgram.Configuration, Path.Combine(Checkout.Root, project),
+                "-o", packages, $"-p:PackageVersion={version}", "-nodeReuse:false", "--nologo");
         }
 
         await RunAsync("dotnet", "tool", "install", "FedActors.Tool", "--version", version, "--tool-path", "tool", "--source", packages);

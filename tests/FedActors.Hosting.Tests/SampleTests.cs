@@ -11,7 +11,7 @@ public sealed class SampleTests
     public async Task A_seed_hears_from_each_hospital_how_many_rows_it_has()
     {
         using var patience = new CancellationTokenSource(Patience);
-        using Process sample = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "..", "..", "RowsByHospital", "release", "RowsByHospital.dll")])
+        using Process sample = Process.Start(new ProcessStartInfo("dotnet", [Shared.BuiltProgram.PathOf("RowsByHospital")])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

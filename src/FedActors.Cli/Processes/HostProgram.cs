@@ -8,8 +8,6 @@ namespace FedActors.Cli.Processes;
 /// </summary>
 internal static partial class HostProgram
 {
-    private static string Dotnet => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
-
     /// <summary>
     /// Replaces this process with a seed node or node, keeping the process id. On Windows, starts the program as a child
     /// process instead.
@@ -17,15 +15,15 @@ internal static partial class HostProgram
     /// <returns>The exit code of the child process on Windows.</returns>
     public static int Become(string name, params IEnumerable<string> arguments)
     {
-        string[] words = [Find(name), .. arguments];
+        string[] words = [.. CommandOf(name), .. arguments];
         if (!OperatingSystem.IsWindows())
         {
             string[] environment = [.. Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(variable => $"{variable.Key}={variable.Value}")];
-            int failed = Execute(Dotnet, [Dotnet, .. words, null], [.. environment, null]);
-            throw new IOException($"{Dotnet} could not be started (error {Marshal.GetLastPInvokeError()}, {failed}).");
+            int failed = Execute(words[0], [.. words, null], [.. environment, null]);
+            throw new IOException($"{words[0]} could not be started (error {Marshal.GetLastPInvokeError()}, {failed}).");
         }
 
-        using Process child = Process.Start(Dotnet, words);
+        using Process child = Process.Start(words[0], words[1..]);
         child.WaitForExit();
         return child.ExitCode;
     }
@@ -36,28 +34,33 @@ internal static partial class HostProgram
     /// </summary>
     public static ProcessStartInfo Start(string name, params IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo(Dotnet)
+        string[] words = [.. CommandOf(name), .. arguments, "--with-parent"];
+        return new ProcessStartInfo(words[0], words[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.ArgumentList.Add(Find(name));
-        foreach (string argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
-        start.ArgumentList.Add("--with-parent");
-        return start;
     }
 
     [LibraryImport("libc", EntryPoint = "execve", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Execute(string program, string?[] arguments, string?[] environment);
 
+    /// <summary>Returns the executable that runs a program on this process's runtime, and its first arguments.</summary>
+    private static string[] CommandOf(string name)
+    {
+        string assembly = Find(name), runtime = RuntimeEnvironment.GetRuntimeDirectory();
+        string? extension = OperatingSystem.IsWindows() ? ".exe" : null;
+        bool isSelfContained = Path.GetRelativePath(AppContext.BaseDirectory, runtime) == ".";
+        return isSelfContained ? [Path.ChangeExtension(assembly, extension)]
+            : [Path.GetFullPath(Path.Combine(runtime, "..", "..", "..", $"dotnet{extension}")), assembly];
+    }
+
     private static string Find(string name)
     {
-        string[] places = [Path.Combine(AppContext.BaseDirectory, $"{name}.dll"), Path.Combine(AppContext.BaseDirectory, "..", "..", name, "release", $"{name}.dll")];
+        var own = new DirectoryInfo(AppContext.BaseDirectory);
+        string[] places =
+            [Path.Combine(own.FullName, $"{name}.dll"), Path.Combine(own.FullName, "..", "..", name, own.Name, $"{name}.dll")];
 
         // Require a runtimeconfig.json, because a project reference may copy only the assembly to this directory, and such a
         // copy cannot be run.
