@@ -47,7 +47,7 @@ internal static class FittedModelFile
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public static FittedModel? Open(string path)
     {
-        using FileStream file = File.OpenRead(path);
+        using FileStream file = DurableFile.OpenRead(path);
         IReadOnlyDictionary<string, string> notes = SafetensorsReader.ReadNotes(file, path);
         if (!notes.TryGetValue(Note, out string? json))
         {

@@ -46,7 +46,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public static TreeModelFile? Open(string path)
     {
-        using FileStream file = File.OpenRead(path);
+        using FileStream file = DurableFile.OpenRead(path);
         return Read(file, path);
     }
 

@@ -36,10 +36,10 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
     /// <exception cref="MalformedInputException">The file is not a safetensors file.</exception>
     public static TensorFile Open(string path)
     {
-        using FileStream file = File.OpenRead(path);
+        using FileStream file = DurableFile.OpenRead(path);
         return Of(SafetensorsReader.ReadHeader(file, path), (position, bytes) =>
         {
-            using FileStream again = File.OpenRead(path);
+            using FileStream again = DurableFile.OpenRead(path);
             again.Position = position;
             again.ReadExactly(bytes);
         });

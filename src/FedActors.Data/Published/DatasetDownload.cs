@@ -109,7 +109,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         }
 
         long length = part.Length;
-        File.Move(part.Path, target, overwrite: true);
+        DurableFile.Move(part.Path, target);
         Report(DownloadStage.Done, length, length);
         return target;
     }

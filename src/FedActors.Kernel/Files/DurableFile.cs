@@ -3,6 +3,8 @@ namespace FedActors.Core.Files;
 /// <summary>Writes files atomically: after a crash, a file is either complete or absent.</summary>
 internal static class DurableFile
 {
+    private const int PauseMillisecondsMax = 1024, WindowsSharingViolation = unchecked((int)0x80070020);
+
     /// <summary>
     /// Writes a temporary file, flushes it, renames it to the target and flushes the directory. A failure leaves the target
     /// unchanged.
@@ -25,7 +27,7 @@ internal static class DurableFile
                 }
             }
 
-            File.Move(temporary, path, overwrite: true);
+            Move(temporary, path);
         }
         catch
         {
@@ -42,6 +44,63 @@ internal static class DurableFile
 
     /// <summary>Writes a text file atomically but without flushing. Use this method for files that can be regenerated.</summary>
     public static void Write(string path, string text) => Replace(path, file => file.Write(Encoding.UTF8.GetBytes(text)), isDurable: false);
+
+    /// <summary>
+    /// Renames a file over another. Windows refuses that while a reader or a virus scanner has either file open
+    /// (dotnet/runtime#79213), so the rename is retried there.
+    /// </summary>
+    public static void Move(string source, string target)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            File.Move(source, target, overwrite: true);
+            return;
+        }
+
+#pragma warning disable RS0030 // The pause waits for another process, which virtual time cannot advance.
+        RetryWhileOpen(() => File.Move(source, target, overwrite: true), Thread.Sleep);
+#pragma warning restore RS0030
+    }
+
+    /// <summary>Repeats an operation for up to two seconds while it fails with a Windows error for an open file.</summary>
+    public static void RetryWhileOpen(Action operation, Action<int> pause)
+    {
+        for (int milliseconds = 1; ; milliseconds *= 2)
+        {
+            try
+            {
+                operation();
+                return;
+            }
+            catch (Exception error) when (milliseconds <= PauseMillisecondsMax
+                && error is UnauthorizedAccessException or IOException { HResult: WindowsSharingViolation })
+            {
+                pause(milliseconds);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Opens a file that another process may replace. On Windows, <see cref="File.OpenRead"/> conflicts with a rename.
+    /// </summary>
+    public static FileStream OpenRead(string path) =>
+        new(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
+
+    /// <inheritdoc cref="OpenRead"/>
+    public static byte[] ReadAllBytes(string path)
+    {
+        using FileStream file = OpenRead(path);
+        var bytes = new byte[file.Length];
+        file.ReadExactly(bytes);
+        return bytes;
+    }
+
+    /// <inheritdoc cref="OpenRead"/>
+    public static string ReadAllText(string path)
+    {
+        using var reader = new StreamReader(OpenRead(path));
+        return reader.ReadToEnd();
+    }
 
     /// <summary>
     /// Tries to delete an unneeded file. If deletion fails, the file is removed the next time its directory is opened.

@@ -24,7 +24,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
             {
                 await FetchAsync(seed, part, cancellation);
                 long length = await RequireDigestAsync(part, cancellation);
-                File.Move(part, path, overwrite: true);
+                DurableFile.Move(part, path);
                 return length;
             }
             catch (ProblemException error) when (!error.Problem.Retryable)

@@ -33,8 +33,8 @@ internal sealed record AuthorityIndex
         string path = Path.Combine(directory, FileName);
         try
         {
-            AuthorityIndex index = JsonSerializer.Deserialize(File.ReadAllBytes(path), IndexJson.Default.AuthorityIndex) ?? throw new JsonException(
-                "the content is null");
+            AuthorityIndex index = JsonSerializer.Deserialize(DurableFile.ReadAllBytes(path), IndexJson.Default.AuthorityIndex)
+                ?? throw new JsonException("the content is null");
             return index.Version != KnownVersion ? throw new MalformedInputException(path,
                 $"the file has version {index.Version}; this program supports version {KnownVersion}. Use the release that "
                 + "wrote it.")

@@ -19,7 +19,8 @@ internal sealed class ReceiptChecks
     {
         try
         {
-            return new ReceiptChecks(TrustBundle.Parse(rootsFile, File.ReadAllText(rootsFile), "", null, coversAll: false));
+            return new ReceiptChecks(
+                TrustBundle.Parse(rootsFile, DurableFile.ReadAllText(rootsFile), "", null, coversAll: false));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -131,7 +131,7 @@ internal sealed class FilePlace : SpoolPlace
 
     public override void Complete()
     {
-        File.Move(_path, _completePath, overwrite: true);
+        DurableFile.Move(_path, _completePath);
         _path = _completePath;
     }
 

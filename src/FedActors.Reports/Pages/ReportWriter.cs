@@ -88,7 +88,7 @@ internal static class ReportWriter
 
             foreach ((string name, _) in files)
             {
-                File.Move(Path.Combine(target, name + PartialEnding), Path.Combine(target, name), overwrite: true);
+                DurableFile.Move(Path.Combine(target, name + PartialEnding), Path.Combine(target, name));
             }
 
             Delete(target, name => files.All(file => file.Name != name));

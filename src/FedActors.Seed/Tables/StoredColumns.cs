@@ -78,7 +78,7 @@ internal static class StoredColumns
             return null;
         }
 
-        using FileStream file = File.OpenRead(path);
+        using FileStream file = DurableFile.OpenRead(path);
         return SafetensorsReader.ReadModel(file, path);
     }
 

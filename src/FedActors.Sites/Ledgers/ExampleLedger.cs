@@ -31,7 +31,8 @@ internal sealed class ExampleLedger
 
         try
         {
-            foreach (LedgerLine line in JsonSerializer.Deserialize(File.ReadAllBytes(path), LedgerJson.Default.LedgerLineArray) ?? [])
+            byte[] json = DurableFile.ReadAllBytes(path);
+            foreach (LedgerLine line in JsonSerializer.Deserialize(json, LedgerJson.Default.LedgerLineArray) ?? [])
             {
                 Add(_steps, line.Event());
             }

@@ -136,7 +136,7 @@ internal sealed class Approvals(string state)
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), AgreementJson.Default.SiteRequest);
+            return JsonSerializer.Deserialize(DurableFile.ReadAllBytes(path), AgreementJson.Default.SiteRequest);
         }
         catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -16,7 +16,7 @@ internal sealed class SiteResults(string state)
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(new SiteResult(run, result), SiteResultJson.Default.SiteResult);
         string path = Path.Combine(
             _directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes($"{run}\n{result.Name ?? result.Title}"))}.json");
-        if (File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(json))
+        if (File.Exists(path) && DurableFile.ReadAllBytes(path).AsSpan().SequenceEqual(json))
         {
             return false;
         }
@@ -35,7 +35,7 @@ internal sealed class SiteResults(string state)
     {
         try
         {
-            SiteResult kept = JsonSerializer.Deserialize(File.ReadAllBytes(path), SiteResultJson.Default.SiteResult)
+            SiteResult kept = JsonSerializer.Deserialize(DurableFile.ReadAllBytes(path), SiteResultJson.Default.SiteResult)
                 ?? throw new JsonException();
             return kept with { Time = File.GetLastWriteTimeUtc(path) };
         }

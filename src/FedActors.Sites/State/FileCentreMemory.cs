@@ -126,7 +126,7 @@ internal sealed class FileCentreMemory : ICentreMemory
             {
                 // The rename is not flushed. If the machine fails before the rename reaches the disk, the site resumes from its
                 // previous state.
-                File.Move(path, path[..^Provisional.Length] + Holds, overwrite: true);
+                DurableFile.Move(path, path[..^Provisional.Length] + Holds);
             }
         }
     }

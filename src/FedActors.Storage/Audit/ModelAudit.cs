@@ -107,7 +107,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
     /// <summary>Whether the blob is stored and intact, even if it was added after the blobs were listed.</summary>
     private bool Holds(Sha256Digest digest) => _stored.Contains(digest) || store.IsWhole(digest);
 
-    private FileStream? Open(Sha256Digest digest) => store.Blobs.Find(digest) is { } path ? File.OpenRead(path) : null;
+    private FileStream? Open(Sha256Digest digest) => store.Blobs.Find(digest) is { } path ? DurableFile.OpenRead(path) : null;
 
     private static double ChangeSquared(SafetensorsFile before, SafetensorsFile after, int offset, int length)
     {

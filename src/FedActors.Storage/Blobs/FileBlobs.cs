@@ -159,7 +159,7 @@ internal sealed class FileBlobs : IBlobStore
                 Flush(doing, file.FlushToDisk);
             }
 
-            File.Move(part, path, overwrite: true);
+            DurableFile.Move(part, path);
             Flush(doing, () => _disk.FlushDirectory(_directory), isName: true);
         }
         catch (Exception error) when (error is not StoreException and (IOException or UnauthorizedAccessException))

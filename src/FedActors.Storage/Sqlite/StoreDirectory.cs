@@ -102,7 +102,7 @@ internal sealed class StoreDirectory : IDisposable
         }
         catch (IOException error) when (!DiskRoom.IsUsedUp(error))
         {
-            string owner = File.Exists(NotePath) ? File.ReadAllText(NotePath).Trim() : "another process";
+            string owner = File.Exists(NotePath) ? DurableFile.ReadAllText(NotePath).Trim() : "another process";
             throw new MalformedInputException(
                 path, $"{owner} has this store open, and a SQLite store supports only one seed node. Stop that process, choose "
                     + "another directory, or use a PostgreSQL store, which several seed nodes can share.");
@@ -119,7 +119,8 @@ internal sealed class StoreDirectory : IDisposable
         {
             throw new MalformedInputException(
                 Path.Combine(Root, LogFile), "the SQLite write-ahead log is missing, so committed rounds may be lost: the last "
-                    + $"process to use the store ({File.ReadAllText(NotePath).Trim()}) did not close it cleanly. Restore the "
+                    + $"process to use the store ({DurableFile.ReadAllText(NotePath).Trim()}) did not close it cleanly. "
+                    + "Restore the "
                     + $"file or the whole directory from a backup. To continue without those rounds, delete {NotePath}.");
         }
     }

@@ -80,5 +80,28 @@ public sealed class DurableFileTests : IDisposable
         Assert.False(DiskRoom.IsUsedUp(Assert.ThrowsAny<IOException>(() => LocalDisk.Instance.FlushDirectory(Path.Combine(_directory, "nothing")))));
     }
 
+    [Fact]
+    public void Rename_is_repeated_after_the_errors_that_Windows_reports_for_an_open_file()
+    {
+        Queue<Exception> errors = new([new UnauthorizedAccessException(), new IOException("in use", unchecked((int)0x80070020))]);
+        bool isRenamed = false;
+
+        DurableFile.RetryWhileOpen(() => isRenamed = errors.Count > 0 ? throw errors.Dequeue() : true, _ => { });
+
+        Assert.True(isRenamed);
+    }
+
+    [Fact]
+    public void Rename_fails_after_two_seconds_if_the_file_stays_open_and_at_once_for_other_errors()
+    {
+        int waited = 0;
+        void Fail(Exception error) => DurableFile.RetryWhileOpen(() => throw error, milliseconds => waited += milliseconds);
+
+        Assert.Throws<FileNotFoundException>(() => Fail(new FileNotFoundException()));
+        Assert.Equal(0, waited);
+        Assert.Throws<UnauthorizedAccessException>(() => Fail(new UnauthorizedAccessException()));
+        Assert.InRange(waited, 2000, 2100);
+    }
+
     private void Put(string text) => DurableFile.Replace(Place, file => file.Write(System.Text.Encoding.ASCII.GetBytes(text)), disk: _disk);
 }
