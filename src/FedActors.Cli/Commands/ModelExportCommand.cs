@@ -162,12 +162,17 @@ internal static class ModelExportCommand
                 + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")}, then export one with --model FILE."),
         };
 
-    /// <summary>Fetches the trained tensors and adds the frozen tensors from the run's initial model.</summary>
     private static ModelPlace Fetch(ParseResult parsed, int? round, string file, bool needsTrees = false)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
-        string meant = connection.RunOf(parsed), first = $"{file}.first", trained = $"{file}.trained";
-        ModelPlace place = connection.Ask(client => client.ModelAsync(meant, round));
+        return Fetch(connection, connection.RunOf(parsed), round, file, needsTrees);
+    }
+
+    /// <summary>Fetches the trained tensors and adds the frozen tensors from the run's initial model.</summary>
+    public static ModelPlace Fetch(ClusterConnection connection, string run, int? round, string file, bool needsTrees = false)
+    {
+        string first = $"{file}.first", trained = $"{file}.trained";
+        ModelPlace place = connection.Ask(client => client.ModelAsync(run, round));
         ModelCard card = needsTrees ? throw NotTrees() : connection.Ask(client => ClusterCard.OfAsync(client, place));
         connection.Ask(client => client.ExportAsync(place, place.Whole is null ? file : trained));
         if (place.Whole is not { } whole)

@@ -3,6 +3,9 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors start</c>: submits another run to a cluster, either queued or concurrent.</summary>
 internal static class StartCommand
 {
+    private static readonly Option<string?> To =
+        Options.Text("--to", "DIR", "With --wait: write the trained model, or the result and its report, to this directory.");
+
     public static Command Build()
     {
         var file = new Argument<string>("FILE.conf") { Description =
@@ -16,8 +19,17 @@ internal static class StartCommand
             "fedactors start second.conf --kit kits/olga",
             "fedactors start second.conf --set training.learning-rate=0.01 --kit kits/olga",
             "fedactors start quick.conf --now --kit kits/olga",
-            "fedactors start regression.conf --now --wait --kit kits/olga") { file, now, wait, Options.Set }.Asks((connection, parsed) =>
+            "fedactors start regression.conf --now --wait --kit kits/olga")
         {
+            file, now, wait, To, Options.Set,
+        }.Asks((connection, parsed) =>
+        {
+            if (parsed.GetValue(To) is { } directory)
+            {
+                OutputPlace.RequireDirectory(
+                    "--to", parsed.GetValue(wait) ? directory : throw new UsageException("--to applies only with --wait."));
+            }
+
             ConfigSection settings = ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), parsed.Settings);
             FederationOptions run = SettingWarnings.Read(SettingPlace.Start, settings);
 
@@ -62,14 +74,24 @@ internal static class StartCommand
             throw;
         }
 
+        string? directory = parsed.GetValue(To);
         if (isStudy)
         {
-            ResultsCommand.Print(
-                parsed, ClusterResults.Fetch(connection, started.RunId, waits: true), written: [], ended.Outcome);
+            StoredStudy study = ClusterResults.Fetch(connection, started.RunId, waits: true);
+            StudyFacts facts =
+                study.Facts with { Command = CommandText.Of("results", "--run", started.RunId, "--report", "report") };
+            string[] written = directory is null ? [] : [.. StudyFiles.Write(directory, study.Result, facts)];
+            ResultsCommand.Print(parsed, study, written, ended.Outcome);
+            return;
         }
-        else
+
+        PrintEnd(parsed, ended, connection.Ask(client => client.CentresAsync(started.RunId)).Participation);
+        if (directory is not null)
         {
-            PrintEnd(parsed, ended, connection.Ask(client => client.CentresAsync(started.RunId)).Participation);
+            string model = Path.Combine(directory, "model.safetensors");
+            Directory.CreateDirectory(directory);
+            ModelExportCommand.Fetch(connection, started.RunId, round: null, model);
+            (parsed.WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable($"Written: {model}"));
         }
     }
 
