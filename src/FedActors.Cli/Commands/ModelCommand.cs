@@ -26,7 +26,7 @@ internal static class ModelCommand
         IReadOnlyDictionary<string, string> notes;
         try
         {
-            using FileStream stream = File.OpenRead(path);
+            using FileStream stream = DurableFile.OpenRead(path);
             tensors = SafetensorsReader.Summarise(stream, path);
             model = tensors.All(tensor => tensor.IsParameter) ? new SafetensorsFile(stream, path).Digest() : null;
             notes = SafetensorsReader.ReadNotes(stream, path);
@@ -139,12 +139,21 @@ internal static class ModelFirstCommand
             options = options with { Model = options.Model with { From = isOther ? from.Identified(out _) : null } };
         }
 
+        Write(options, file);
+    }
+
+    public static void Write(FederationOptions options, string file)
+    {
         FederatedTask task = FederatedTaskFactory.Create(options);
         using (task.Processes)
         {
             ModelShape shape = SharedLayout.ModelOf(task.Shape);
+
+            // A run adopts the schema in its initial model, so omit a schema that the sites will agree on and scale themselves.
+            ModelCard card =
+                task.Card with { RunId = null, Schema = options.Data.AgreedSchema is null ? task.Card.Schema : null };
             TensorFile whole = (task.Rest ?? new ModelRest(() => []))
-                .Join(TensorFile.Of(task.InitialModel), (task.Card with { RunId = null }).ToNotes(), everyName: false);
+                .Join(TensorFile.Of(task.InitialModel), card.ToNotes(), everyName: false);
             whole.Save(file);
             Console.Out.WriteLine($"{file}: {shape.Dimension} parameters, {Screen.Printable(ShownText.Shorten($"{shape}", 2000, " ..."))}");
             if (whole.Tensors.Count > shape.Tensors.Count)

@@ -1,20 +1,22 @@
 namespace FedActors.Cli.Local;
 
-/// <summary><c>fedactors init</c>: creates a federation on this machine from the given site names and tables.</summary>
+/// <summary><c>fedactors init</c>: creates a federation on this machine from the given site names and data.</summary>
 internal static class InitCommand
 {
     public static Command Build()
     {
         var sites = new Argument<string[]>("SITE[=FILE]")
         {
-            Description = "A site's name (a-z, 0-9 and hyphen) and, optionally, the file that contains its table. The file is "
-                + "read in place, not copied. Without files, --label or --analysis, the sites use synthetic data.",
+            Description = "A site's name (a-z, 0-9 and hyphen) and, optionally, its table or its image folder, which has one "
+                + "subfolder per class. The data are read in place, not copied. Without files, --label or --analysis, "
+                + "the sites use synthetic data.",
             Arity = ArgumentArity.OneOrMore,
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "
             + "after the directory.");
-        Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* settings go into every "
-            + "site's node.conf, and all others into run.conf. Paths are relative to the file that receives the setting.");
+        Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.*, data.csv.* and, with image folders, "
+            + "data.pictures.* settings go into every site's node.conf, and all others into run.conf. Paths are relative to the "
+            + "file that receives the setting.");
         Option<int?> port = Options.Port("--port", $"The seed node's port on 127.0.0.1. Default: {LocalFederation.DefaultPort}.");
         Option<bool> noRun =
             Options.Flag("--no-run", "Let the federation start without a run. The run file is only an example for "
@@ -25,6 +27,7 @@ internal static class InitCommand
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome",
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model trees",
             "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
+            "fedactors init --to photos north=photos-north south=photos-south --model cnn",
             "fedactors init --to trial north south east")
         {
             sites, to, RunChoice.Chosen, noRun, set, port, KitCommands.Days,
@@ -34,21 +37,27 @@ internal static class InitCommand
             var federation = new LocalFederation(parsed.GetValue(to)!);
             RequireEmpty(federation.Root);
             IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
-            IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
+            IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed, named[0].HasImages);
             bool needsExample = parsed.GetValue(noRun) && chosen is [] && RunChoice.FileOf(parsed) is null
                 && named.Any(site => site.File is not null);
             var plan = new InitPlan(
-                federation.Name, named, RunChoice.FileOf(parsed), [.. needsExample ? ["analysis.kind=describe"] : chosen, .. parsed.GetValue(set)!])
+                federation.Name, named, RunChoice.FileOf(parsed), RunChoice.NetworkOf(parsed),
+                [.. needsExample ? ["analysis.kind=describe"] : chosen, .. parsed.GetValue(set)!])
             {
                 HasRun = !parsed.GetValue(noRun),
             };
-            long?[] rows = [.. named.Select(site => InitTables.Check(plan, site))];
+            (long?[] rows, Schema? schema) = Check(plan);
             TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
-            new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime).Write(stop.Token);
-            Summary(federation, plan, rows).ToList().ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
+            new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
+                .Write(schema, stop.Token);
+            Summary(federation, plan, rows, schema).ToList().ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
             return ExitCode.Done;
         }));
     }
+
+    private static (long?[] Rows, Schema? Schema) Check(InitPlan plan) => plan.HasImages && InitSchema.Of(plan) is { } schema
+        ? ([.. plan.Sites.Select(site => InitImages.Check(plan, site, schema))], schema)
+        : ([.. plan.Sites.Select(site => InitTables.Check(plan, site))], InitSchema.Of(plan));
 
     private static void RequireEmpty(string directory)
     {
@@ -61,17 +70,24 @@ internal static class InitCommand
         }
     }
 
-    private static IEnumerable<string> Summary(LocalFederation federation, InitPlan plan, long?[] rows)
+    private static IEnumerable<string> Summary(LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema)
     {
         yield return $"Created a federation of {Figures.Count(plan.Sites.Count, "site")} in {federation.Root}.";
         int width = plan.Sites.Max(site => site.Name.Length);
         foreach ((int number, InitSite site) in plan.Sites.Index())
         {
-            string data = rows[number] is { } count ? $"{site.File}, {Figures.Count(count, "row")}"
-                : plan.UsesTables ? $"no table yet: save it as {Path.Combine(federation.KitOf(site.Name), InitPlan.DefaultTable)}"
+            string data = rows[number] is { } count ? $"{site.File}, {Figures.Count(count, plan.HasImages ? "image" : "row")}"
+                : plan.UsesSiteData
+                ? $"no table yet: save it as {Path.Combine(federation.KitOf(site.Name), InitPlan.DefaultTable)}"
                 : plan.Run.Model.IsOfScript && !plan.Run.Data.IsOfFiles ? $"part {number + 1} of the script's data"
                 : $"part {number + 1} of the {(plan.Run.Data.IsOfFiles ? "run's" : "generated")} data";
             yield return $"  {site.Name.PadRight(width)}  {data}";
+        }
+
+        if (schema is { Picture: { } shape })
+        {
+            yield return $"The classes are {ImageFolder.Some(schema.Label.Classes)}.";
+            yield return InitImages.Explain(shape);
         }
 
         string task = plan.Run.Study is { TrainsTrees: false } study

@@ -23,30 +23,41 @@ internal sealed class InitPlan
     /// <param name="name">The run's name, used unless the run file or a setting specifies another name.</param>
     /// <param name="runFile">The user's own run file, or null.</param>
     /// <param name="settings">The settings of the run and of the nodes, as <c>path=value</c>.</param>
-    public InitPlan(string name, IReadOnlyList<InitSite> sites, string? runFile, IReadOnlyList<string> settings)
+    public InitPlan(
+        string name, IReadOnlyList<InitSite> sites, string? runFile, OwnNetwork? network, IReadOnlyList<string> settings)
     {
-        (Sites, _runFile) = (sites, runFile);
+        (Sites, _runFile, Network) = (sites, runFile, network);
+        string[] prefixes = HasImages ? [.. NodePrefixes, "data.pictures."] : NodePrefixes;
         ILookup<bool, string> isOfNode = settings.ToLookup(setting =>
-            NodePrefixes.Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal)));
+            prefixes.Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal)));
         (NodeSettings, _runSettings) = ([.. isOfNode[true]], [.. isOfNode[false]]);
         ConfigSection stated = Parse([]);
-        UsesTables = NeedsTables(stated);
+        UsesSiteData = NeedsSiteData(stated);
         _defaults = [.. Defaults(stated, name).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
         ConfigSection root = Parse(_defaults);
         Run = FederationReader.ReadAlone(root);
         SettingWarnings.Print(IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run));
         RequireSites();
+        if (HasImages)
+        {
+            NodeSettings = [.. NodeSettings, .. InitImages.SizeSetting(this)];
+        }
     }
 
     public IReadOnlyList<InitSite> Sites { get; }
+
+    public bool HasImages => Sites[0].HasImages;
+
+    /// <summary>The network that <c>--model</c> names, or null.</summary>
+    public OwnNetwork? Network { get; }
 
     /// <summary>The settings that go into every node.conf.</summary>
     public IReadOnlyList<string> NodeSettings { get; }
 
     /// <summary>
-    /// Whether each site reads its own table. If false, the data set described in the run file is partitioned among the sites.
+    /// Whether each site reads its own table or images. If false, the run file's data set is partitioned among the sites.
     /// </summary>
-    public bool UsesTables { get; }
+    public bool UsesSiteData { get; }
 
     public FederationOptions Run { get; }
 
@@ -54,9 +65,9 @@ internal sealed class InitPlan
     public bool HasRun { get; init; } = true;
 
     /// <summary>
-    /// Whether the nodes need the run file, which is the case if it describes their data or names their training script.
+    /// Whether the nodes need the run file, which is the case if it describes their data or names their script or network.
     /// </summary>
-    public bool NodesIncludeRun => !UsesTables || Run.Model.IsOfScript;
+    public bool NodesIncludeRun => !UsesSiteData || (Run.Model.IsKnownToSites && Network is null);
 
     /// <summary>Returns the text of run.conf for the given directory.</summary>
     public string RunText(string directory) =>
@@ -68,16 +79,24 @@ internal sealed class InitPlan
 
     /// <summary>Returns the lines that describe a site's data and policy in the given kit's node.conf.</summary>
     public string NodeText(InitSite site, string kit) =>
-        (!UsesTables ? "" : "\n# This site's table. `fedactors data show FILE` shows how it is read.\n"
-            + TableText(site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable))
+        (!UsesSiteData ? "" : $"\n# This site's {(HasImages ? "image folder" : "table")}. "
+            + "`fedactors data show FILE` shows how it is read.\n"
+            + DataText(site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable))
         + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "
         + "rows.\n# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all "
         + "rules.\n# node.policy.approval = manual\n"
         + HoconText.Lines(NodeSettings);
 
-    /// <summary>Returns a node's data settings for a table, given the table's quoted path.</summary>
-    public string TableText(string path) =>
-        $"data {{ source = csv, csv.file = {path}{(NodesIncludeRun ? ", centres = 1" : "")} }}\n";
+    /// <summary>Returns a site's data settings and policy as its node will read them.</summary>
+    public NodeOptions NodeOf(InitSite site) => NodeReader.Read(HoconText.Parse(
+        $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
+            + DataText(HoconText.Quoted(site.File ?? DefaultTable)),
+        "node.conf", NodeSettings));
+
+    /// <summary>Returns a node's data settings, given the quoted path of its table or image folder.</summary>
+    private string DataText(string path) =>
+        $"data {{ source = {(HasImages ? "pictures, pictures.directory" : "csv, csv.file")} = {path}"
+        + $"{(NodesIncludeRun ? ", centres = 1" : "")} }}\n";
 
     private ConfigSection Parse(string[] defaults) => HoconText.Parse(
         HoconText.Lines(defaults)
@@ -85,7 +104,7 @@ internal sealed class InitPlan
         LocalFederation.RunFileName,
         _runSettings);
 
-    private bool NeedsTables(ConfigSection stated)
+    private bool NeedsSiteData(ConfigSection stated)
     {
         string? source = stated.HasValue("data.source") ? stated.Section("data").String("source", "") : null;
         bool hasFiles = Sites.Any(site => site.File is not null), isStudy = StudyRun.IsIn(stated);
@@ -98,7 +117,19 @@ internal sealed class InitPlan
                 + "SITE=FILE.");
         }
 
-        if (hasFiles && !isStudy && _runFile is null && !stated.HasValue("data.label"))
+        if (HasImages && (isStudy || stated.HasValue("data.label")))
+        {
+            throw new UsageException("analyses, trees and data.label need tables, but the sites have image folders. Use --model "
+                + "cnn, or give the tables as SITE=FILE.");
+        }
+
+        if (HasImages && stated.HasValue("data.pictures"))
+        {
+            throw new UsageException($"{_runFile ?? "--set"} specifies data.pictures for the run, but each site reads its own "
+                + "images. Pass each of these settings as --set data.pictures.NAME=VALUE instead.");
+        }
+
+        if (hasFiles && !HasImages && !isStudy && _runFile is null && !stated.HasValue("data.label"))
         {
             throw new UsageException(
                 "choose what to compute: --label COLUMN trains a model, --analysis KIND computes statistics, "
@@ -126,7 +157,7 @@ internal sealed class InitPlan
         }
 
         yield return $"data.centres={Sites.Count}";
-        foreach (string setting in UsesTables
+        foreach (string setting in UsesSiteData
             ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
         {
             yield return setting;
@@ -168,7 +199,7 @@ internal sealed class InitPlan
                 $"run.sites names {absent}, which is not among the sites. Add the site, or change run.sites.");
         }
 
-        if (!UsesTables && Run.Data.Centres != Sites.Count)
+        if (!UsesSiteData && Run.Data.Centres != Sites.Count)
         {
             throw new UsageException(
                 $"the run divides its data among {Run.Data.Centres} sites (data.centres), but the federation has {count}. "

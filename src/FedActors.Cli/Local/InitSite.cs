@@ -1,9 +1,12 @@
 namespace FedActors.Cli.Local;
 
 /// <summary>A site argument of <c>fedactors init</c>.</summary>
-/// <param name="File">The path of the site's table as typed on the command line, or null if none is given.</param>
+/// <param name="File">The path of the site's table or image folder as typed, or null if none is given.</param>
 internal sealed record InitSite(string Name, string? File)
 {
+    /// <summary>Whether the path is read as images. A folder of Parquet parts is a table.</summary>
+    public bool HasImages { get; } = Directory.Exists(File) && !ParquetFolder.Is(File);
+
     /// <summary>Parses arguments of the form <c>NAME</c> or <c>NAME=FILE</c>.</summary>
     /// <exception cref="UsageException">A name is invalid or repeated, or a file is missing or repeated.</exception>
     public static IReadOnlyList<InitSite> ParseAll(IEnumerable<string> arguments)
@@ -14,7 +17,14 @@ internal sealed record InitSite(string Name, string? File)
             throw new UsageException($"the site {repeated.Key} is listed twice. Give each site a different name.");
         }
 
-        return sites.Where(site => site.File is not null).GroupBy(site => Path.GetFullPath(site.File!))
+        if (sites.FirstOrDefault(site => site.HasImages) is { } one && sites.FirstOrDefault(site => !site.HasImages) is { } other)
+        {
+            throw new UsageException($"{one.File} contains no Parquet files and is read as images, but site {other.Name} has "
+                + $"{(other.File is null ? "no data" : "a table")}. Give every site an image folder, or every site a table.");
+        }
+
+        return sites.Where(site => site.File is not null)
+            .GroupBy(site => Path.TrimEndingDirectorySeparator(Path.GetFullPath(site.File!)))
             .FirstOrDefault(same => same.Count() > 1)?.ToArray() is [var first, var second, ..]
             ? throw new UsageException($"the sites {first.Name} and {second.Name} both use {first.File}, so its rows would be "
                 + "counted twice. Give each site a different file.")
@@ -42,6 +52,6 @@ internal sealed record InitSite(string Name, string? File)
         }
 
         return site.File is null || Path.Exists(site.File) ? site
-            : throw new UsageException($"the table for site {site.Name} is '{site.File}', which does not exist.");
+            : throw new UsageException($"the data for site {site.Name} is '{site.File}', which does not exist.");
     }
 }

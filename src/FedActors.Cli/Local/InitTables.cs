@@ -7,14 +7,12 @@ internal static class InitTables
     /// <exception cref="MalformedInputException">The table is damaged, or lacks a column that the run needs.</exception>
     public static long? Check(InitPlan plan, InitSite site)
     {
-        if (!plan.UsesTables)
+        if (!plan.UsesSiteData)
         {
             return null;
         }
 
-        string text = $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
-            + plan.TableText(HoconText.Quoted(site.File ?? InitPlan.DefaultTable));
-        NodeOptions node = NodeReader.Read(HoconText.Parse(text, "node.conf", plan.NodeSettings));
+        NodeOptions node = plan.NodeOf(site);
         AnalysisNeeds? needs = plan.Run.Study is { } study ? StudyNeeds.Of(study, plan.Run.Methods) : null;
         if (needs is not null)
         {
@@ -29,6 +27,22 @@ internal static class InitTables
         {
             throw new UsageException($"{error.Message} To set it, add --regression.");
         }
+    }
+
+    /// <summary>Returns the description that the site's node will send to the seed node of a training run.</summary>
+    public static SiteTable Describe(InitPlan plan, InitSite site)
+    {
+        NodeOptions node = plan.NodeOf(site);
+        using SiteRows rows = SiteRows.Open(node.Federation.Data, plan.Run.Data.RequestForSites);
+        return SiteTable.Of(rows.Table.Profile, rows.Table.Options, node.Rules.CellMin);
+    }
+
+    /// <summary>Adds the classes that are too rare for the site to disclose, so that its rows of them are skipped.</summary>
+    public static Schema WithRareClasses(InitPlan plan, InitSite site, Schema schema)
+    {
+        NodeOptions node = plan.NodeOf(site);
+        using SiteRows rows = SiteRows.Open(node.Federation.Data, plan.Run.Data.RequestForSites);
+        return schema with { Label = SiteTable.LabelOf(schema.Label, rows.Table, node.Rules.CellMin) };
     }
 
     /// <summary>

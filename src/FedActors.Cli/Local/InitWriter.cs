@@ -8,12 +8,15 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     /// <summary>
     /// Writes into the federation's directory, which must be new or empty. On failure, everything written is removed.
     /// </summary>
-    public void Write(CancellationToken stop)
+    /// <param name="schema">The result of <see cref="InitSchema.Of"/>.</param>
+    public void Write(Schema? schema, CancellationToken stop)
     {
         bool existed = Directory.Exists(federation.Root);
         try
         {
             WriteAll(stop);
+            WriteNetwork();
+            WriteFirstModel(schema);
             federation.Validate();
         }
         catch
@@ -47,25 +50,65 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             {
                 Seeds = [address],
                 RunFile = plan.NodesIncludeRun ? federation.RunFile : null,
-                Partition = plan.UsesTables ? null : (number + 1, plan.Sites.Count),
+                Partition = plan.UsesSiteData ? null : (number + 1, plan.Sites.Count),
             });
             File.AppendAllText(federation.NodeFileOf(site.Name), plan.NodeText(site, federation.KitOf(site.Name)));
         }
+    }
 
-        if (plan.Run.Model is { IsOfScript: true, From: null } && plan.HasRun)
+    private void WriteNetwork()
+    {
+        if (plan.Network is not { } network)
         {
-            WriteFirstModel();
+            return;
+        }
+
+        DurableFile.Write(federation.NetworkFile, network.Text(federation.Root));
+        foreach (InitSite site in plan.Sites)
+        {
+            File.AppendAllText(federation.NodeFileOf(site.Name),
+                $"\ninclude required({HoconText.PathFrom(federation.KitOf(site.Name), federation.NetworkFile)})\n");
         }
     }
 
-    private void WriteFirstModel()
+    private void WriteFirstModel(Schema? schema)
     {
+        // The setting goes into the run file, so that fedactors start accepts a copy of it, unless the nodes read that file too.
+        string? settings = !plan.NodesIncludeRun ? federation.RunFile : plan.HasRun ? federation.SeedFile : null;
+        if (settings is null || plan.Run.Model is not { IsKnownToSites: true, From: null })
+        {
+            return;
+        }
+
         string file = Path.Combine(federation.KitOf(LocalFederation.SeedName), FirstModel);
-        ModelFirstCommand.Write(federation.NodeFileOf(plan.Sites[0].Name), [], file);
-        File.AppendAllText(
-            federation.SeedFile, "\n# A seed node does not run the script, so it loads the initial model from a "
-                + $"file.\nmodel.from = {FirstModel}\n");
+        FederationOptions site =
+            NodeReader.Read(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), [])).Federation;
+        try
+        {
+            ModelFirstCommand.Write(schema is null ? site : ForRun(site, schema), file);
+        }
+        catch (MalformedInputException) when (schema is { Picture: { } shape })
+        {
+            // The network may expect another shape than the one that init chose.
+            ErrorLine.Warn([InitImages.Explain(shape)]);
+            throw;
+        }
+
+        File.AppendAllText(settings, "\n# A seed node does not run your code, so it loads the initial model from a file.\n"
+            + $"model.from = {HoconText.PathFrom(Path.GetDirectoryName(settings)!, file)}\n");
     }
+
+    /// <summary>Adds to a site's options what its node will receive from the seed node.</summary>
+    private FederationOptions ForRun(FederationOptions site, Schema schema) => site with
+    {
+        Seed = plan.Run.Seed,
+        Model = ModelTerms.Of(plan.Run.Model).Over(site.Model),
+        Data = site.Data with
+        {
+            Request = plan.Run.Data.RequestForSites,
+            AgreedSchema = plan.HasImages ? schema : InitTables.WithRareClasses(plan, plan.Sites[0], schema),
+        },
+    };
 
     private void Remove(bool keepsRoot)
     {
@@ -77,6 +120,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         if (Directory.Exists(federation.Root))
         {
             File.Delete(federation.RunFile);
+            File.Delete(federation.NetworkFile);
             if (!keepsRoot)
             {
                 Directory.Delete(federation.Root);

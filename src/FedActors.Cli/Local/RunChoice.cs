@@ -5,12 +5,18 @@ internal static class RunChoice
 {
     private const string Linear = "linear", Describe = "describe", Glm = "glm";
 
+    private static readonly string[] TableModels = ["softmax", Linear, "mlp", "trees"];
+    private static readonly string[] ImageModels = ["cnn", "resnet18", "softmax", "mlp"];
+
     private static readonly Option<string?> Label = Options.Text("--label", "COLUMN", "Train a model that predicts this column.");
 
-    private static readonly Option<string?> Model =
-        Options.Text("--model", "KIND", "With --label: softmax (logistic regression), "
-        + "linear (linear regression), mlp (a neural network) or trees (boosted trees). Default: softmax, or linear with "
-        + "--regression.");
+    private static readonly Option<string?> Model = Options.Text("--model", "KIND|FILE", "With --label: softmax (logistic "
+        + "regression), linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
+        + "resnet18, softmax or mlp. With either: your own network, as a .dll (TorchSharp) or a .pt file (TorchScript). "
+        + "Default: softmax, linear with --regression, or cnn for images.");
+
+    private static readonly Option<string?> Class = Options.Text("--class", "NAME",
+        "With --model FILE.dll: the network's class, if the assembly has several.");
 
     private static readonly Option<bool> Regression =
         Options.Flag("--regression", "With --label: predict a number, not a class.");
@@ -30,23 +36,22 @@ internal static class RunChoice
 
     static RunChoice()
     {
-        Model.AcceptOnlyFromAmong("softmax", Linear, "mlp", "trees");
+        Model.CompletionSources.Add([.. TableModels.Union(ImageModels)]);
         Analysis.AcceptOnlyFromAmong(Describe, Glm, "cox", "kaplan-meier");
         Family.AcceptOnlyFromAmong("binomial", "gaussian", "poisson");
     }
 
-    public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Regression, Analysis, Formula, Family, RunFile];
+    public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Class, Regression, Analysis, Formula, Family, RunFile];
 
     /// <summary>Returns the run file that the user specified, or null if there is none.</summary>
     public static string? FileOf(ParseResult parsed) =>
         parsed.GetValue(RunFile) is { } file ? ConfigurationFile.Require(file) : null;
 
-    /// <summary>
-    /// Returns the run's settings as <c>path=value</c>. The list is empty if the options specify neither a label nor an
-    /// analysis.
-    /// </summary>
+    public static OwnNetwork? NetworkOf(ParseResult parsed) => OwnNetwork.Of(parsed.GetValue(Model), parsed.GetValue(Class));
+
+    /// <summary>Returns the run's settings as <c>path=value</c>. The list is empty if the options define no run.</summary>
     /// <exception cref="UsageException">The options contradict each other or are incomplete.</exception>
-    public static IReadOnlyList<string> SettingsOf(ParseResult parsed)
+    public static IReadOnlyList<string> SettingsOf(ParseResult parsed, bool hasImages)
     {
         if (Given(parsed, Label, Analysis, RunFile) is [var first, var second, ..])
         {
@@ -54,17 +59,30 @@ internal static class RunChoice
         }
 
         string? analysis = parsed.GetValue(Analysis);
-        RefuseUnless(parsed, parsed.GetValue(Label) is not null, "--label COLUMN", Model, Regression);
+        bool classifiesImages = hasImages && parsed.GetValue(RunFile) is null;
+        RefuseUnless(parsed, !hasImages, "tables. A folder without Parquet files is read as images, with a subfolder per class",
+            Label, Analysis, Regression);
+        RefuseUnless(parsed, parsed.GetValue(Label) is not null || classifiesImages,
+            "--label COLUMN or image folders, and not with --run", Model);
+        RefuseUnless(parsed, parsed.GetValue(Label) is not null, "--label COLUMN", Regression);
+        RefuseUnless(parsed, NetworkOf(parsed) is { Kind: ModelKind.Module }, "--model FILE.dll", Class);
         RefuseUnless(parsed, analysis is not (null or Describe), "--analysis glm, cox or kaplan-meier", Formula);
         RefuseUnless(parsed, analysis == Glm, "--analysis glm", Family);
-        return analysis is not null
-            ? OfAnalysis(parsed, analysis) : parsed.GetValue(Label) is { } label ? OfModel(parsed, label) : [];
+        return classifiesImages ? [$"model.kind={KindOf(parsed, ImageModels, "image folders") ?? "cnn"}"]
+            : analysis is not null ? OfAnalysis(parsed, analysis)
+            : parsed.GetValue(Label) is { } label ? OfModel(parsed, label) : [];
     }
+
+    private static string? KindOf(ParseResult parsed, string[] kinds, string data) =>
+        NetworkOf(parsed) is { } network ? SettingType.Kebab(network.Kind)
+        : parsed.GetValue(Model) is var kind && (kind is null || kinds.Contains(kind)) ? kind
+        : throw new UsageException($"--model is {kind}; for {data}, expected {string.Join(", ", kinds)}, or the path of your "
+            + "own network (.dll or .pt).");
 
     private static string[] OfModel(ParseResult parsed, string label)
     {
         bool isRegression = parsed.GetValue(Regression) || parsed.GetValue(Model) == Linear;
-        string model = parsed.GetValue(Model) ?? (isRegression ? Linear : "softmax");
+        string model = KindOf(parsed, TableModels, "tables") ?? (isRegression ? Linear : "softmax");
         return isRegression && model == "softmax"
             ? throw new UsageException(
                 "--model softmax predicts classes, but --regression predicts a number. Remove one of them.")

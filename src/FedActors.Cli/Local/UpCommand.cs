@@ -117,6 +117,12 @@ internal static class UpCommand
                     $"the table {table} does not exist. Save the site's table at that path, or change data.csv.file in "
                     + $"{federation.NodeFileOf(site)}.");
             }
+
+            if (node.Federation.Data is { Source: DataSource.Pictures, Pictures.Directory: { } folder } && !Path.Exists(folder))
+            {
+                throw new MalformedInputException($"site {site}", $"the image folder {folder} does not exist. Restore it, or "
+                    + $"change data.pictures.directory in {federation.NodeFileOf(site)}.");
+            }
         }
 
         RequireFree(federation, newPort ?? port);

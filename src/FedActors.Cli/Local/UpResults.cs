@@ -60,7 +60,9 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         if (run is { IsStudy: false, Committed: > 0 })
         {
             Directory.CreateDirectory(directory);
-            Execute(ModelExportCommand.Build(), [.. ofRun, "--to", Path.Combine(directory, "model.safetensors")]);
+            string model = Path.Combine(directory, "model.safetensors");
+            Execute(ModelExportCommand.Build(), [.. ofRun, "--to", model]);
+            ShowPredict(model);
         }
 
         try
@@ -71,6 +73,18 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
             && (!run.IsStudy || error.Problem.Reason == Reasons.NoResult))
         {
             Print([run.IsStudy ? error.Problem.Detail : "The learning curve and each site's scores are on the dashboard."]);
+        }
+    }
+
+    private void ShowPredict(string model)
+    {
+        ModelCard card = ModelCard.Read(new WeightsFile(model).Notes, model);
+        if (card.Schema is { } schema)
+        {
+            string data = schema.Picture is null ? "TABLE" : "IMAGE";
+            string[] code = card.Architecture is not null ? []
+                : ["--config", File.Exists(federation.NetworkFile) ? federation.NetworkFile : federation.RunFile];
+            Print([$"Use it: {CommandText.Of(["predict", "--model", model, .. code, "--data", data])}"]);
         }
     }
 

@@ -19,6 +19,9 @@ internal sealed record LocalFederation(string Root)
 
     public string RunFile => Path.Combine(Root, RunFileName);
 
+    /// <summary>The file that names the user's own network. It exists only after <c>init --model FILE</c>.</summary>
+    public string NetworkFile => Path.Combine(Root, "network.conf");
+
     public string SeedFile => Path.Combine(KitOf(SeedName), KitDirectory.ConfigurationFile(PeerRole.Seed));
 
     public string OperatorKit => KitOf(OperatorName);

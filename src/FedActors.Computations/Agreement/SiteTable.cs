@@ -80,6 +80,15 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         };
     }
 
+    /// <summary>Returns the agreed label with a site's name for it and the classes that were too rare to disclose.</summary>
+    public static SchemaLabel LabelOf(SchemaLabel agreed, Table table, int cellMin)
+    {
+        var classes = new CategoryIndex(agreed.Classes);
+        string[] rare = [.. (table.Profile.Find(table.Options.Label!)?.Categories ?? [])
+            .Where(own => own.Count < cellMin && classes.Of(own.Value) < 0).Select(own => own.Value)];
+        return agreed with { Name = table.Options.Label!, RareClasses = rare };
+    }
+
     /// <summary>Returns the columns that a run may use as features.</summary>
     public static IEnumerable<ColumnProfile> Offered(TableProfile profile, TableOptions options)
     {

@@ -58,6 +58,11 @@ internal sealed class ImageFolder
         }
     }
 
+    /// <summary>Returns the height and width of each readable image that <see cref="Open"/> lists.</summary>
+    public static IEnumerable<(int Height, int Width)> SizesIn(string directory, ImageOptions options) =>
+        // Any stated size prevents the error for images of different sizes.
+        Open(directory, options with { Size = [1, 1] }).Sizes().Select(image => image.Size);
+
     /// <summary>Lists all images under a folder, in the same order on every machine.</summary>
     internal static IEnumerable<string> PicturesBelow(string folder) => FilesBelow(folder).Where(ImageFile.IsPicture);
 
@@ -146,27 +151,38 @@ internal sealed class ImageFolder
         }
 
         (int Height, int Width)? first = null;
-        foreach ((string path, _) in Train.Concat(Test))
+        foreach ((string path, (int Height, int Width) found) in Sizes())
         {
-            try
+            if (found != (first ??= found))
             {
-                (int Height, int Width) found = ImageFile.SizeOf(File.ReadAllBytes(path));
-                if (found != (first ??= found))
-                {
-                    throw new MalformedInputException(path,
-                        $"the image is {found.Height} x {found.Width} pixels, but others are {first.Value.Height} x "
-                        + $"{first.Value.Width}. Set a common height and width for all images, for example data.pictures.size = "
-                        + "[64, 64].");
-                }
-            }
-            catch (InvalidDataException)
-            {
-                // Ignore the error here; it is reported when the image is loaded.
+                throw new MalformedInputException(path,
+                    $"the image is {found.Height} x {found.Width} pixels, but others are {first.Value.Height} x "
+                    + $"{first.Value.Width}. Set a common height and width for all images, for example data.pictures.size = "
+                    + "[64, 64].");
             }
         }
 
         return first is { } own ? new PictureShape(channels, own.Height, own.Width) : throw new MalformedInputException(Directory,
             "none of the images can be read: they are damaged, or are not PNG or JPEG files.");
+    }
+
+    private IEnumerable<(string Path, (int Height, int Width) Size)> Sizes()
+    {
+        foreach ((string path, _) in Train.Concat(Test))
+        {
+            (int, int) size;
+            try
+            {
+                size = ImageFile.SizeOf(File.ReadAllBytes(path));
+            }
+            catch (InvalidDataException)
+            {
+                // Ignore the error here; it is reported when the image is loaded.
+                continue;
+            }
+
+            yield return (path, size);
+        }
     }
 
     internal static string Some(IEnumerable<string> names) => names.ToArray() is var all && all.Length > NamesMax ? $"{string.Join(", ", all.Take(NamesMax))} and {all.Length - NamesMax} more" : string.Join(", ", all);

@@ -19,10 +19,7 @@ internal static class LocalSchema
             return agreed;
         }
 
-        var classes = new CategoryIndex(agreed.Label.Classes);
-        string[] rare = [.. (table.Profile.Find(table.Options.Label!)?.Categories ?? [])
-            .Where(own => own.Count < part.Rules.CellMin && classes.Of(own.Value) < 0).Select(own => own.Value)];
-        Schema schema = agreed with { Label = agreed.Label with { Name = table.Options.Label!, RareClasses = rare } };
+        Schema schema = agreed with { Label = SiteTable.LabelOf(agreed.Label, table, part.Rules.CellMin) };
         rows.RequireOffered(schema, isOfRun: true);
         if (part is { Approval: not null, Request.Columns: { } approved } && schema.Columns.FirstOrDefault(
             column => table.Profile.Find(column.Name) is not null && !DataRequest.Names(approved, column.Name)) is { } extra)

@@ -1,0 +1,108 @@
+using FedActors.Cli.Processes;
+using FedActors.Federation.Tests.Tasks;
+using Sdcb.SimdCodecs.Png;
+using Shared;
+
+namespace FedActors.Cli.Tests;
+
+/// <summary>Tests <c>init</c> with image folders.</summary>
+public sealed class InitImagesTests : IDisposable
+{
+    private readonly WorkDirectory _directory = new();
+
+    public InitImagesTests()
+    {
+        Draw("a", 8, 8, "red", "green");
+        Draw("b/train", 12, 10, "red", "green", "blue");
+        Draw("b/test", 8, 8, "red", "green", "blue");
+        File.WriteAllText(_directory["a/red/damaged.png"], "not an image");
+        File.WriteAllText(_directory["t.csv"], "x,y\n1,no\n2,yes\n");
+        File.WriteAllText(_directory["net.pt"], "");
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("a=a b=t.csv", "site b has a table")]
+    [InlineData("a=a b", "site b has no data")]
+    [InlineData("a=a b=a/", "counted twice")]
+    [InlineData("a=a/red", "one folder of PNG or JPEG files per class")]
+    [InlineData("a=a --label y", "--label applies only with tables")]
+    [InlineData("a=a --model trees", "for image folders, expected cnn")]
+    [InlineData("a=t.csv --label y --model cnn", "for tables, expected softmax")]
+    [InlineData("a=a --model My.dll", "My.dll, which does not exist")]
+    [InlineData("a=a --model net.pt --class Net", "--class applies only with --model FILE.dll")]
+    [InlineData("a --label y --model net.pt", "Write a=FILE")]
+    [InlineData("a=a --set data.pictures.broken=refuse", "damaged.png")]
+    [InlineData("a=a --set data.pictures.size=[2,2]", "2 x 2")]
+    public void A_mistake_is_named_and_nothing_is_written(string arguments, string expected)
+    {
+        CliOutcome init = CliProcess.Run(_directory.Path, ["init", "--to", "study", .. arguments.Split(' ')]);
+
+        Assert.NotEqual(0, init.Code);
+        Assert.Contains(expected, init.Errors);
+        Assert.False(Directory.Exists(_directory["study"]));
+    }
+
+    [Theory]
+    [InlineData("a=a b=b", 8, 8)]
+    [InlineData("a=a b=large", 48, 64)]
+    [InlineData("a=a b=b --set data.pictures.size=[16,20]", 16, 20)]
+    public void All_sites_get_one_image_size_and_a_cnn(string arguments, int height, int width)
+    {
+        Draw("large", 96, 128, "red", "green", "blue");
+
+        CliOutcome init = Run($"init --to study {arguments}");
+
+        Assert.Contains($"3 x {height} x {width}", init.Output);
+        Assert.Contains("a, 20 images", init.Output);
+        Assert.Contains("damaged.png cannot be read", init.Errors);
+        Assert.Contains("model.kind = cnn", File.ReadAllText(_directory["study/run.conf"]));
+        Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes,
+            node => Assert.Equal([height, width], node.Federation.Data.Pictures.Size));
+    }
+
+    [Fact]
+    public async Task Own_network_is_trained_on_unequal_folders_by_up_and_by_start_and_classifies_a_new_image()
+    {
+        File.Copy(OwnAssembly.Path, _directory["My.Networks.dll"]);
+        Draw("new", 30, 20, "blue");
+        Run($"init --to study a=a b=b --model My.Networks.dll --class My.Networks.Small --port {FreePorts.Take()}");
+        string printed = Run("up study --exit-when-run-ends").Output.Split("Use it: ")[1].Split('\n')[0].Trim().Split(' ', 2)[1];
+        Assert.Contains("0.png,blue,", Run(printed.Replace("IMAGE", "new/blue/0.png")).Output);
+
+        using CliProcess up = CliProcess.Start(_directory.Path, "up", "study", "--no-browser");
+        while (await up.Output.ReadLineAsync(TestContext.Current.CancellationToken) is { } line && !line.Contains("Dashboard:"))
+        {
+            // The dashboard is announced when the seed node answers.
+        }
+
+        Run("start study/run.conf --set name=second --wait --to second --kit study/kits/operator");
+        up.InterruptToEnd(out _);
+        Assert.Contains("0.png,blue,", Run("predict --model second --config study/network.conf --data new/blue/0.png").Output);
+    }
+
+    private CliOutcome Run(string command)
+    {
+        CliOutcome outcome = CliProcess.Run(_directory.Path, command.Split(' '));
+        Assert.True(outcome.Code == 0, outcome.Output + outcome.Errors);
+        return outcome;
+    }
+
+    private void Draw(string folder, int height, int width, params string[] colours)
+    {
+        var random = new Random(folder.Length);
+        foreach (string colour in colours)
+        {
+            Directory.CreateDirectory(_directory[$"{folder}/{colour}"]);
+            int bright = Array.IndexOf(["red", "green", "blue"], colour);
+            for (int i = 0; i < 10; i++)
+            {
+                byte[] pixels = [.. Enumerable.Range(0, 3 * height * width)
+                    .Select(at => (byte)(random.Next(99) + (at % 3 == bright ? 150 : 0)))];
+                File.WriteAllBytes(
+                    _directory[$"{folder}/{colour}/{i}.png"], PngWriter.EncodeRgb8(pixels, width, height, new PngWriteOptions()));
+            }
+        }
+    }
+}
