@@ -12,8 +12,8 @@ internal static class PacingPolicy
     // A round does at least this share of its cohort's work, and a run at least the work of this many full rounds.
     private const double WorkShareMin = 0.1, FullRoundsMin = 3;
 
-    // A site keeps pace if transfers and overhead take no more than this share of a round.
-    private const double FixedShareMax = 0.75;
+    /// <summary>A site keeps pace if transfers and overhead take no more than this share of a round.</summary>
+    public const double FixedShareMax = 0.75;
 
     /// <summary>A run of few rounds cannot make up for shortened tasks.</summary>
     public static double WorkMin(int rounds) => Math.Clamp(FullRoundsMin / rounds, WorkShareMin, 1);
@@ -46,13 +46,20 @@ internal static class PacingPolicy
 
     /// <summary>Returns when a site stops training. One that cannot keep pace trains for a round's duration.</summary>
     public static double TrainingEnd(SiteSpeed site, double pace) =>
-        (site.Shortest <= pace ? pace : site.Fixed + pace) - site.Upload;
+        site.Shortest > pace ? site.Fixed + pace - site.Upload : pace - Math.Max(site.Upload, MarginOf(site, pace));
+
+    /// <summary>A shortened task stops early enough for its update to arrive within the round's slack.</summary>
+    private static double MarginOf(SiteSpeed site, double pace) =>
+        site.Full <= pace ? 0 : Math.Min(site.Overrun, FixedShareMax * pace) - ((Slack - 1) * pace);
 
     /// <summary>The predicted durations of a site's task, in seconds.</summary>
     /// <param name="Fixed">Transfers, and overhead that a shorter task does not save.</param>
     /// <param name="Compute">The rest of a full task.</param>
     internal readonly record struct SiteSpeed(double Rows, double Fixed, double Compute, double Upload)
     {
+        /// <inheritdoc cref="SiteEstimate.OverrunSeconds"/>
+        public double Overrun { get; init; }
+
         public double Full => Fixed + Compute;
 
         /// <summary>The shortest round in which the site does useful work.</summary>
@@ -63,7 +70,10 @@ internal static class PacingPolicy
         {
             double taken = Math.Max(site.RecentSeconds, 1e-6), most = 0.99 * taken;
             double overhead = canShorten ? Math.Min(Math.Max(site.FloorSeconds, transfers), most) : most;
-            return new(Math.Max(1, site.Examples), overhead, (taken - overhead) / site.RecentWork, Math.Min(upload, overhead));
+            return new(Math.Max(1, site.Examples), overhead, (taken - overhead) / site.RecentWork, Math.Min(upload, overhead))
+            {
+                Overrun = site.OverrunSeconds,
+            };
         }
     }
 }

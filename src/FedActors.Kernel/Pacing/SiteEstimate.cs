@@ -47,6 +47,9 @@ internal sealed record SiteEstimate
     /// <summary>How long the site needs however short its task is.</summary>
     public double FloorSeconds { get; set; }
 
+    /// <summary>How long after its time limit an update has recently arrived: the last step, the upload and latency.</summary>
+    public double OverrunSeconds { get; set; }
+
     /// <summary>The longest that the site has worked in vain since it last delivered. It bounds a task's duration.</summary>
     public double OverdueSeconds { get; set; }
 
@@ -73,6 +76,9 @@ internal sealed record SiteEstimate
         (MeanSeconds, MeanWork) = (double.Lerp(MeanSeconds, seconds, mean), double.Lerp(MeanWork, work, mean));
         FloorSeconds = isMinimal && TimedTasks > 1 ? seconds : Math.Min(FloorSeconds * FloorDecay, seconds);
     }
+
+    /// <summary>Keeps a decaying maximum, because the overrun depends on where in a step the limit falls.</summary>
+    public void LearnOverrun(double seconds) => OverrunSeconds = Math.Max(OverrunSeconds * FloorDecay, seconds);
 }
 
 /// <summary>The estimates of all sites of a run, keyed by site number.</summary>

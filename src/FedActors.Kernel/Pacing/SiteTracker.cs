@@ -83,6 +83,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
                 site.Open = new TrackedTask(plan.Round, now, plan.Local.StepsOn(site.Estimate.Examples))
                 {
                     IsSized = slot.Local is not null,
+                    Pace = plan.Pace,
 
                     // After a failed attempt or a failover, the work may have been done before the task was sent.
                     IsTimed = plan.Attempt == 1 && (_hasSeenAttempt || plan.Round.Value == 1),
@@ -203,6 +204,10 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
             {
                 estimate.Learn(
                     seconds, Work, seconds > allowed && (done == 1 || (Work == 1 && seconds > OverrunFactor * allowed)));
+
+                // An earlier limit cannot make up for a longer overrun, and would only cost work.
+                double overrun = seconds - allowed;
+                estimate.LearnOverrun(overrun <= PacingPolicy.FixedShareMax * task.Pace?.TotalSeconds ? overrun : 0);
             }
         }
     }
@@ -212,6 +217,8 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
 internal sealed record TrackedTask(RoundNumber Round, Instant AskedAt, int Steps)
 {
     public Instant? TrainUntil { get; init; }
+
+    public TimeSpan? Pace { get; init; }
 
     public bool IsSized { get; init; }
 

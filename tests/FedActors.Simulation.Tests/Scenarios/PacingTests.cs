@@ -23,6 +23,14 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public void A_straggler_whose_updates_arrive_well_after_its_time_limit_stops_earlier()
+    {
+        Played run = Played.Of(
+            "fleet", Fleet(["speed = 100", .. Enumerable.Repeat("speed = 100000", 4)]), "network.latency=100ms");
+        Assert.InRange(Odd(run).Counted, 26, 30);
+    }
+
+    [Fact]
     public void Rounds_lengthen_when_every_site_slows_down_and_shorten_again_afterwards()
     {
         Played run = Played.Of("fleet", Fleet([.. Enumerable.Repeat("speed = 1000, slowdowns = [\"5s..90s x10\"]", 5)]));
