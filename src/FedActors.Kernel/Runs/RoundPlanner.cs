@@ -4,9 +4,10 @@ namespace FedActors.Core.Runs;
 internal static class RoundPlanner
 {
     /// <summary>Plans a synchronous round with these slots.</summary>
+    /// <param name="lateExamples">The examples of each straggler whose update must fit into the round's sum.</param>
     public static RoundPlan Plan(
         RoundSetting setting, PlannedSlot[] slots, Func<ClientId, Capabilities?> capabilitiesOf, int attempt, Sha256Digest model,
-        Instant now, TimeSpan deadline)
+        Instant now, TimeSpan deadline, IEnumerable<long>? lateExamples = null)
     {
         RoundOptions options = setting.Options;
         long weightMax = 1, weightTotal = 0;
@@ -20,8 +21,9 @@ internal static class RoundPlanner
         {
             // Double the total weight that the sum can hold, to make room for late updates from earlier rounds. Updates that
             // still do not fit are refused as late.
-            weightMax = Math.Max(weightMax, setting.WeightOf(Math.Max(1, options.ExamplesMax >> 8)));
-            weightTotal = Math.Max(2 * weightTotal, weightMax);
+            long[] late = [.. (lateExamples ?? []).Select(setting.WeightOf)];
+            weightMax = Math.Max(late.Append(weightMax).Max(), setting.WeightOf(Math.Max(1, options.ExamplesMax >> 8)));
+            weightTotal = Math.Max(weightTotal + Math.Max(weightTotal, late.Sum()), weightMax);
         }
 
         var scale = FixedPointScale.For(options.UpdateValueMax, weightMax, Math.Max(1, weightTotal));

@@ -77,7 +77,9 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         int attempt = Run.NextAttempt();
         TimeSpan deadline = options.IsAutoPaced ? options.DeadlineMax : Run.Deadlines.Next();
         PlannedSlot[] cohort = Run.Cohorts.Select(Run.Setting, available, slots, attempt, now, deadline);
-        RoundPlan plan = RoundPlanner.Plan(Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline);
+        RoundPlan plan = RoundPlanner.Plan(
+            Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline,
+            Run.Sites.Stragglers.Select(late => Run.Roster.ExamplesOf(late.Client)).Where(examples => examples > 0));
         return options.IsAutoPaced ? _pacer.Pace(plan) : plan;
     }
 

@@ -31,6 +31,18 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public void The_sum_has_room_for_stragglers_that_outweigh_the_round()
+    {
+        // The low bound makes these sites as large as sites with millions of rows are by default.
+        Played run = Played.Of(
+            "fleet", Fleet(["upload = 1000", .. Enumerable.Repeat("speed = 1000", 4)]), "run.examples-max=5000",
+            "partition.kind=quantity", "seed=1");
+        IReadOnlyList<SiteShare> sites = run.Summary.Centres!.Participation!;
+        Assert.Equal(sites.Max(site => site.DataShare), Odd(run).DataShare);
+        Assert.InRange(Odd(run).Counted, 6, 30);
+    }
+
+    [Fact]
     public void Rounds_lengthen_when_every_site_slows_down_and_shorten_again_afterwards()
     {
         Played run = Played.Of("fleet", Fleet([.. Enumerable.Repeat("speed = 1000, slowdowns = [\"5s..90s x10\"]", 5)]));
