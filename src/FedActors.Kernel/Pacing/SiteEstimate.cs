@@ -91,6 +91,9 @@ internal sealed record FleetEstimate
 
     public int Rounds { get; set; }
 
+    /// <summary>The last committed round that the estimates include.</summary>
+    public int LastRound { get; set; }
+
     /// <summary>What <see cref="SiteEstimate.Absent"/> is for a site that has not joined yet.</summary>
     public double Opportunities { get; set; }
 

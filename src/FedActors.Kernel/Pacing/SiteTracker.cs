@@ -48,6 +48,44 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         }
     }
 
+    /// <summary>Adds the rounds that an earlier leader committed after it last stored its measurements.</summary>
+    /// <param name="selectsAll">Whether a site that is neither selected nor straggling must have been absent.</param>
+    public void Recall(IEnumerable<RoundRecord> records, bool selectsAll)
+    {
+        HashSet<ClientId> late = [.. _sites.Where(site => site.Value.Estimate.OverdueSeconds > 0).Select(site => site.Key)];
+        foreach (RoundRecord record in records)
+        {
+            Fleet.Origin ??= record.StartedAt.Microseconds;
+            HashSet<ClientId> seen = [.. record.Cohort, .. record.Accepted.Select(update => update.Client)];
+            late.ExceptWith(seen);
+            foreach (ClientId client in seen.Union(_sites.Keys).ToArray())
+            {
+                bool stays = Find(client)?.Presence.Count % 2 == 1 && (!selectsAll || late.Contains(client));
+                OnPresence(record.StartedAt, client, seen.Contains(client) || stays, members: 0);
+            }
+
+            IEnumerable<ClientId> In(IReadOnlyList<int> slots) => record.Cohort.Where((_, slot) => slots.Contains(slot));
+            late.UnionWith(In(record.Stragglers));
+            SetOutcome(late, SlotOutcome.Straggler);
+            SetOutcome(In(record.Dropouts), SlotOutcome.DroppedOut);
+            SetOutcome(In(record.Refused), SlotOutcome.Refused);
+            (_selected, _members) = (selectsAll ? int.MaxValue : seen.Count, _sites.Values.Count(site => site.IsPresent));
+            OnCommitted(record);
+        }
+
+        // No site has joined the new leader yet.
+        _hasSeenAttempt = false;
+        _sites.Values.ToList().ForEach(site => site.IsPresent = false);
+    }
+
+    private void SetOutcome(IEnumerable<ClientId> clients, SlotOutcome outcome)
+    {
+        foreach (Activity site in clients.Select(Track).OfType<Activity>().Where(site => site.IsPresent))
+        {
+            site.Outcome = outcome;
+        }
+    }
+
     private static long Disclosed(long examples, long otherwise) =>
         examples is <= 1 or UpdateNote.ExamplesOpen ? otherwise : examples;
 
@@ -127,7 +165,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
             site.Estimate.Share += site.Rows / total;
         }
 
-        Fleet.Rounds++;
+        (Fleet.Rounds, Fleet.LastRound) = (Fleet.Rounds + 1, record.Round.Value);
         OnAttemptEnded(counted);
     }
 
@@ -171,7 +209,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
 
         public bool WasTransferring { get; set; }
 
-        public double Work { get; private set; } = 1;
+        public double Work { get; private set; } = estimate.TimedTasks > 0 ? estimate.RecentWork : 1;
 
         public double Rows => Work * Math.Max(1, estimate.Examples);
 

@@ -1,12 +1,15 @@
 namespace FedActors.Seed.State;
 
 /// <summary>A training run's measurements of its sites on the leader. Thread-safe.</summary>
-internal sealed class SiteMeter(string run, FederationStore store, int dimension)
+internal sealed class SiteMeter(string run, FederationStore store, int dimension, bool selectsAll)
 {
+    // Bounds the delay of a takeover if a long run has no stored measurements.
+    private const int RecalledMax = 1000;
+
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new(), _saving = new();
-    private readonly SiteTracker _tracker = new((store.Steering.FleetOf(run) ?? new()) with { Dimension = dimension });
+    private readonly SiteTracker _tracker = Resume(run, store, dimension, selectsAll);
     private long _savedAt = TimeProvider.System.GetTimestamp();
     private volatile bool _isChanged;
 
@@ -24,7 +27,7 @@ internal sealed class SiteMeter(string run, FederationStore store, int dimension
         }
     }
 
-    /// <summary>Stores the measurements. A failover loses those since the last call.</summary>
+    /// <summary>Stores the measurements. A failover loses the times and failed attempts since the last call.</summary>
     public void Save(bool isFinal = false)
     {
         lock (_saving)
@@ -37,5 +40,13 @@ internal sealed class SiteMeter(string run, FederationStore store, int dimension
                 Saved?.Invoke(fleet);
             }
         }
+    }
+
+    private static SiteTracker Resume(string run, FederationStore store, int dimension, bool selectsAll)
+    {
+        var tracker = new SiteTracker((store.Steering.FleetOf(run) ?? new()) with { Dimension = dimension });
+        int next = Math.Max(tracker.Fleet.LastRound, tracker.Fleet.Rounds) + 1;
+        tracker.Recall(store.ReadEntries(run, next, RecalledMax).Select(entry => entry.Open(store.Name)), selectsAll);
+        return tracker;
     }
 }

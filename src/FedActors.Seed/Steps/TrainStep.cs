@@ -37,7 +37,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
 
         var warnings = new ParticipationLog(run);
         SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
-            : new SiteMeter(run.Name, run.Store, task.Shape.Dimension) { Saved = warnings.Check };
+            : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll) { Saved = warnings.Check };
         await MainRounds.LeadAsync(run, () =>
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);

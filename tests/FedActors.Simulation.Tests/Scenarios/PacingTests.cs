@@ -98,6 +98,18 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public void The_journal_restores_the_counts_that_a_lost_leader_had_not_stored()
+    {
+        string fleet = Fleet(["outages = [\"9s..\"]", "upload = 1000", "joins = 12s"]);
+        var recalled = new SiteTracker();
+        recalled.Recall(Played.Watched("fleet", same => same, fleet).Cluster.FirstRun.Journal.ReadDisk(), selectsAll: true);
+        Assert.Equal(
+            Played.Of("fleet", fleet).Log.Sites.Fleet.Sites.Values.Select(site => (site.Counted, site.Late)),
+            recalled.Fleet.Sites.Values.Select(site => (site.Counted, site.Late)));
+        Assert.All(recalled.Fleet.Sites.Values, site => Assert.Equal(30, site.Counted + site.Late + site.Absent));
+    }
+
+    [Fact]
     public void A_newcomer_displaces_nobody()
     {
         Played run = With("speed = 1000, joins = 10s");
