@@ -54,6 +54,16 @@ public sealed class DemoBoardTests
         Assert.Equal("it has failed: nobody came", _board.Second.WhyNotSurvived("m7"));
     }
 
+    [Theory]
+    [InlineData("Counted", 1)]
+    [InlineData("CountedLate", 1)]
+    [InlineData("RefusedLate", 0)]
+    public void An_update_counts_even_if_a_later_round_takes_it(string answer, int counted)
+    {
+        _board.HearNode("node-d", JsonElement.Parse($$"""{"event":"task","answer":"{{answer}}"}"""));
+        Assert.Equal(counted, Assert.Single(_board.Sites).Counted);
+    }
+
     private void Hear(string line)
     {
         using JsonDocument parsed = JsonDocument.Parse(line);

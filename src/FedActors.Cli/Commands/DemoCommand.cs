@@ -86,9 +86,10 @@ internal static class DemoCommand
                 .. board.Studies.Select(study => $"run {study.Name}: {study.Round} rounds, {study.RoundsAfterKill} of them "
                     + $"after both processes were killed; accuracy {Figures.Percent(study.Accuracy)}, loss "
                     + $"{Figures.Loss(study.Loss)}"),
-                .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, {site.Counted} updates "
-                    + $"counted{(site.State == "killed" ? ", killed during the run" : "")}"),
-                .. ParticipationReport.Findings(shares).Select(site => site.Finding!),
+                .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, counted in "
+                    + $"{shares?.FirstOrDefault(share => share.Name == site.Name)?.Counted ?? 0} of {board.First.Round} rounds "
+                    + $"of run {board.First.Name}{(site.State == "killed" ? ", killed during the run" : "")}"),
+                .. ParticipationReport.Findings(shares).Select(site => $"run {board.First.Name}: {site.Finding}"),
                 $"model file {model}",
                 "",
                 "Next:",

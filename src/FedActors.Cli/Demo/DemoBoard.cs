@@ -133,7 +133,7 @@ internal sealed class DemoBoard
             case "connected": Set(site, row => row with { State = "training" }); break;
             case "disconnected": Set(site, row => row with { State = "connecting" }); break;
             case "task":
-                bool isCounted = Text(line, "answer") == "Counted";
+                bool isCounted = Text(line, "answer") is nameof(UpdateAnswer.Counted) or nameof(UpdateAnswer.CountedLate);
                 Set(site, row => row with { State = "training", Counted = row.Counted + (isCounted ? 1 : 0),
                     Seconds = Number(line, "seconds") ?? row.Seconds });
                 break;

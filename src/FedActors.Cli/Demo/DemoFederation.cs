@@ -10,10 +10,10 @@ internal static class DemoFederation
         name = {{FirstRun}}
         description = "One seed node and five unequal nodes, as processes on this machine."
         seed = 8
-        run { rounds = 100000, cohort = all, uploads-min = 2, members-min = 4, deadline = auto, deadline-min = 100 ms }
+        run { rounds = 100000, cohort = all, uploads-min = 2, members-min = 4, deadline = auto, deadline-min = 200 ms }
         clients.heartbeat = 1 s
         model { kind = mlp, hidden = [50] }
-        training { epochs = 1, batch-size = 10, learning-rate = 0.01, weight-decay = 0.005 }
+        training { epochs = 1, batch-size = 10, learning-rate = 0.02, weight-decay = 0.005 }
         data { source = synthetic, centres = 5, synthetic { alpha = 0.3, beta = 0.3, examples-max = 4000 } }
         threads = 1
         """;
@@ -26,7 +26,5 @@ internal static class DemoFederation
         name = {SecondRun}
         description = "FedProx on the same sites, beside the first run."
         strategy.name = fedprox
-        training.batch-size = 50
-        training.learning-rate = 0.05
         """;
 }

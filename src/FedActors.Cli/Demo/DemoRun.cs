@@ -98,7 +98,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     private void StartNode(string name)
     {
         board.Start(name);
-        Processes.Start(name, name == Straggler ? ["node.emulate.speed=300", "node.training-slots=2"] : []);
+        Processes.Start(name, name == Straggler ? ["node.emulate.speed=150", "node.training-slots=2"] : []);
     }
 
     private void Hear(string process, JsonElement line)
