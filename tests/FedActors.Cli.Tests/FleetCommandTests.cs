@@ -58,6 +58,13 @@ public sealed class FleetCommandTests : IDisposable
         Assert.All((string[])["<svg", "&lt;b&gt;", "worst site", "wasted"], part => Assert.Contains(part, page));
     }
 
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(4, false)]
+    public void A_run_too_short_to_shorten_tasks_warns_of_a_minimum_deadline(int rounds, bool warns) => Assert.Equal(
+        warns,
+        Run("simulate", $"run {{ rounds = {rounds}, deadline = auto, deadline-min = 2s }}").Errors.Contains("rounds above 3"));
+
     private CliOutcome Run(string command, string settings, params string[] options)
     {
         File.WriteAllText(_directory["own.conf"], $"data.source = blobs, run {{ rounds = 10, cohort = all }}\n{settings}\n");

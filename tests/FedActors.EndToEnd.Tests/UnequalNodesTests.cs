@@ -22,7 +22,7 @@ public sealed class UnequalNodesTests : IDisposable
         Assert.Equal(0, _cluster.Start("slow", $"{Endless}, run.deadline = 1s, run.attempts-max = 100").Code);
         string warning = _cluster.Cluster.Log.Until(
             "a warning", line => line.Event == "left-out" && line.Sentence.Contains("node-0")).Sentence;
-        _cluster.Ask(warning.Split('`')[1].Split(' ')[1..]);
+        Assert.Contains("keeps run.late = refuse", Text(_cluster.Ask(warning.Split('`')[1].Split(' ')[1..]), "note"));
         JsonElement Straggler() => _cluster.Status("slow").GetProperty("participation")[0];
         Until("the straggler's work", () => Straggler().GetProperty("counted").GetInt32() > 2);
 

@@ -31,6 +31,10 @@ internal static class SteerCommand
         bool isHalted = connection.Ask(client => client.StatusOfAsync(run)).Phase is "ended" or "paused";
         Console.Out.WriteLine(Screen.Printable(
             $"run {run} now has {all}{(isHalted ? $"; to continue it: {CommandText.Of("resume", "--run", run)}" : "")}"));
+        if (all.Note is { } note)
+        {
+            Console.Out.WriteLine(Screen.Printable($"note: {note}"));
+        }
     });
 
     private static Option<string?> Switch(string name) =>

@@ -105,7 +105,7 @@ internal static class RunSettings
             + "speeds (docs/PACING.md); outside the simulator, the model then depends on timing.")
         .CountsAlways().In(RunOrRegion)
         .Set("deadline-min", Wait, o => o.DeadlineMin, "With deadline = auto, the duration below which no task is shortened.")
-        .OmittedIfUsual().In(RunOrRegion & Paced)
+        .OmittedIfUsual().In(RunOrRegion & Paced & When(RunOptions.DeadlineMinCondition, o => o.Run.UsesDeadlineMin))
         .Set("deadline-max", Wait, o => o.DeadlineMax,
             "With deadline = auto, the longest that one task can keep the run waiting, whatever its node reports.")
         .OmittedIfUsual().In(RunOrRegion & Paced)

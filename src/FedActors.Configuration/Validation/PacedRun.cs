@@ -13,9 +13,7 @@ internal static class PacedRun
             throw root.Error(path, problem);
         }
 
-        bool carries =
-            run is { IsAutoPaced: true, Freedom: not PacingFreedom.Wait, Encryption: null, Rule: null, IsEvaluation: false }
-            && !root.HasValue("run.late") && options.Strategy.Create(run.Local).WeightOf(2) > 1 && !HasSimulatedLimits(root);
+        bool carries = run.IsAutoPaced && !root.HasValue("run.late") && CanCarry(options) && !HasSimulatedLimits(root);
         return options with
         {
             Run = run with
@@ -25,6 +23,11 @@ internal static class PacedRun
             },
         };
     }
+
+    /// <summary>Whether the other settings let automatic pacing count late updates.</summary>
+    public static bool CanCarry(FederationOptions options) =>
+        options.Run is { Freedom: not PacingFreedom.Wait, Encryption: null, Rule: null, IsEvaluation: false }
+        && options.Strategy.Create(options.Run.Local).WeightOf(2) > 1;
 
     // The values are only looked at. Reading them would make the simulator's other settings count as unknown.
     private static bool HasSimulatedLimits(ConfigSection root) =>

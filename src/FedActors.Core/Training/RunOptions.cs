@@ -136,6 +136,11 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
             : Local.GradientOnly || IsEvaluation ? PacingFreedom.CloseEarly
             : SitesKeepState ? PacingFreedom.ShortenKnownTasks : PacingFreedom.ShortenTasks;
 
+    internal static string DeadlineMinCondition => "run.rounds above 3, without differential privacy";
+
+    /// <summary>Short runs and private runs give every task its full time.</summary>
+    internal bool UsesDeadlineMin => PacingPolicy.WorkMin(RoundsMax) < 1 && Freedom != PacingFreedom.Wait;
+
     /// <summary>The change that gives another run this run's pacing.</summary>
     internal PacingChange Pacing =>
         new(SteeredBy, IsAutoPaced, Deadline, DeadlineMin, DeadlineMax, AdaptiveDeadline.Enabled, TaskSizing.Enabled);

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace FedActors.Core.Rounds;
 
 /// <summary>An operator's changes to a run's quorum and pacing. They do not affect the run's identity.</summary>
@@ -6,6 +8,10 @@ namespace FedActors.Core.Rounds;
 internal sealed record Steering(int? MembersMin = null, int? UploadsMin = null, PacingChange? Pacing = null)
 {
     public static Steering None { get; } = new();
+
+    /// <summary>A remark for the operator in the answer to a change. It is not stored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Note { get; init; }
 
     public T ApplyTo<T>(T run)
         where T : RoundOptions =>

@@ -96,10 +96,9 @@ internal sealed class RunControl(
         }
 
         change = change with { Pacing = (change.Pacing ?? new()) with { By = by } };
+        FederationOptions Begun() => FederationReader.ReadText(known.Settings, $"settings of run {run}");
         string? error = parent is not null ? $"This federation is a region, so its parent paces the run: steer it at {parent}."
-            : SteeringCheck.Refusal(
-                FederationReader.ReadText(known.Settings, $"settings of run {run}"), runs.Store.Steering.Of(run), change,
-                state.Find(run));
+            : SteeringCheck.Refusal(Begun(), runs.Store.Steering.Of(run), change, state.Find(run));
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
@@ -111,7 +110,7 @@ internal sealed class RunControl(
         log.Event(
             LogLevel.Information, "wish", $"{by} set {change} for run {run}", ("run", run), ("wish", $"{change}"), ("by", by));
         leader?.PollNow();
-        return runs.Store.Steering.Of(run);
+        return runs.Store.Steering.Of(run) with { Note = SteeringCheck.Note(Begun(), change) };
     }
 
     /// <inheritdoc cref="ISeedView.SetWish"/>
