@@ -65,6 +65,19 @@ public sealed class FleetCommandTests : IDisposable
         warns,
         Run("simulate", $"run {{ rounds = {rounds}, deadline = auto, deadline-min = 2s }}").Errors.Contains("rounds above 3"));
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("training.learning-rate = 1000, model.kind = mlp")]
+    public void Named_sites_are_never_shown_by_number(string settings)
+    {
+        CliOutcome run = Run(
+            "simulate", $"data.centres = 2, fleet.sites = [{{ name = north }}, {{ name = \"<south>\" }}]\n{settings}",
+            "--report", "report");
+        string page = File.ReadAllText(_directory["report/index.html"]);
+        Assert.DoesNotMatch(@"client-\d|site \d", run.Output + run.Errors + page);
+        Assert.DoesNotContain("<south>", page);
+    }
+
     private CliOutcome Run(string command, string settings, params string[] options)
     {
         File.WriteAllText(_directory["own.conf"], $"data.source = blobs, run {{ rounds = 10, cohort = all }}\n{settings}\n");

@@ -139,7 +139,9 @@ internal static class RunEnding
         var table = new FittedTable(("site", 0), ("loss lowered by", 0), ("accuracy raised by", 1), ("counted", 2), ("examples", 3));
         foreach (CentreRow row in Figures.Spread(rows.Length, RowsMax).Select(i => rows[i]))
         {
-            table.Add($"{row.Centre}", Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain), $"{row.Counted}", $"{row.Examples}");
+            table.Add(
+                row.Name ?? $"{row.Centre}", Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain),
+                $"{row.Counted}", $"{row.Examples}");
         }
 
         return table;

@@ -8,7 +8,7 @@ internal sealed record CentreRow
 {
     public required int Centre { get; init; }
 
-    /// <summary>The site's name; null in single-process runs.</summary>
+    /// <summary>The site's name; null if the site has only a number.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Name { get; init; }
 

@@ -10,6 +10,9 @@ internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, R
     /// <summary>Null if the sites were not measured, which is the case behind regions.</summary>
     public ParticipationReport? Shares { get; init; }
 
+    /// <summary>Returns a site's name in the scenario, or null.</summary>
+    public Func<int, string?>? NameOf { get; init; }
+
     public ContributionMeter? Contributions { get; init; }
 
     public PersonalModels? Personal { get; init; }
@@ -21,9 +24,8 @@ internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, R
     /// <param name="nameOf">Returns a site's name in the scenario, or null.</param>
     public UnscoredRun WithShares(RunOptions run, FleetEstimate fleet, Func<int, string?>? nameOf = null) => this with
     {
-        Shares = new(
-            fleet with { Dimension = Task.Shape.Dimension }, run,
-            site => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site] ?? $"site {site}"),
+        NameOf = nameOf,
+        Shares = new(fleet with { Dimension = Task.Shape.Dimension }, run, site => Name(nameOf, site) ?? $"site {site}"),
     };
 
     /// <summary>Returns the summary with the model's scores on the pooled test examples and at each site.</summary>
@@ -35,13 +37,17 @@ internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, R
         }
 
         ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
+        CentresSummary sites =
+            CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
         return (test?.Metrics(Task.ClassNames) is { } metrics ? Summary.Measured(metrics, "test") : Summary)
-            .With(CentreSurvey.Take(
-                Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal) with
+            .With(sites with
             {
+                Rows = [.. sites.Rows.Select(row => row with { Name = Name(NameOf, row.Centre) })],
                 Participation = Shares?.Shares(
                     Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
             })
             .WithNotesOn(Task.Card, Model);
     }
+
+    private string? Name(Func<int, string?>? nameOf, int site) => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site];
 }

@@ -15,14 +15,16 @@ internal static class TimelineChart
     private const double Width = 1140, Gap = 22, TitleHeight = 20, AxisHeight = 18, LabelWidth = 44;
     // The maximum number of bars that are labelled with site numbers. With more bars, each is too thin for a label.
     private const int LabelledMax = 20;
-    private const int Columns = 4;
+    private const int Columns = 4, LabelLengthMax = 7;
     private const double OneScaleRatioMax = 4;
 
     /// <summary>
     /// Returns the SVG, the number of attempts shown and in total, and whether the panels share a scale. Returns null if there
     /// are no bars.
     /// </summary>
-    public static (string Svg, int Shown, int Attempts, bool HasOneScale)? Draw(IReadOnlyList<TimelineBar> bars, IReadOnlyList<(int Round, int Attempt, string Reason)> failures)
+    public static (string Svg, int Shown, int Attempts, bool HasOneScale)? Draw(
+        IReadOnlyList<TimelineBar> bars, IReadOnlyList<(int Round, int Attempt, string Reason)> failures,
+        Func<int, string?> nameOf)
     {
         TimelineBar[][] attempts = [.. bars.GroupBy(bar => (bar.Round, bar.Attempt)).OrderBy(group => group.Key).Select(group => group.ToArray())];
         if (attempts.Length == 0)
@@ -52,13 +54,14 @@ internal static class TimelineChart
             string title = $"round {first.Round}" + (first.Attempt > 1 ? $", attempt {first.Attempt}" : "");
             bool isFailed = failed.Contains((first.Round, first.Attempt));
             svg.Text(x + LabelWidth, y + 13, isFailed ? "panel bad" : "panel", isFailed ? $"{title}: failed" : title);
-            DrawPanel(svg, shown[i], new Axis(x + LabelWidth, x + panelWidth - 22, 0, end > 0 ? end : 1, 3, isTight: true), y + TitleHeight, row);
+            var time = new Axis(x + LabelWidth, x + panelWidth - 22, 0, end > 0 ? end : 1, 3, isTight: true);
+            DrawPanel(svg, shown[i], time, y + TitleHeight, row, nameOf);
         }
 
         return (svg.Finish(), shown.Length, attempts.Length, hasOneScale);
     }
 
-    private static void DrawPanel(SvgCanvas svg, TimelineBar[] bars, Axis time, double top, double row)
+    private static void DrawPanel(SvgCanvas svg, TimelineBar[] bars, Axis time, double top, double row, Func<int, string?> nameOf)
     {
         double bottom = top + (bars.Length * row);
         foreach (double tick in time.Ticks)
@@ -71,13 +74,13 @@ internal static class TimelineChart
         {
             TimelineBar bar = bars[i];
             double y = top + (i * row), length = Math.Max(1.5, time[bar.EndedSeconds - bar.StartedSeconds] - time[0]);
-            string detail = bar.Detail is null ? "" : $". {bar.Detail}";
+            string detail = bar.Detail is null ? "" : $". {bar.Detail}", name = nameOf(bar.Client) ?? $"{bar.Client}";
             svg.Box(time[0], y + 1, length, row - 2, OutcomeText.Key(bar.Outcome),
-                $"site {bar.Client}: {OutcomeText.Name(bar.Outcome)} after "
+                $"site {name}: {OutcomeText.Name(bar.Outcome)} after "
                 + $"{Figures.Seconds(bar.EndedSeconds - bar.StartedSeconds)}{detail}");
             if (row >= 12)
             {
-                svg.Text(time[0] - 5, y + row - 2.5, "tick small end", $"{bar.Client}");
+                svg.Text(time[0] - 5, y + row - 2.5, "tick small end", name.Length <= LabelLengthMax ? name : $"{bar.Client}");
             }
         }
     }

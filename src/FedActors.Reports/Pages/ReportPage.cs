@@ -174,7 +174,10 @@ internal sealed class ReportPage(ReportContents contents)
 
     private void DrawTimeline()
     {
-        if (TimelineChart.Draw(contents.Bars, contents.Failures) is not { } chart)
+        // Behind regions, which have no participation report, a bar belongs to a region.
+        string? NameOf(int site) =>
+            Summary.Centres is { Participation: not null } sites ? sites.Rows.ElementAtOrDefault(site)?.Name : null;
+        if (TimelineChart.Draw(contents.Bars, contents.Failures, NameOf) is not { } chart)
         {
             return;
         }

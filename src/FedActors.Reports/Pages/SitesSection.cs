@@ -40,7 +40,8 @@ internal static class SitesSection
         IReadOnlyList<int> shown = Figures.Spread(sorted.Length, TableRowsMax);
         string table = ReportPage.Table(heads, shown.Select(i => sorted[i]).Select(row => (string[])
         [
-            $"{row.Centre}", Figures.Count(row.Examples), $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}",
+            ShownText.Escape(row.Name ?? $"{row.Centre}"), Figures.Count(row.Examples),
+            $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}",
             Figures.Percent(row.Accuracy), Figures.Loss(row.Loss),
             .. isScored ? (string[])[MetricText.Score(row.Metrics?.Auc), Figures.Percent(row.Metrics?.Recall), row.Metrics?.RarestClassExamples is { } few ? Figures.Count(few, "row") : "-"] : [], .. isPersonal ? (string[])[Figures.Percent(row.PersonalAccuracy)] : [], .. isWorth ? (string[])[Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain)] : [],
         ]));

@@ -1,12 +1,10 @@
-using System.Text.RegularExpressions;
-
 namespace FedActors.Seed.Runs;
 
 /// <summary>
 /// The connection point for the nodes at one <see cref="RunAddress"/>: their sessions, tasks, update spool and table
 /// descriptions. Runs use the default address in turn.
 /// </summary>
-internal sealed partial class Lane
+internal sealed class Lane
 {
     public Lane(SessionHub sessions, ILogger log)
     {
@@ -71,10 +69,5 @@ internal sealed partial class Lane
     public string NameOf(ClientId client) => Sessions.NameOf(client) ?? $"{client}";
 
     /// <summary>Replaces the client numbers in a state machine's message with site names.</summary>
-    public string WithNames(string sentence) => NumberedSite().Replace(
-        sentence, match =>
-            Sessions.NameOf(new ClientId(int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture))) ?? match.Value);
-
-    [GeneratedRegex(@"(?<![\w-])client-([0-9]{1,6})\b")]
-    private static partial Regex NumberedSite();
+    public string WithNames(string sentence) => NumberedSites.WithNames(sentence, site => Sessions.NameOf(new ClientId(site)));
 }

@@ -9,6 +9,10 @@ internal sealed class ParticipationLog(RunScope run)
 
     private readonly HashSet<int> _warned = [];
 
+    // A site that left before a failover has never had a session with this seed node.
+    private readonly Dictionary<int, string> _registered =
+        run.Store.Sites.All().ToDictionary(known => known.Site.Client.Value, known => known.Site.Name);
+
     public void Check(FleetEstimate fleet)
     {
         // The log already reports joins, departures and refusals.
@@ -23,9 +27,10 @@ internal sealed class ParticipationLog(RunScope run)
         LeftOut(fleet, isResumable ? RunAdvice.SteerCommand(run.Name) : null).Take(WarnedMax).ToList().ForEach(Warn);
 
     private IEnumerable<SiteShare> LeftOut(FleetEstimate fleet, string? command) => ParticipationReport.Findings(
-        new ParticipationReport(
-            fleet, run.Progress.Run, site => run.Lane.NameOf(new ClientId(site))) { SteerCommand = command }.Shares([]))
+        new ParticipationReport(fleet, run.Progress.Run, NameOf) { SteerCommand = command }.Shares([]))
         .Where(site => site.IsLeftOut);
+
+    private string NameOf(int site) => _registered.GetValueOrDefault(site) ?? run.Lane.NameOf(new ClientId(site));
 
     private void Warn(SiteShare site) => run.Log.Event(
         LogLevel.Warning, "left-out", $"{site.Finding}. {site.Fix}", ("run", run.Name), ("site", site.Name),

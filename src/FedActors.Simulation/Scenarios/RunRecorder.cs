@@ -39,14 +39,19 @@ internal sealed class RunRecorder
             _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed
                 ? now.Microseconds - origin.Microseconds : _progressAt;
             _meter?.Observe(happened);
-            _log.Observe(now, happened);
+            _log.Observe(now, happened switch
+            {
+                RunEvent.RoundFailed failed => failed with { Reason = WithNames(failed.Reason) },
+                RunEvent.SlotEnded { Detail: { } detail } ended => ended with { Detail = WithNames(detail) },
+                _ => happened,
+            });
         };
     }
 
     public UnscoredRun Result(bool isInterrupted)
     {
         SimulatedCluster cluster = _run.Cluster;
-        RunEnd end = _run.End ?? EndEarly(isInterrupted);
+        RunEnd end = _run.End is { } own ? own with { Detail = WithNames(own.Detail) } : EndEarly(isInterrupted);
         RunSummary summary = _log.Summarise(_scenario.Name, _scenario.Run, end, cluster.Loop.Events, _scenario.Threads);
         ModelVector? model = isInterrupted ? null : _run.Models.Find(_log.Best?.Model ?? end.Model);
         summary = summary with { UploadedBytes = _run.UploadedBytes, DownloadedBytes = _run.DownloadedBytes };
@@ -54,10 +59,15 @@ internal sealed class RunRecorder
         {
             Participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions(),
             Contributions = _meter,
+            NameOf = _scenario.NameOf,
             Personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf),
         };
         return cluster.Regions.Count > 0 ? result : result.WithShares(_scenario.Run, _log.Sites.Fleet, _scenario.NameOf);
     }
+
+    // The members of a run with regions are the regions.
+    private string WithNames(string sentence) =>
+        _scenario.Cluster.Regions > 0 ? sentence : NumberedSites.WithNames(sentence, _scenario.NameOf);
 
     /// <summary>
     /// A lock is needed because sites are evaluated in parallel, and this call lazily creates the simulated disk for any site
