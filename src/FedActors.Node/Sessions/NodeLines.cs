@@ -62,7 +62,8 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
         int round = ended.Key.Round.Value;
         string figures = trainer is null ? (_purpose.Length > 0 ? SafeText.Line(_purpose) : "a query")
             : trainer.Last is { } last && last.Round == round
-            ? $"{last.Examples} examples, loss {Figures.Loss(last.Loss)}, {Figures.Seconds(last.Took.TotalSeconds)}"
+            ? (last.ShortenedTo is { } steps ? $"shortened to {Figures.Count(steps, "step")}" : $"{last.Examples} examples")
+                + $", loss {Figures.Loss(last.Loss)}, {Figures.Seconds(last.Took.TotalSeconds)}"
             : _isEvaluation ? "evaluation only, nothing is trained"
             : ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate ? "trained before" : "not trained";
         string outcome = ended.Answer switch

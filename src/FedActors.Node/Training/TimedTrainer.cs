@@ -30,7 +30,10 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
         TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
         if (outcome is TrainingOutcome.Trained trained)
         {
-            _last = new LastTraining(round, trained.Examples, trained.TrainLoss, time.GetElapsedTime(began));
+            bool isShortened = (task.Enough.IsCancellationRequested || task.Local.StepsMax > 0) && trained.Steps > 0
+                && trained.Steps < (task.Local with { StepsMax = 0 }).StepsOn(trained.Examples);
+            _last = new LastTraining(
+                round, trained.Examples, trained.TrainLoss, time.GetElapsedTime(began), isShortened ? trained.Steps : null);
             activity?.SetTag("fedactors.examples", metrics.Release(trained.Examples));
             log.Event(LogLevel.Debug, "trained", $"round {round}: training finished", ("round", round));
         }
@@ -38,5 +41,6 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
         return outcome;
     }
 
-    internal sealed record LastTraining(int Round, long Examples, double? Loss, TimeSpan Took);
+    /// <param name="ShortenedTo">The steps of a task that a limit ended early; null for a full task.</param>
+    internal sealed record LastTraining(int Round, long Examples, double? Loss, TimeSpan Took, int? ShortenedTo);
 }

@@ -73,7 +73,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             ? Cause.Link : Cause.Computing
             : site.Absent >= site.Refused ? Cause.Absence : Cause.Refusal;
         string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
-        string what = share.IsLeftOut ? $"it missed {missed} of {Figures.Count(missed + site.Counted, "round")} or attempts"
+        string unit = missed + site.Counted > fleet.Rounds ? "attempt" : "round";
+        string what = share.IsLeftOut ? $"it missed {missed} of {Figures.Count(missed + site.Counted, unit)}"
             : $"its tasks were shortened to {Figures.Percent(share.TaskShare)}";
         return share with
         {

@@ -88,6 +88,7 @@ public sealed class PacingTests
     {
         Played run = With("speed = 100", "run.deadline=3s", "run.uploads-min=5");
         Assert.Equal((0, true, "computing"), (run.Summary.CommittedRounds, Odd(run).IsLeftOut, Odd(run).Cause));
+        Assert.Contains($"of {run.Summary.FailedAttempts} attempts, because", Odd(run).Finding);
     }
 
     [Fact]
@@ -95,6 +96,7 @@ public sealed class PacingTests
     {
         Played run = Played.Of("fleet", Fleet(["outages = [\"3s..\"]", "upload = 1000"]));
         Assert.Equal(30, Odd(run).Counted + Odd(run).Missed);
+        Assert.Contains("of 30 rounds, because", Odd(run).Finding);
     }
 
     [Fact]
