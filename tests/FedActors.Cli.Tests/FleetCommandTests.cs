@@ -78,6 +78,27 @@ public sealed class FleetCommandTests : IDisposable
         Assert.DoesNotContain("<south>", page);
     }
 
+    [Theory]
+    [InlineData("name,speed,colour", "column colour is unknown")]
+    [InlineData("name,speed,site", "two columns")]
+    [InlineData("upload,speed,download", "no column names the sites")]
+    public void A_mistake_in_the_columns_of_a_fleet_is_reported_at_the_header(string header, string problem)
+    {
+        File.WriteAllText(_directory["fleet.csv"], $"{header}\nnorth,100,1\nsouth,200,2\n");
+        Assert.Contains($"fleet.csv:1: {problem}", Run("simulate", "fleet.file = fleet.csv").Errors);
+    }
+
+    [Theory]
+    [InlineData("run.deadline=soon")]
+    [InlineData("run.dedline=1s")]
+    [InlineData("wait run.deadline-min=2s")]
+    public void A_mistake_in_a_policy_names_the_policy(string policy)
+    {
+        string errors = Run("sweep", "data.centres = 2", "--policy", policy, "--seeds", "1").Errors;
+        Assert.Contains($"--policy {policy}", errors);
+        Assert.DoesNotContain("--set", errors);
+    }
+
     private CliOutcome Run(string command, string settings, params string[] options)
     {
         File.WriteAllText(_directory["own.conf"], $"data.source = blobs, run {{ rounds = 10, cohort = all }}\n{settings}\n");

@@ -9,9 +9,6 @@ namespace FedActors.Bench.Simulation;
 /// </summary>
 internal static class PacingBench
 {
-    // The target, as a share of the final accuracy of the better of waiting and automatic pacing.
-    private const double TargetShare = 0.95;
-
     private static IEnumerable<string> Grid =>
         from deadline in (string[])["1.5s", "2.5s", "5s", "10s"]
         from extra in (string[])["", " run.task-sizing.enabled=true", " run.late=carry",
@@ -56,7 +53,7 @@ internal static class PacingBench
             [.. policies.Select(policy => (policy, (IReadOnlyList<string>)policy.Split(' ')))],
             report.IsQuick ? [1] : [1, 2, 3, 4, 5], null, CancellationToken.None);
         PolicyResult[] pair = Simulate(["run.deadline=auto", "run.deadline=1d"]);
-        double target = Math.Round(TargetShare * pair.Max(policy => policy.Over(run => run.Accuracy).Median), 3);
+        double target = PolicyResult.TargetOf(pair);
         double Time(PolicyResult policy) => policy.Over(run => run.SecondsTo(target)).Median;
         double Gap(Func<PolicyRun, double> value) => 100 * (pair[1].Over(value).Median - pair[0].Over(value).Median);
         string stops = $"run.target-accuracy={target}";

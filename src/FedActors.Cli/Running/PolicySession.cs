@@ -8,9 +8,6 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
 {
     private const int SeedsUsual = 5;
 
-    // The default target, as a share of the best policy's final accuracy.
-    private const double TargetShare = 0.95;
-
     public static Option<string[]> Policies { get; } = Options.Several("--policy", "POLICY",
         "A policy to compare by time: auto, wait, fedbuff, file, or changes to the file such as 'run.deadline=3s run.late=carry'. Prefix "
         + "NAME: to label it.");
@@ -28,8 +25,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
             ? null : double.TryParse(target, CultureInfo.InvariantCulture, out double share) && share is > 0 and <= 1
             ? share : throw new UsageException($"--target is {target}; expected an accuracy above 0 and at most 1, such as 0.9.");
         (string Name, IReadOnlyList<string> Settings)[] policies = Combine(named, tries);
-        SettingWarnings.Print(IneffectiveSettings.InAll(policies.Select(
-            policy => Scenario.Ineffective(path, overrides with { Settings = [.. overrides.Settings, .. policy.Settings] }))));
+        SettingWarnings.Print(IneffectiveSettings.InAll(Array.ConvertAll(policies, policy => Validate(policy.Settings, named))));
         FederationOptions options = Scenario.ReadOptions(path, overrides).Options;
         if ((long)policies.Length * (seeds ??= SeedsUsual) > Sweep.TrialsMax)
         {
@@ -40,9 +36,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         PolicyResult[] results = PolicyTrials.Run(
             path, overrides, policies, Enumerable.Range(0, seeds.Value).Select(turn => options.Seed + (ulong)turn), Progress,
             stop.Token);
-        Print(new PolicyReport(
-            options.Name, results,
-            wanted ?? Math.Round(TargetShare * results.Max(policy => policy.Over(run => run.Accuracy).Median), 3), command));
+        Print(new PolicyReport(options.Name, results, wanted ?? PolicyResult.TargetOf(results), command));
         return results.All(policy => policy.Runs.All(run => run.Failure is not null)) ? ExitCode.Failed : ExitCode.Done;
     });
 
@@ -52,6 +46,28 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         return [.. named.Distinct().Select(Parse).DefaultIfEmpty((Name: "", Settings: [])).SelectMany(_ => grid, (policy, trial) =>
             (string.Join(' ', [policy.Name, .. trial.Settings]).Trim(),
                 (IReadOnlyList<string>)[.. policy.Settings, .. trial.Settings]))];
+    }
+
+    /// <summary>Reads the file with a policy's settings, and returns those that have no effect.</summary>
+    private IneffectiveSetting[] Validate(IReadOnlyList<string> settings, string[] named)
+    {
+        ScenarioOverrides changes = overrides with { Settings = [.. overrides.Settings, .. settings] };
+        try
+        {
+            return [.. Scenario.Ineffective(path, changes).Select(found => found with { Origin = AsTyped(found.Origin) })];
+        }
+        catch (HoconException error)
+        {
+            throw new HoconException(AsTyped(error.Origin), error.Path, error.Problem);
+        }
+
+        // The reader attributes every change to --set.
+        HoconOrigin AsTyped(HoconOrigin origin) => settings.FirstOrDefault(each => origin.File == $"--set {each}") is { } setting
+            ? origin with { File = OptionOf(setting) } : origin;
+
+        string OptionOf(string setting) =>
+            named.FirstOrDefault(policy => Parse(policy).Settings is var own && own.Contains(setting)
+                && settings.Take(own.Length).SequenceEqual(own)) is { } given ? $"--policy {given}" : $"--try {setting}";
     }
 
     private static (string Name, string[] Settings) Parse(string policy)

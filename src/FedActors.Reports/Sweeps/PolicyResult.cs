@@ -19,6 +19,12 @@ internal sealed record PolicyRun(
 /// <summary>A policy's settings, and its runs with several random seeds.</summary>
 internal sealed record PolicyResult(string Name, IReadOnlyList<string> Settings, IReadOnlyList<PolicyRun> Runs)
 {
+    private const double TargetShare = 0.95;
+
+    /// <summary>Returns the default target: a share of the best policy's final accuracy.</summary>
+    public static double TargetOf(IEnumerable<PolicyResult> policies) =>
+        Math.Round(TargetShare * policies.Max(policy => policy.Over(run => run.Accuracy).Median), 3);
+
     public (double Median, double Min, double Max) Over(Func<PolicyRun, double> value)
     {
         double[] sorted = [.. Runs.Select(value).Order()];

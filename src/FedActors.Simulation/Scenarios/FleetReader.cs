@@ -67,11 +67,42 @@ internal static class FleetReader
     {
         List<(long Line, (string Name, string Text)[] Cells)> rows = [];
         Table.Open(path, new TableOptions(), laidOut: (layout, found) =>
-            rows = [.. found.Take(SiteTracker.SitesMax + 1).Select(row => (row.Line, layout.Names.Zip(row.Texts()).ToArray()))]);
+        {
+            ValidateHeader(
+                $"{path}:{Math.Max(1, layout.HeaderLine)}", layout.Names.Where((_, column) => !layout.Unnamed.Contains(column)));
+            rows = [.. found.Take(SiteTracker.SitesMax + 1).Select(row => (row.Line, layout.Names.Zip(row.Texts()).ToArray()))];
+        });
         return rows.Count > SiteTracker.SitesMax
             ? throw new MalformedInputException(
                 path, $"a fleet has at most {SiteTracker.SitesMax} sites; draw more from the devices section.")
             : rows.ConvertAll(row => ReadRow($"{path}:{row.Line}", row.Cells));
+    }
+
+    private static string SettingOf(string head) => head.Trim().ToLowerInvariant() is not "site" and var other ? other : "name";
+
+    private static void ValidateHeader(string origin, IEnumerable<string> heads)
+    {
+        string[] known = [.. Site.Describe(new()).Select(setting => setting.Name)];
+        HashSet<string> seen = [];
+        foreach (string head in heads)
+        {
+            string name = SettingOf(head);
+            if (!known.Contains(name))
+            {
+                throw new MalformedInputException(origin, $"column {head} is unknown. " + (Names.Nearest(name, known) is { } near
+                    ? $"Did you mean {near}?" : $"Remove it, or use one of {string.Join(", ", known)}."));
+            }
+
+            if (!seen.Add(name))
+            {
+                throw new MalformedInputException(origin, $"two columns give a site's {name}; remove column {head}.");
+            }
+        }
+
+        if (!seen.Contains("name"))
+        {
+            throw new MalformedInputException(origin, "no column names the sites; add a column called name.");
+        }
     }
 
     /// <summary>Reads a row as if it were HOCON, so that both forms obey the same rules.</summary>
@@ -80,7 +111,7 @@ internal static class FleetReader
         var settings = new JsonObject();
         foreach ((string head, string text) in cells.Where(cell => cell.Text is not ("" or "-" or "NA" or "N/A" or "n/a")))
         {
-            string name = head.Trim().ToLowerInvariant() is not "site" and var other ? other : "name";
+            string name = SettingOf(head);
             settings[name] = name is "outages" or "slowdowns"
                 ? Texts.Json(text.Split([';', '|'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
                 : name == "name" ? text : PlainNumber(origin, name, text);
