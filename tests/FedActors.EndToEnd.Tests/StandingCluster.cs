@@ -14,9 +14,9 @@ internal sealed class StandingCluster : IDisposable
 
     private readonly int _sites;
 
-    public StandingCluster(int sites)
+    public StandingCluster(int sites, ClusterShape? shape = null)
     {
-        _sites = sites;
+        (_sites, Cluster) = (sites, new("", shape));
         for (int site = 0; site < sites; site++)
         {
             var random = new Random(site);
@@ -26,7 +26,7 @@ internal sealed class StandingCluster : IDisposable
         }
     }
 
-    public Cluster Cluster { get; } = new("");
+    public Cluster Cluster { get; }
 
     public string Sites => $"seed-node.sites=[{string.Join(", ", Enumerable.Range(0, _sites).Select(site => $"node-{site}"))}]";
 

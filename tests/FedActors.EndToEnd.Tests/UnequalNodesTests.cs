@@ -1,4 +1,8 @@
 using System.Text.Json;
+using Contracts.Postgres;
+using FedActors.Network.Admin;
+using FedActors.Network.Client;
+using FedActors.Network.Identity;
 using static FedActors.EndToEnd.Tests.StandingCluster;
 
 namespace FedActors.EndToEnd.Tests;
@@ -25,6 +29,7 @@ public sealed class UnequalNodesTests : IDisposable
         Assert.Contains("keeps run.late = refuse", Text(_cluster.Ask(warning.Split('`')[1].Split(' ')[1..]), "note"));
         JsonElement Straggler() => _cluster.Status("slow").GetProperty("participation")[0];
         Until("the straggler's work", () => Straggler().GetProperty("counted").GetInt32() > 2);
+        _cluster.Cluster.Log.Until("a shortened task", line => line.Event == "task" && line.Sentence.Contains("shortened to"));
 
         Stop(seed);
         _cluster.Seed().Until("round");
@@ -36,6 +41,60 @@ public sealed class UnequalNodesTests : IDisposable
         _cluster.Ask("scenario", "--run", "slow", "--to", measured);
         JsonElement simulated = OperatorCommand.Ask("simulate", measured, "--rounds", "10", "--set", "run.deadline=1s");
         Assert.Equal("True", Text(simulated.GetProperty("centres").GetProperty("participation")[0], "isLeftOut"));
+    }
+
+    [Fact]
+    public async Task A_standby_takes_over_a_steered_deadline_and_the_shares_on_the_dashboard()
+    {
+        PostgresServer.Require();
+        using var pair = new StandingCluster(
+            sites: 2, new ClusterShape { Seeds = 2, Store = PostgresServer.Shared.Address($"steered_{Environment.ProcessId}") });
+        HostProcess leader = pair.Leading(pair.Cluster.SeedOf(1, pair.Sites)), standby = pair.Cluster.SeedOf(2, pair.Sites);
+        pair.Node(0);
+        pair.Node(1);
+        standby.Until("follows");
+        Assert.Equal(0, pair.Start("kept", $"{Endless}, run.members-min = 2").Code);
+        leader.Until("round");
+        pair.Ask("steer", "--run", "kept", "--deadline", "7m");
+        leader.Kill();
+        int round = standby.Until("round").GetProperty("round").GetInt32();
+
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(pair.Cluster.Operator())));
+        var client = new SeedClient(transport, [pair.Cluster.Address(2)]);
+        Assert.Equal(TimeSpan.FromMinutes(7), (await client.RoundsAsync("kept", round, 1, stop))[0].Pacing?.Deadline);
+        SeedAnswer page = await client.PassOnAsync(HttpMethod.Get, AdminPaths.PageData, null, stop);
+        JsonElement[] sites = [.. JsonElement.Parse(page.Body).GetProperty("sites").EnumerateArray()];
+        Assert.Equal(2, sites.Length);
+        Assert.All(
+            sites.SelectMany(site => site.GetProperty("shares").EnumerateArray()),
+            share => Assert.InRange(share.GetDouble(), 0.4, 0.6));
+
+        pair.Ask("stop", "--run", "kept", "--yes");
+        JsonElement ended = pair.Await("kept", "stopped");
+        Assert.Equal(Text(ended, "committed"), Text(ended.GetProperty("participation")[0], "counted"));
+    }
+
+    [Fact]
+    public async Task No_submitted_run_can_slow_down_or_crash_a_node()
+    {
+        _cluster.Seed();
+        using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(_cluster.Cluster.Operator())));
+        var client = new SeedClient(transport, [_cluster.Cluster.Address(1)]);
+        Task Submit(string fault) =>
+            client.StartAsync($"name = sent, data.source = declared, {Training}\n{fault}", TestContext.Current.CancellationToken);
+        const string Slow = "node.emulate.speed=1", Refusal = "a node's file";
+        Assert.Contains(Refusal, _cluster.Start("by-file", $"{Training}\n{Slow}").Errors);
+        Assert.Contains(Refusal, _cluster.Start("by-option", Training, "--set", Slow).Errors);
+        Assert.Contains(Refusal, (await Assert.ThrowsAsync<ProblemException>(() => Submit(Slow))).Message);
+        Assert.Empty(_cluster.Listed());
+
+        // A scenario is a valid run file, but its faults do not become part of the run.
+        const string Faults = "fleet.sites = [{ name = node-0, speed = 1 }], faults.vanish.probability = 0.5";
+        Assert.Contains("has no effect", _cluster.Start("scenario", $"{Training}\n{Faults}").Errors);
+        await Submit(Faults);
+        using Storage.FederationStore store = _cluster.Cluster.OpenStore();
+        Assert.All((string[])["scenario", "sent"], run => Assert.DoesNotMatch("fleet|vanish", store.Runs.Find(run)!.Settings));
     }
 
     [Theory]
@@ -109,7 +168,10 @@ public sealed class UnequalNodesTests : IDisposable
         JsonElement sites = summary.GetProperty("centres").GetProperty("participation");
         Assert.Equal(
             ("12", "False", "absence"), (Text(summary, "committedRounds"), Text(sites[0], "isLeftOut"), Text(sites[2], "cause")));
-        Assert.InRange(sites[3].GetProperty("counted").GetInt32(), 1, 11);
+
+        // On a busy machine, the late joiner arrives while the first round is still open.
+        Assert.InRange(sites[3].GetProperty("counted").GetInt32(), 1, 12);
+        Assert.Matches(@"(?s)joined; 2 nodes.*\bd joined", File.ReadAllText(Path.Combine(output, "seed-1.log")));
         Assert.Equal(2, File.ReadLines(Path.Combine(output, "seed-1.log")).Count(line => line.Contains(" serves https")));
     }
 }
