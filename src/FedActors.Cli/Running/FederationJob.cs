@@ -32,7 +32,7 @@ internal static class FederationJob
             Options = options,
             CommittedBefore = directory.CommittedRounds,
             IsVirtualTime = false,
-            PartitionSvg = task.Picture?.ToSvg(),
+            PartitionSvg = task.Picture?.ToSvg(site => task.Table?.Examples.Names?[site]),
             DataLines = task.DataLines,
             ModelPath = directory.ModelPath,
             Store = stored,

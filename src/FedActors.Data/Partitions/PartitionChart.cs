@@ -27,7 +27,8 @@ internal sealed class PartitionChart
     /// <summary>
     /// Returns a self-contained SVG 1.1 document with one stacked bar per site, coloured by label, and a legend.
     /// </summary>
-    public string ToSvg() => new PartitionSvg(_summary, _classNames).Draw();
+    /// <param name="nameOf">Returns a site's name, or null if it has only a number.</param>
+    public string ToSvg(Func<int, string?>? nameOf = null) => new PartitionSvg(_summary, _classNames, nameOf).Draw();
 
     /// <summary>
     /// Returns one line per site with its size and label histogram, followed by the totals. Lines end with a line feed.

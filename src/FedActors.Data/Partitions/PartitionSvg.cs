@@ -1,14 +1,14 @@
 namespace FedActors.Data.Partitions;
 
 /// <summary>Draws a partition summary as stacked horizontal bars.</summary>
-internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<string> classNames)
+internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<string> classNames, Func<int, string?>? nameOf)
 {
     /// <summary>
     /// The maximum number of bars. If there are more sites, an evenly spaced subset is drawn and the caption says so.
     /// </summary>
     public const int CentresMax = 120;
 
-    private const int LegendMax = 20, Left = 70, BarWidth = 640, RowsTop = 56, LegendRow = 18, Width = 900;
+    private const int LegendMax = 20, Left = 70, BarWidth = 640, RowsTop = 56, LegendRow = 18, Width = 900, LabelLengthMax = 10;
 
     // Okabe and Ito's colour-blind-safe palette, followed by two darker colours.
     private static readonly string[] Palette =
@@ -54,15 +54,17 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
     private void DrawCentre(int centre, int y, int row, bool numbered)
     {
         int baseline = y + (row / 2) + 4, bar = row - Math.Max(1, row / 6);
+        string name = ShownText.Escape(nameOf?.Invoke(centre) ?? $"{centre}");
+        string label = name.Length <= LabelLengthMax ? name : $"{centre}";
         if (numbered)
         {
-            _svg.Append($"<text x=\"{Left - 8}\" y=\"{baseline}\" text-anchor=\"end\" font-size=\"10\">{centre}</text>\n");
+            _svg.Append($"<text x=\"{Left - 8}\" y=\"{baseline}\" text-anchor=\"end\" font-size=\"10\">{label}</text>\n");
         }
 
         int before = 0;
         if (summary.Classes == 0)
         {
-            DrawSegment(0, summary.Sizes[centre], y, bar, Palette[0], $"site {centre}: {summary.Sizes[centre]} examples");
+            DrawSegment(0, summary.Sizes[centre], y, bar, Palette[0], $"site {name}: {summary.Sizes[centre]} examples");
             return;
         }
 
@@ -72,7 +74,7 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
             if (count > 0)
             {
                 DrawSegment(before, count, y, bar, Colour(c),
-                    $"site {centre}, {ShownText.Escape(classNames[c])}: {count} examples");
+                    $"site {name}, {ShownText.Escape(classNames[c])}: {count} examples");
                 before += count;
             }
         }

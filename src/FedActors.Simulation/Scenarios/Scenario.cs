@@ -25,7 +25,6 @@ internal sealed class Scenario
             IsSynthetic = options.DrawsUpdates,
             Configuration = options.Configuration,
         };
-        PartitionSvg = task.Picture?.ToSvg();
         DataLines = task.DataLines;
     }
 
@@ -34,7 +33,7 @@ internal sealed class Scenario
     public int Threads => Cluster.Threads;
 
     /// <summary>An SVG chart of how the examples are distributed over the sites; null if the scenario has no data.</summary>
-    public string? PartitionSvg { get; }
+    public string? PartitionSvg => Federated.Picture?.ToSvg(site => NameOf(site) ?? Federated.Table?.Examples.Names?[site]);
 
     /// <summary>A few lines that summarise the table that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; }
