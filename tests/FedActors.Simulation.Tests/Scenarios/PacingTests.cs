@@ -23,6 +23,26 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public void A_straggler_whose_updates_arrive_well_after_its_time_limit_stops_earlier()
+    {
+        Played run = Played.Of(
+            "fleet", Fleet(["speed = 100", .. Enumerable.Repeat("speed = 100000", 4)]), "network.latency=100ms");
+        Assert.InRange(Odd(run).Counted, 26, 30);
+    }
+
+    [Fact]
+    public void The_sum_has_room_for_stragglers_that_outweigh_the_round()
+    {
+        // The low bound makes these sites as large as sites with millions of rows are by default.
+        Played run = Played.Of(
+            "fleet", Fleet(["upload = 1000", .. Enumerable.Repeat("speed = 1000", 4)]), "run.examples-max=5000",
+            "partition.kind=quantity", "seed=1");
+        IReadOnlyList<SiteShare> sites = run.Summary.Centres!.Participation!;
+        Assert.Equal(sites.Max(site => site.DataShare), Odd(run).DataShare);
+        Assert.InRange(Odd(run).Counted, 6, 30);
+    }
+
+    [Fact]
     public void Rounds_lengthen_when_every_site_slows_down_and_shorten_again_afterwards()
     {
         Played run = Played.Of("fleet", Fleet([.. Enumerable.Repeat("speed = 1000, slowdowns = [\"5s..90s x10\"]", 5)]));
@@ -68,6 +88,7 @@ public sealed class PacingTests
     {
         Played run = With("speed = 100", "run.deadline=3s", "run.uploads-min=5");
         Assert.Equal((0, true, "computing"), (run.Summary.CommittedRounds, Odd(run).IsLeftOut, Odd(run).Cause));
+        Assert.Contains($"of {run.Summary.FailedAttempts} attempts, because", Odd(run).Finding);
     }
 
     [Fact]
@@ -75,6 +96,19 @@ public sealed class PacingTests
     {
         Played run = Played.Of("fleet", Fleet(["outages = [\"3s..\"]", "upload = 1000"]));
         Assert.Equal(30, Odd(run).Counted + Odd(run).Missed);
+        Assert.Contains("of 30 rounds, because", Odd(run).Finding);
+    }
+
+    [Fact]
+    public void The_journal_restores_the_counts_that_a_lost_leader_had_not_stored()
+    {
+        string fleet = Fleet(["outages = [\"9s..\"]", "upload = 1000", "joins = 12s"]);
+        var recalled = new SiteTracker();
+        recalled.Recall(Played.Watched("fleet", same => same, fleet).Cluster.FirstRun.Journal.ReadDisk(), selectsAll: true);
+        Assert.Equal(
+            Played.Of("fleet", fleet).Log.Sites.Fleet.Sites.Values.Select(site => (site.Counted, site.Late)),
+            recalled.Fleet.Sites.Values.Select(site => (site.Counted, site.Late)));
+        Assert.All(recalled.Fleet.Sites.Values, site => Assert.Equal(30, site.Counted + site.Late + site.Absent));
     }
 
     [Fact]
