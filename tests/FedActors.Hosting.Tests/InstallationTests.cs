@@ -1,4 +1,8 @@
 using System.Diagnostics;
+using FedActors.Configuration.Options;
+using FedActors.Federation.Programs;
+using FedActors.Learning.Processes;
+using Sdcb.SimdCodecs.Png;
 using Shared;
 
 namespace FedActors.Hosting.Tests;
@@ -18,7 +22,7 @@ public sealed class InstallationTests : IDisposable
     public async Task An_installed_tool_makes_kits_and_leads_and_a_program_from_the_template_joins()
     {
         string version = $"0.1.0-test{Environment.ProcessId}", packages = Path.Combine(_directory, "packages");
-        foreach (string project in (string[])["src/FedActors.Cli", "packages/Hosting", "packages/Templates"])
+        foreach (string project in (string[])["src/FedActors.Cli", "packages/Hosting", "packages/Torch", "packages/Templates"])
         {
             await RunAsync("dotnet", "pack", "--no-build", "-c", BuiltProgram.Configuration, Path.Combine(Checkout.Root, project),
                 "-o", packages, $"-p:PackageVersion={version}", "-nodeReuse:false", "--nologo");
@@ -62,22 +66,59 @@ public sealed class InstallationTests : IDisposable
         }
 
         await FollowTheAkkaTutorialAsync(packages);
+        await TrainTheNetworkTemplateAsync(packages);
     }
 
     /// <summary>Part of the test above, because packing and installing a second time would be slow.</summary>
     private async Task FollowTheAkkaTutorialAsync(string packages)
+    {
+        string output = await FollowAsync(Tutorial.Commands(File.ReadAllText($"{Checkout.Root}/docs/tutorials/akka-dotnet.md")), packages);
+
+        Assert.Equal(2, output.Split('\n').Count(line => line.EndsWith(" has 12 free beds", StringComparison.Ordinal)));
+        Assert.Contains("round 5 committed ", output, StringComparison.Ordinal);
+    }
+
+    /// <summary>Follows the manual from image folders to a prediction, by the printed command and in C#.</summary>
+    private async Task TrainTheNetworkTemplateAsync(string packages)
+    {
+        try
+        {
+            // The isolated commands below take libtorch from the package cache.
+            new LibtorchPackages(LibtorchFolders.Platform, TrainingDevice.Cpu).Fetch(_ => { });
+        }
+        catch (LibtorchUnavailableException error)
+        {
+            Assert.Skip($"Only the network template was not tried: {error.Message}");
+        }
+
+        var random = new Random(1);
+        for (int i = 0; i <= 240; i++)
+        {
+            bool isUpright = i % 2 == 0;
+            string file = $"{_directory}/tutorial/{(i == 240 ? "new" : $"images/{"abc"[i % 3]}/{(isUpright ? "upright" : "level")}/{i}")}.png";
+            byte[] stripes = [.. Enumerable.Range(0, 8 * 8 * 3).Select(at => (byte)(random.Next(100) + (at / (isUpright ? 3 : 24) % 2 * 150)))];
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            File.WriteAllBytes(file, PngWriter.EncodeRgb8(stripes, 8, 8, new PngWriteOptions()));
+        }
+
+        string output = await FollowAsync(Tutorial.Commands(File.ReadAllText($"{Checkout.Root}/docs/TORCHSHARP.md"))
+            .Replace("--to federation", "--to federation --set run.rounds=6"), packages);
+        string predict = output.Split("Use it: ")[1].Split('\n')[0], model = predict.Split("--model ")[1].Split(' ')[0];
+        output = await FollowAsync($"{predict.Replace("IMAGE", "new.png")}\ndotnet Shapes/out/Shapes.dll {model} new.png\n"
+            + "fedactors run Shapes/own-data.conf --rounds 1", packages);
+
+        Assert.All(["new.png,upright,", "new.png: upright", "confidence"], text => Assert.Contains(text, output));
+    }
+
+    private Task<string> FollowAsync(string commands, string packages)
     {
         ProcessStartInfo start = Isolated("dotnet", []);
         start.WorkingDirectory = Directory.CreateDirectory(Path.Combine(_directory, "tutorial")).FullName;
         start.Environment["PATH"] = $"{Path.GetDirectoryName(Tool)}:{start.Environment["PATH"]}";
         start.Environment["RestoreSources"] = packages;
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        string page = File.ReadAllText(Path.Combine(Checkout.Root, "docs/tutorials/akka-dotnet.md"));
-
-        string output = await Tutorial.RunAsync(Tutorial.Commands(page), start);
-
-        Assert.Equal(2, output.Split('\n').Count(line => line.EndsWith(" has 12 free beds", StringComparison.Ordinal)));
-        Assert.Contains("round 5 committed ", output, StringComparison.Ordinal);
+        start.Environment[LibtorchFolders.Variable] = Path.Combine(_directory, "trainer");
+        return Tutorial.RunAsync(commands, start);
     }
 
     private static IEnumerable<string> PythonFiles(string folder) => Directory.GetFiles(folder, "*.py", SearchOption.AllDirectories)

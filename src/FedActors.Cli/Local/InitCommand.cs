@@ -79,7 +79,7 @@ internal static class InitCommand
             string data = rows[number] is { } count ? $"{site.File}, {Figures.Count(count, plan.HasImages ? "image" : "row")}"
                 : plan.UsesSiteData
                 ? $"no table yet: save it as {Path.Combine(federation.KitOf(site.Name), InitPlan.DefaultTable)}"
-                : plan.Run.Model.IsOfScript && !plan.Run.Data.IsOfFiles ? $"part {number + 1} of the script's data"
+                : plan.Run.Model.IsOfSiteCode && !plan.Run.Data.IsOfFiles ? $"part {number + 1} of the script's data"
                 : $"part {number + 1} of the {(plan.Run.Data.IsOfFiles ? "run's" : "generated")} data";
             yield return $"  {site.Name.PadRight(width)}  {data}";
         }

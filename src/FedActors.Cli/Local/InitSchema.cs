@@ -25,7 +25,7 @@ internal static class InitSchema
         try
         {
             var merge = new SchemaMerge([.. plan.Sites.Select(site => (site.Name, describe(plan, site)))], run.Data.Schema);
-            Schema schema = merge.Run().Schema;
+            Schema schema = merge.Run().Schema.InOrder(run.Data.ColumnOrder);
             ModelFit.Require(run, schema);
             if (run.Model.IsBuiltInNetwork)
             {

@@ -46,27 +46,7 @@ internal static partial class HostProgram
     [LibraryImport("libc", EntryPoint = "execve", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Execute(string program, string?[] arguments, string?[] environment);
 
-    /// <summary>Returns the executable that runs a program on this process's runtime, and its first arguments.</summary>
-    private static string[] CommandOf(string name)
-    {
-        string assembly = Find(name), runtime = RuntimeEnvironment.GetRuntimeDirectory();
-        string? extension = OperatingSystem.IsWindows() ? ".exe" : null;
-        bool isSelfContained = Path.GetRelativePath(AppContext.BaseDirectory, runtime) == ".";
-        return isSelfContained ? [Path.ChangeExtension(assembly, extension)]
-            : [Path.GetFullPath(Path.Combine(runtime, "..", "..", "..", $"dotnet{extension}")), assembly];
-    }
-
-    private static string Find(string name)
-    {
-        var own = new DirectoryInfo(AppContext.BaseDirectory);
-        string[] places =
-            [Path.Combine(own.FullName, $"{name}.dll"), Path.Combine(own.FullName, "..", "..", name, own.Name, $"{name}.dll")];
-
-        // Require a runtimeconfig.json, because a project reference may copy only the assembly to this directory, and such a
-        // copy cannot be run.
-        return places.FirstOrDefault(place => File.Exists(place) && File.Exists(Path.ChangeExtension(place, "runtimeconfig.json"))) is { } found
-            ? Path.GetFullPath(found)
-            : throw new UsageException($"{name}.dll was not found next to this program or in the build output. Reinstall the "
-                + "tool, or use ./fedactors in a clone of the repository.");
-    }
+    private static string[] CommandOf(string name) => OwnPrograms.CommandOf(OwnPrograms.Find(name) ?? throw new UsageException(
+        $"{name}.dll was not found next to this program or in the build output. Reinstall the tool, or use ./fedactors in a "
+        + "clone of the repository."));
 }
