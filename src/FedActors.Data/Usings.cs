@@ -1,5 +1,6 @@
 // These namespaces are imported here and in the projects that reference this one.
 global using FedActors.Data.Examples;
+global using FedActors.Data.Expressions;
 global using FedActors.Data.Images;
 global using FedActors.Data.Partitions;
 global using FedActors.Data.Published;

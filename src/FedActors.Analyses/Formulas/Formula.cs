@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Formulas;
 /// <summary>A model formula in a subset of R's notation, validated as far as is possible without the tables.</summary>
 internal sealed class Formula
 {
-    private Formula(string text, FormulaNode left, FormulaNode right, bool isSurvival)
+    private Formula(string text, Expression left, Expression right, bool isSurvival)
     {
         (Text, Right) = (text.Trim(), right);
         if (isSurvival != left.IsCall("Surv"))
@@ -21,7 +21,7 @@ internal sealed class Formula
             Transform.Validate(Time);
         }
 
-        FormulaNode inner = left.IsCall("I") || left.Kind == NodeKind.Parentheses ? left.Parts[0] : left;
+        Expression inner = left.IsCall("I") || left.Kind == NodeKind.Parentheses ? left.Parts[0] : left;
         (Outcome, Event) = !inner.IsOperator("==") || left.Parts.Count > (inner == left ? 2 : 1) ? (left, null)
             : inner.Parts is [{ Kind: NodeKind.Column } column, { Kind: NodeKind.Text or NodeKind.Number } value]
             ? (column, value)
@@ -34,28 +34,28 @@ internal sealed class Formula
     public string Text { get; }
 
     /// <summary>The outcome, or the event indicator in a survival model.</summary>
-    public FormulaNode Outcome { get; }
+    public Expression Outcome { get; }
 
     /// <summary>The value that the formula compares the outcome with, or null if the formula has no such comparison.</summary>
-    public FormulaNode? Event { get; }
+    public Expression? Event { get; }
 
     /// <summary>The follow-up time; null unless this is a survival model.</summary>
-    public FormulaNode? Time { get; }
+    public Expression? Time { get; }
 
-    public FormulaNode Right { get; }
+    public Expression Right { get; }
 
-    public IReadOnlyList<FormulaNode> Offsets { get; }
+    public IReadOnlyList<Expression> Offsets { get; }
 
-    public IReadOnlyList<FormulaNode> Strata { get; }
+    public IReadOnlyList<Expression> Strata { get; }
 
     /// <summary>The columns on the left-hand side of the formula.</summary>
-    public IEnumerable<FormulaNode> LeftColumns => (Time?.Columns ?? []).Concat(Outcome.Columns);
+    public IEnumerable<Expression> LeftColumns => (Time?.Columns ?? []).Concat(Outcome.Columns);
 
     /// <exception cref="AnalysisException">The formula is invalid or uses an unsupported feature.</exception>
     public static Formula Parse(string text, bool isSurvival = false) =>
-        FormulaParser.Parse(text) is { Kind: NodeKind.Operator, Text: "~", Parts: [var left, var right] }
+        ExpressionParser.Parse(text) is { Kind: NodeKind.Operator, Text: "~", Parts: [var left, var right] }
             ? new Formula(text, left, right, isSurvival)
-            : throw FormulaNode.ErrorAt(
+            : throw FormulaSyntax.ErrorAt(
                 1, $"expected a formula with ~, such as {(isSurvival ? "Surv(time, event)" : "y")} ~ age + sex.");
 
     /// <param name="eventLevel">The outcome value that counts as the event, or null if no setting specifies one.</param>
@@ -67,7 +67,7 @@ internal sealed class Formula
                 + "setting, but not in both.") { Setting = "event" };
         }
 
-        IEnumerable<FormulaNode> factors = Right.Descendants.Concat(Outcome.Descendants).Where(Variable.IsFactor).Concat(Strata);
+        IEnumerable<Expression> factors = Right.Descendants.Concat(Outcome.Descendants).Where(Variable.IsFactor).Concat(Strata);
         return new AnalysisNeeds(summary, NamesOf(LeftColumns.Concat(Right.Columns)))
         {
             Categorical = NamesOf(factors.SelectMany(factor => factor.Columns).Concat(eventLevel is null ? [] : Outcome.Columns)),
@@ -76,5 +76,5 @@ internal sealed class Formula
         };
     }
 
-    private static string[] NamesOf(IEnumerable<FormulaNode> columns) => [.. columns.Select(column => column.Text).Distinct()];
+    private static string[] NamesOf(IEnumerable<Expression> columns) => [.. columns.Select(column => column.Text).Distinct()];
 }

@@ -15,7 +15,7 @@ internal sealed class ModelFrame
             .Where(column => !column.IsAuxiliary && column != study.Find(Study.SiteColumn)).Select(column => column.Name)
             .Except(left);
         var terms = new TermList(formula.Right.Resolve(study), [.. others], Time is not null);
-        List<FormulaNode> nodes = [.. terms.Terms.SelectMany(term => term).Distinct()];
+        List<Expression> nodes = [.. terms.Terms.SelectMany(term => term).Distinct()];
         if (nodes.Find(node => left.Contains(node.Columns.First().Text)) is { } repeated)
         {
             throw repeated.Error($"{repeated} uses the outcome as a term. Remove it from the right-hand side of ~.");
@@ -75,7 +75,7 @@ internal sealed class ModelFrame
         return sum;
     });
 
-    private Variable NumberOf(FormulaNode node, string role) =>
+    private Variable NumberOf(Expression node, string role) =>
         new Variable(node, Study) is var variable && variable.Levels is null ? variable
         : throw node.Error($"{role} must be a number, but {variable.Name} is a category ({variable.Examples}).");
 }

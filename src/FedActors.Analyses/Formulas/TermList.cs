@@ -8,13 +8,13 @@ internal sealed class TermList
     public const int TermsMax = 300;
     private const int DegreeMax = 5;
 
-    private readonly List<FormulaNode> _variables = [], _offsets = [], _strata = [];
+    private readonly List<Expression> _variables = [], _offsets = [], _strata = [];
     private readonly List<string> _names = [];
     private readonly IReadOnlyList<string> _otherColumns;
     private readonly bool _isSurvival;
 
     /// <param name="otherColumns">The columns that "." in the formula expands to.</param>
-    public TermList(FormulaNode right, IReadOnlyList<string> otherColumns, bool isSurvival)
+    public TermList(Expression right, IReadOnlyList<string> otherColumns, bool isSurvival)
     {
         (_otherColumns, _isSurvival) = (otherColumns, isSurvival);
         Terms = [.. Expand(right, Place.Added).Select(VariablesOf).OrderBy(term => term.Length)];
@@ -27,24 +27,24 @@ internal sealed class TermList
     private enum Place { Added, Removed, Interaction }
 
     /// <summary>The variables of each term.</summary>
-    public IReadOnlyList<FormulaNode[]> Terms { get; }
+    public IReadOnlyList<Expression[]> Terms { get; }
 
     public bool HasIntercept { get; private set; } = true;
 
-    public IReadOnlyList<FormulaNode> Offsets => _offsets;
+    public IReadOnlyList<Expression> Offsets => _offsets;
 
-    public IReadOnlyList<FormulaNode> Strata => _strata;
+    public IReadOnlyList<Expression> Strata => _strata;
 
-    private FormulaNode[] VariablesOf(BigInteger term) => [.. _variables.Where((_, bit) => !(term >> bit).IsEven)];
+    private Expression[] VariablesOf(BigInteger term) => [.. _variables.Where((_, bit) => !(term >> bit).IsEven)];
 
     // Each term is a set of variables, represented as a bit mask.
-    private List<BigInteger> Expand(FormulaNode node, Place place)
+    private List<BigInteger> Expand(Expression node, Place place)
     {
         List<BigInteger> terms = [.. (node.Kind switch
         {
             NodeKind.Parentheses => Expand(node.Parts[0], place),
             NodeKind.Operator => Combine(node, place),
-            NodeKind.Dot => _otherColumns.Select(name => BitOf(new FormulaNode(NodeKind.Column, name, node.Position))),
+            NodeKind.Dot => _otherColumns.Select(name => BitOf(new Expression(NodeKind.Column, name, node.Position))),
             NodeKind.Number => SetIntercept(node, place),
             _ => node.IsCall("offset", "strata") ? AddSpecial(node, place) : [BitOf(node)],
         }).Distinct().Take(TermsMax + 1)];
@@ -52,7 +52,7 @@ internal sealed class TermList
             + "terms.");
     }
 
-    private IEnumerable<BigInteger> Combine(FormulaNode node, Place place)
+    private IEnumerable<BigInteger> Combine(Expression node, Place place)
     {
         if (node.Text is "+" or "-")
         {
@@ -84,7 +84,7 @@ internal sealed class TermList
     private static IEnumerable<BigInteger> Cross(List<BigInteger> left, IEnumerable<BigInteger> right) =>
         left.SelectMany(one => right.Select(other => one | other));
 
-    private static List<BigInteger> Power(FormulaNode node, List<BigInteger> terms)
+    private static List<BigInteger> Power(Expression node, List<BigInteger> terms)
     {
         // In an R formula, x^2 means just x, not the square of x that users expect.
         if (node.Parts is not [{ Kind: NodeKind.Parentheses or NodeKind.Dot },
@@ -103,7 +103,7 @@ internal sealed class TermList
         return product;
     }
 
-    private BigInteger[] SetIntercept(FormulaNode node, Place place)
+    private BigInteger[] SetIntercept(Expression node, Place place)
     {
         if (place == Place.Interaction || node.Number is not (0 or 1))
         {
@@ -116,7 +116,7 @@ internal sealed class TermList
             : throw node.Error("a survival model has no intercept to remove. Delete this number from the formula.");
     }
 
-    private BigInteger[] AddSpecial(FormulaNode node, Place place)
+    private BigInteger[] AddSpecial(Expression node, Place place)
     {
         if (place != Place.Added)
         {
@@ -139,7 +139,7 @@ internal sealed class TermList
         return [];
     }
 
-    private BigInteger BitOf(FormulaNode variable)
+    private BigInteger BitOf(Expression variable)
     {
         Variable.Validate(variable);
         string name = variable.ToString();

@@ -11,9 +11,9 @@ internal static class Transform
     private static readonly string[] Functions = ["log", "log2", "log10", "log1p", "sqrt", "exp"];
 
     /// <exception cref="AnalysisException">The expression is not supported.</exception>
-    public static void Validate(FormulaNode expression)
+    public static void Validate(Expression expression)
     {
-        foreach (FormulaNode node in expression.Descendants)
+        foreach (Expression node in expression.Descendants)
         {
             if (ProblemOf(node) is { } problem)
             {
@@ -31,7 +31,7 @@ internal static class Transform
     /// <summary>
     /// Compiles the expression to a function of the column's value. The result is not finite if the expression is undefined.
     /// </summary>
-    public static Func<double, double> Compile(FormulaNode node)
+    public static Func<double, double> Compile(Expression node)
     {
         if (node.Kind == NodeKind.Number)
         {
@@ -65,7 +65,7 @@ internal static class Transform
     }
 
     /// <summary>Describes the values that the expression accepts, for error messages.</summary>
-    public static string Requirement(FormulaNode expression) => expression.Descendants.FirstOrDefault(IsNonlinear)?.Text switch
+    public static string Requirement(Expression expression) => expression.Descendants.FirstOrDefault(IsNonlinear)?.Text switch
     {
         "log" or "log2" or "log10" => "a logarithm needs values above 0",
         "log1p" => "log1p needs values above -1",
@@ -76,7 +76,7 @@ internal static class Transform
     /// <summary>Computes log(1 + x) with full precision near 0. <see cref="double.LogP1"/> loses precision there.</summary>
     public static double Log1P(double x) => 1 + x is var sum && sum == 1 ? x : Math.Log(sum) * (x / (sum - 1));
 
-    private static bool IsNonlinear(FormulaNode node) =>
+    private static bool IsNonlinear(Expression node) =>
         node.IsCall(Functions) || node.IsOperator("^") || (node.IsOperator("/") && node.Parts[1].Columns.Any());
 
     private static string AlternativeTo(string function) => function switch
@@ -89,7 +89,7 @@ internal static class Transform
             + "column name contains spaces or symbols, put it in `backquotes`.",
     };
 
-    private static string? ProblemOf(FormulaNode node) => node.Kind switch
+    private static string? ProblemOf(Expression node) => node.Kind switch
     {
         NodeKind.Call when node.IsCall("factor", "as.factor", "relevel", "offset", "strata", "Surv") =>
             $"{node.Text}() is not supported in this position.",

@@ -5,7 +5,7 @@ internal sealed class Variable
 {
     private readonly double[]? _numberOfLevel;
 
-    public Variable(FormulaNode node, Study study)
+    public Variable(Expression node, Study study)
     {
         Node = node.Resolve(study);
         (Name, Column) = (Node.ToString(), study.Column(Node.Columns.First().Text));
@@ -24,7 +24,7 @@ internal sealed class Variable
         }
     }
 
-    public FormulaNode Node { get; }
+    public Expression Node { get; }
 
     /// <summary>The variable's name in R's notation.</summary>
     public string Name { get; }
@@ -45,14 +45,14 @@ internal sealed class Variable
     /// <summary>The first few levels of the column, for use in messages.</summary>
     public string Examples => string.Join(", ", Column.Levels!.Take(8)) + (Column.Levels!.Count > 8 ? ", ..." : "");
 
-    public static bool IsFactor(FormulaNode node) => node.IsCall("factor", "as.factor", "relevel");
+    public static bool IsFactor(Expression node) => node.IsCall("factor", "as.factor", "relevel");
 
     /// <summary>Parses a number, or returns NaN if the text is not a number.</summary>
     public static double NumberOf(string text) =>
         double.TryParse(text, NumberStyles.Float, provider: null, out double number) ? number : double.NaN;
 
     /// <exception cref="AnalysisException">The expression is not supported.</exception>
-    public static void Validate(FormulaNode node)
+    public static void Validate(Expression node)
     {
         if (!IsFactor(node))
         {

@@ -50,7 +50,7 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
 
         public override double StartingMean(double outcome) => (outcome + 0.5) / 2;
 
-        public override double InterceptStep(double newton) => Math.CopySign(Transform.Log1P(Math.Abs(newton)), newton);
+        public override double InterceptStep(double newton) => Math.CopySign(Evaluator.Log1P(Math.Abs(newton)), newton);
 
         public override RowFit Fit(double outcome, double predictor)
         {
@@ -58,7 +58,7 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
             double odds = Math.Exp(-Math.Abs(predictor)), larger = 1 / (1 + odds), smaller = odds * larger;
             bool isLikely = (predictor > 0) == (outcome == 1);
             return new(((2 * outcome) - 1) * (isLikely ? smaller : larger), Math.Max(smaller * larger, WeightMin),
-                2 * (Transform.Log1P(odds) + (isLikely ? 0 : Math.Abs(predictor))));
+                2 * (Evaluator.Log1P(odds) + (isLikely ? 0 : Math.Abs(predictor))));
         }
     }
 
@@ -87,13 +87,13 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
 
         public override double StartingMean(double outcome) => outcome + 0.1;
 
-        public override double InterceptStep(double newton) => Transform.Log1P(Math.Max(newton, 1e-12 - 1));
+        public override double InterceptStep(double newton) => Evaluator.Log1P(Math.Max(newton, 1e-12 - 1));
 
         public override RowFit Fit(double outcome, double predictor)
         {
             double mean = Math.Exp(Math.Min(predictor, PredictorMax)), residual = outcome - mean;
             double logRatio = outcome == 0 ? 0
-                : Math.Abs(residual) < mean / 2 ? Transform.Log1P(residual / mean)
+                : Math.Abs(residual) < mean / 2 ? Evaluator.Log1P(residual / mean)
                 : Math.Log(outcome) - Math.Min(predictor, PredictorMax);
             return new(residual, Math.Max(mean, WeightMin), 2 * ((outcome * logRatio) - residual));
         }

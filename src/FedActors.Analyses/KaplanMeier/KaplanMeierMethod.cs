@@ -50,7 +50,7 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
     private static Formula FormulaOf(AnalysisSettings settings)
     {
         var formula = Formula.Parse(settings.Text("formula"), isSurvival: true);
-        static bool IsAllowed(FormulaNode node) => node.IsOperator("+") || node.IsCall("strata", "factor", "as.factor")
+        static bool IsAllowed(Expression node) => node.IsOperator("+") || node.IsCall("strata", "factor", "as.factor")
             || node is { Kind: NodeKind.Column or NodeKind.Parentheses } or { Kind: NodeKind.Number, Number: 1 };
         return formula.Right.Descendants.FirstOrDefault(node => !IsAllowed(node)) is not { } other ? formula
             : throw other.Error($"expected grouping columns joined by +, or 1 for a single curve; found {other}.");

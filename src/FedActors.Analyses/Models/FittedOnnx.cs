@@ -101,7 +101,7 @@ internal sealed class FittedOnnx
         : Compile(variable.Node, variable.Column.Levels?.Index().Aggregate(input, (otherwise, level) =>
             Node("Where", Node("Equal", input, Number(level.Index)), Number(Variable.NumberOf(level.Item)), otherwise)) ?? input);
 
-    private string Compile(FormulaNode node, string input) => node.Parts.Select(part => Compile(part, input)).ToArray() switch
+    private string Compile(Expression node, string input) => node.Parts.Select(part => Compile(part, input)).ToArray() switch
     {
         [var inner] => node.Text switch
         {

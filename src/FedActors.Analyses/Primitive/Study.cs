@@ -49,6 +49,13 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? MissingWords { get; init; }
 
+    /// <summary>The run's <c>data.derive</c>, which model files record; null if it has none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyDictionary<string, string>? Derived { get; init; }
+
+    /// <summary>For one model, the pooled constants of each <c>scale</c> and <c>ns</c> term; null until they are known.</summary>
+    internal IReadOnlyDictionary<string, double[]>? Constants { get; init; }
+
     /// <summary>Receives training progress at the seed node; null if there is no observer.</summary>
     internal Action<IterationReport>? Observe { get; init; }
 

@@ -18,6 +18,9 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <summary>How far the model's run got, or null if it finished.</summary>
     public PartialTrees? Partial { get; init; }
 
+    /// <inheritdoc cref="Schema.Derived"/>
+    public IReadOnlyDictionary<string, string>? Derived { get; init; }
+
     public Schema Schema => new()
     {
         Columns = [.. Model.Features.Select(column => FittedModel.ReadingOf(column, column.Levels))],
@@ -26,6 +29,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
             Classes = Model.Label.Levels ?? [], IsYesNo = Model.Label.Levels is { } classes && Wording.AreYesNo(classes),
         },
         MissingWords = MissingWords,
+        Derived = Derived,
     };
 
     public ModelCard Card => new() { Schema = Schema };
@@ -38,7 +42,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         result.Analyses.FirstOrDefault(analysis => analysis.Kind == StudyPlan.TreesKind)?.Model is { } json
             ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? [])
             {
-                Partial = result.Partial,
+                Partial = result.Partial, Derived = result.Study.Derived,
             }
             : null;
 
@@ -72,7 +76,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
             var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null);
             return new TreeModelFile(
                 TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]),
-                schema.MissingWords) { Partial = PartialOf(notes.GetValueOrDefault(PartialNote)) };
+                schema.MissingWords) { Partial = PartialOf(notes.GetValueOrDefault(PartialNote)), Derived = schema.Derived };
         }
         catch (InvalidDataException error)
         {

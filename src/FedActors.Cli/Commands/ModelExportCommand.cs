@@ -104,6 +104,7 @@ internal static class ModelExportCommand
     private static void Export(FittedModel model, string file, bool isOnnx, bool wantsJson)
     {
         byte[] bytes = isOnnx ? FittedOnnx.Write(model) : FittedModelFile.Write(model);
+        NoteDerived(isOnnx ? model.Schema : null);
         DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
         if (isOnnx && string.Join(", ", FittedOnnx.WideInputs(model)) is { Length: > 0 } wide)
         {
@@ -120,6 +121,7 @@ internal static class ModelExportCommand
         EnsembleText.WarnIfPartial(trees);
         bool isXGBoost = format is XGBoost or "json";
         byte[] bytes = isXGBoost ? XGBoostJson.Write(trees) : format == Onnx ? TreeOnnx.Write(trees) : trees.ToBytes();
+        NoteDerived(isXGBoost || format == Onnx ? trees.Schema : null);
         DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
         IEnumerable<string> renamed = trees.Model.Features.Zip(XGBoostJson.FeatureNames(trees.Model))
             .Where(each => each.First.Name != each.Second).Select(each => $"\"{each.First.Name}\" to \"{each.Second}\"");
@@ -132,6 +134,9 @@ internal static class ModelExportCommand
         Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,
             isXGBoost ? "To use the model, see the Python example in docs/TREES.md" : null);
     }
+
+    private static void NoteDerived(Schema? schema) => ErrorLine.Warn(schema?.Derived is not { } derived ? []
+        : [$"this format cannot carry data.derive, so compute these columns before you call the model: {DerivedColumn.Describe(derived)}"]);
 
     private static UsageException NotTrees() =>
         new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
@@ -226,6 +231,7 @@ internal static class ModelExportCommand
             if (isOnnx)
             {
                 stream.Write(OnnxExport.Write(model));
+                NoteDerived(model.Card.Schema);
             }
             else
             {

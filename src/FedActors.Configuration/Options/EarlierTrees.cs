@@ -31,6 +31,7 @@ internal static class EarlierTrees
     /// <param name="checkpoint">A checkpoint of the run. It contains the earlier trees, so their file is not needed.</param>
     public static StudySource SourceFor(this FederationOptions options, Study study, byte[]? checkpoint = null)
     {
+        study = study with { Derived = options.Data.Request.Derive };
         if (options.Model.From is not { } from)
         {
             return new StudySource(options.Study!, options.Methods, study);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using static FedActors.Configuration.Declarations.Scopes;
 using static FedActors.Configuration.Reading.SettingType;
 
@@ -9,6 +10,10 @@ internal static class RequestSettings
     private static readonly SettingScope Tables = (OwnTable | SentToSites).Strictly;
 
     private static readonly SettingScope Split = Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text);
+
+    private static readonly SettingType<IReadOnlyDictionary<string, string>?> Definitions = new(
+        "section with any keys", (section, name, usual) => ReadDefinitions(section, name) ?? usual, JsonOf,
+        value => JsonOf(value).ToJsonString());
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("set", TextOrNull, o => o.Request.Set, (o, v) => o with { Request = o.Request with { Set = v } },
@@ -38,6 +43,10 @@ internal static class RequestSettings
             "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. See docs/DATA-SETS.md for the "
             + "grammar.")
             .In(Tables)
+        .Set("derive", Definitions, o => o.Request.Derive, (o, v) => o with { Request = o.Request with { Derive = v } },
+            "Columns to compute from others, such as { bmi = \"weight / height^2\" }. In a node's file, a definition can also "
+            + "replace a column, to convert its unit or codes. See docs/DATA-SETS.md.")
+            .In(Tables)
         .Set("split", OneOf<SplitKind>(), o => o.Split,
             "How rows, images and texts are split into training and test sets. stable: an example stays in its set when other "
             + "examples are added. shuffled: all examples are shuffled once, as in earlier releases. A resumed run keeps its "
@@ -48,6 +57,21 @@ internal static class RequestSettings
             + "to the default value, so that the value is still sent to the sites.")
             .CountsNever().In(Stored)
         .Then(Complete);
+
+    private static JsonObject JsonOf(IReadOnlyDictionary<string, string>? definitions) =>
+        new((definitions?.ToArray() ?? []).Select(each => KeyValuePair.Create(each.Key, (JsonNode?)each.Value)));
+
+    private static SortedDictionary<string, string>? ReadDefinitions(ConfigSection section, string name)
+    {
+        var definitions = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (JsonProperty each in JsonElement.Parse(section.FreeSection(name) ?? "{}").EnumerateObject())
+        {
+            definitions[each.Name] = each.Value.ValueKind == JsonValueKind.String ? each.Value.GetString()!
+                : throw section.Error(name, $"{each.Name} is {each.Value}; expected an expression in quotes.");
+        }
+
+        return definitions.Count == 0 ? null : definitions;
+    }
 
     private static DataOptions Complete(ConfigSection section, DataOptions data)
     {
@@ -87,6 +111,7 @@ internal static class RequestSettings
         { Columns.Count: > 0 } => "columns",
         { Ignored.Count: > 0 } => "ignored",
         { Where: not null } => "where",
+        { Derive: not null } => "derive",
         { TestShare: not null } when data.Source is not (DataSource.Pictures or DataSource.Text) => "test-share",
         _ => null,
     };

@@ -26,6 +26,10 @@ internal sealed record DataRequest
     /// <summary>The text of a <see cref="RowFilter"/>; null for all rows.</summary>
     public string? Where { get; init; }
 
+    /// <summary>The expression of each <see cref="DerivedColumn"/>, by name; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Derive { get; init; }
+
     /// <summary>
     /// True to request a <see cref="SplitKind.Shuffled"/> test split; null to use the split in the table's settings.
     /// </summary>
@@ -65,12 +69,22 @@ internal sealed record DataRequest
             return ("test-share", $"found {TestShare}; expected at least 0 and below 1.");
         }
 
+        try
+        {
+            DerivedColumn.Parse(Derive);
+        }
+        catch (FormatException error)
+        {
+            return ("derive", error.Message);
+        }
+
         return Where is not null && !RowFilter.TryParse(Where, out _, out string? problem) ? ("where", problem) : null;
     }
 
     public bool Equals(DataRequest? other) => other is not null
         && (Set, Label, Regression, TestShare, Where, Shuffled) == (other.Set, other.Label, other.Regression, other.TestShare, other.Where, other.Shuffled)
-        && Columns.SequenceEqual(other.Columns) && Ignored.SequenceEqual(other.Ignored);
+        && Columns.SequenceEqual(other.Columns) && Ignored.SequenceEqual(other.Ignored)
+        && (Derive?.ToArray() ?? []).SequenceEqual(other.Derive?.ToArray() ?? []);
 
     public override int GetHashCode() => (Set, Label, Regression, TestShare, Where).GetHashCode();
 

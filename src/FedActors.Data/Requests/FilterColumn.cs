@@ -7,19 +7,35 @@ namespace FedActors.Data.Requests;
 internal sealed class FilterColumn
 {
     private readonly Table _table;
-    private readonly RowFilter.Condition _condition;
+    private readonly string _use;
     private readonly ColumnProfile _profile;
     private readonly int _place;
     private readonly ColumnEncoder _encoder;
 
-    public FilterColumn(Table table, ColumnProfile profile, RowFilter.Condition condition)
+    /// <param name="use">The setting and the test, as the start of a message.</param>
+    public FilterColumn(Table table, ColumnProfile profile, string use)
     {
-        (_table, _profile, _condition) = (table, profile, condition);
+        (_table, _profile, _use) = (table, profile, use);
         _place = table.PlaceOf(profile.Name)!.Value;
         _encoder = EncoderOf(profile.Kind);
     }
 
     private bool HasWords => _profile.Kind is ColumnKind.Category or ColumnKind.YesNo;
+
+    /// <summary>Returns the column's type, and a function that reads a row's value. Numeric codes are read as numbers.</summary>
+    public (Series Empty, Func<CellRows, double> Read) Values()
+    {
+        string[] levels = [.. _profile.Categories.Select(category => category.Value)];
+        if (HasWords && !levels.All(level => FilterValue.Ordered(level) is (ColumnKind.Number, _)))
+        {
+            return (new(SeriesType.Category, [], levels), row => _encoder.Rank(row[_place]) is >= 0 and var rank ? rank : double.NaN);
+        }
+
+        bool isDate = _profile.Kind == ColumnKind.Date;
+        Func<CellRows, double?> read = Numbers(isDate ? ColumnKind.Date : ColumnKind.Number);
+        double unit = isDate ? FilterValue.Instant(1) : 1;
+        return (new(isDate ? SeriesType.Date : SeriesType.Number, []), row => read(row) / unit ?? double.NaN);
+    }
 
     public Func<CellRows, bool?> IsMissing() => HasWords
         ? row => _encoder.Rank(row[_place]) == ColumnEncoder.Missing
@@ -133,7 +149,7 @@ internal sealed class FilterColumn
         _table.Readings[_place], new Cells(_table.Options.MissingWords), _table.Options);
 
     private DataRequestException Misfit(string problem) => new(
-        _table.Profile.Source, $"data.where contains {_condition}, but column \"{_profile.Name}\" {problem}",
-        $"data.where contains {_condition}, which does not match the type of that column at the site. Compare numbers with "
+        _table.Profile.Source, $"{_use}, but column \"{_profile.Name}\" {problem}",
+        $"{_use}, which does not match the type of that column at the site. Compare numbers with "
         + "numbers, dates with dates such as 2024-02-01, and text with =, != or in. See the site's log for details.");
 }

@@ -47,6 +47,24 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         };
     }
 
+    /// <summary>Computes the request's derived columns, if any. Only the table's owner may replace a column.</summary>
+    public Derivation? Derive()
+    {
+        DerivedColumn[] derived = DerivedColumn.Parse(request.Derive);
+        foreach (Expression input in derived.SelectMany(column => column.Expression.Columns))
+        {
+            Offered(input.Text, "derive");
+        }
+
+        if (isOfRun && Array.Find(derived, column => table.PlaceOf(column.Name) is not null) is { } taken)
+        {
+            string problem = $"data.derive names \"{taken.Name}\", but that name is taken at the site. Choose another name.";
+            throw new DataRequestException(table.Profile.Source, problem, problem);
+        }
+
+        return derived.Length == 0 ? null : new Derivation(table, derived);
+    }
+
     /// <param name="setting">The name of the setting in the <c>data</c> section that refers to the column.</param>
     public ColumnProfile Offered(string name, string setting) =>
         table.Profile.Find(name) is { } column && !IsExcluded(name) ? column : throw NotOffered(name, setting);

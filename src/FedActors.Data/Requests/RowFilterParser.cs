@@ -30,7 +30,7 @@ internal sealed class RowFilterParser(string text)
         }
 
         // Reject invisible characters, which would otherwise reach the sites' terminals and logs.
-        _at = text.Select(IsHidden).ToList().IndexOf(true);
+        _at = text.Select(ExpressionParser.IsHidden).ToList().IndexOf(true);
         if (_at >= 0)
         {
             throw new FormatException($"at character {_at + 1}: found the invisible character U+{(int)text[_at]:X4}; remove it.");
@@ -42,9 +42,6 @@ internal sealed class RowFilterParser(string text)
             ? "Write decimals with a point, and lists of values in the form: in (a, b)."
             : "Put a value with spaces or symbols in single quotes.");
     }
-
-    private static bool IsHidden(char letter) =>
-        (char.IsControl(letter) && letter is not ('\t' or '\r' or '\n')) || char.GetUnicodeCategory(letter) == UnicodeCategory.Format;
 
     private static bool IsOfWord(char letter) => char.IsLetterOrDigit(letter) || letter is '_' or '-' or '+' or '.' or ':' or '%' or '/'
         || char.GetUnicodeCategory(letter) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
@@ -136,7 +133,7 @@ internal sealed class RowFilterParser(string text)
 
         _at = start;
         throw Error("a number such as 1.5 or a date such as 2024-02-01",
-            "Text values cannot be ordered, and one column cannot be compared with another.");
+            "Text values cannot be ordered. To compare two columns, write I(a > b).");
     }
 
     private string Word(string wanted, string fix)

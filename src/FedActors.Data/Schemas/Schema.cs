@@ -25,6 +25,9 @@ internal sealed record Schema
     /// </summary>
     public IReadOnlyList<string> MissingWords { get; init; } = [];
 
+    /// <summary>The run's <c>data.derive</c>, which predictions repeat; null if it has none.</summary>
+    public IReadOnlyDictionary<string, string>? Derived { get; init; }
+
     /// <summary>
     /// Whether the schema is partial: it specifies only the label, and the columns are determined from the sites' tables.
     /// </summary>
@@ -42,6 +45,8 @@ internal sealed record Schema
     /// <summary>The name of each feature: the column name, or <c>column=value</c> for a level of a category.</summary>
     public IReadOnlyList<string> FeatureNames => [.. Columns.SelectMany(column =>
         column.HasCategories ? column.Categories.Select(value => $"{column.Name}={value}") : [column.Name])];
+
+    public Schema Deriving(IReadOnlyDictionary<string, string>? derived) => derived is null ? this : this with { Derived = derived };
 
     /// <summary>
     /// Returns the schema with its columns sorted by name, so that it does not depend on the column order of a file.

@@ -24,10 +24,13 @@ internal sealed record SchemaText(string Label)
     /// <summary>The missing-value markers; null to use only the built-in markers.</summary>
     public IReadOnlyList<string>? MissingWords { get; init; }
 
+    public IReadOnlyDictionary<string, string>? Derived { get; init; }
+
     public static SchemaText Of(Schema schema) => new(schema.Label.Name)
     {
         Columns = schema.Picture is null ? [.. schema.Columns.Select(SchemaColumnText.Of)] : null,
         Picture = schema.Picture?.ToArray(),
+        Derived = schema.Derived,
         Classes = schema.Label.IsClass ? schema.Label.Classes : null,
         YesNo = schema.Label.IsYesNo,
         Mean = schema.Label.Mean,
@@ -44,6 +47,7 @@ internal sealed record SchemaText(string Label)
             : throw new JsonException(
                 $"\"picture\" is [{string.Join(", ", Picture)}]; expected [channels, height, width], for example [3, 32, 32]."),
         Ignored = Ignored ?? [],
+        Derived = Derived,
         MissingWords = MissingWords ?? [],
     };
 }

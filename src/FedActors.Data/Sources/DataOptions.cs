@@ -82,7 +82,7 @@ internal sealed record DataOptions
     public Schema? AgreedSchema { get; init; }
 
     /// <summary>The effective schema; null if columns are matched by position.</summary>
-    public Schema? SchemaInForce => AgreedSchema ?? (Schema is { IsPart: false } ? Schema : null);
+    public Schema? SchemaInForce => (AgreedSchema ?? (Schema is { IsPart: false } ? Schema : null))?.Deriving(Request.Derive);
 
     public DeclaredOptions Declared { get; init; } = new();
 

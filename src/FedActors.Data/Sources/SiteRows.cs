@@ -18,6 +18,9 @@ internal sealed class SiteRows : IDisposable
     /// <summary>A table of the selected rows, whose options contain the requested label and columns.</summary>
     public Table Table { get; }
 
+    /// <summary>The rows and columns that the site offers, before the run's request is applied.</summary>
+    public Table Offered { get => field ?? Table; private init; }
+
     /// <summary>The data options that make a task train on exactly these rows, without reading the source again.</summary>
     public DataOptions Data { get; }
 
@@ -125,7 +128,7 @@ internal sealed class SiteRows : IDisposable
     /// Whether the request selects the whole table. If so, caching the values from the first scan avoids a second pass over the
     /// file.
     /// </summary>
-    private static bool TakesAll(DataRequest request) => request is { Where: null, Columns: [], Ignored: [] };
+    private static bool TakesAll(DataRequest request) => request is { Where: null, Derive: null, Columns: [], Ignored: [] };
 
     private static void RequireValid(DataRequest request)
     {
@@ -161,8 +164,8 @@ internal sealed class SiteRows : IDisposable
         try
         {
             List<string> notes = [];
-            Table table = Narrow(source.Table, data.Request, isOfRun: false, isForTraining, notes);
-            table = ReferenceEquals(request, data.Request) ? table : Narrow(table, request, isOfRun: true, isForTraining, notes);
+            Table offered = Narrow(source.Table, data.Request, isOfRun: false, isForTraining, notes);
+            Table table = ReferenceEquals(request, data.Request) ? offered : Narrow(offered, request, isOfRun: true, isForTraining, notes);
             if (needsLabel && table.Options.Label is null)
             {
                 const string Problem =
@@ -171,7 +174,10 @@ internal sealed class SiteRows : IDisposable
             }
 
             CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
-            return new SiteRows(source, ownsSource: true, table, data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes);
+            return new SiteRows(source, ownsSource: true, table, data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes)
+            {
+                Offered = offered,
+            };
         }
         catch
         {
@@ -182,6 +188,9 @@ internal sealed class SiteRows : IDisposable
 
     private static Table Narrow(Table table, DataRequest request, bool isOfRun, bool isReadNext, List<string> notes)
     {
+        Derivation? derivation = new RequestedColumns(table, request, isOfRun).Derive();
+        table = derivation?.Table ?? table;
+        notes.AddRange(derivation?.Notes ?? []);
         var columns = new RequestedColumns(table, request, isOfRun);
         TableOptions options = columns.Options();
         notes.AddRange(columns.Notes);
@@ -194,8 +203,8 @@ internal sealed class SiteRows : IDisposable
                 columns.Offered(name, "where");
             }
 
-            var selector = new RowSelector(table, filter);
-            lines = selector.Lines();
+            var selector = new TableEvaluator(table, "data.where", filter.ToExpression());
+            lines = selector.LinesWhere(filter.ToExpression());
             string all = table.Lines.Length == 1 ? "1 row" : $"{table.Lines.Length} rows";
             notes.AddRange([$"data.where selects {lines.Length} of {all}: {filter}", .. selector.Notes]);
             if (lines.Length == 0)
@@ -210,6 +219,7 @@ internal sealed class SiteRows : IDisposable
             }
         }
 
+        derivation?.RequireDefined(lines);
         Table narrowed = ReferenceEquals(options, table.Options) && lines.Length == table.Lines.Length ? table : table.Select(options, lines, isReadNext);
         if (options.Label is not null && (request.Label is not null || request.Regression is not null))
         {

@@ -91,6 +91,25 @@ internal sealed class Table
         return new(Profile.Source, _file, options, isReadNext, new RowSelection(whole, lines));
     }
 
+    /// <summary>Returns a view with computed columns. One that has the name of an existing column replaces it.</summary>
+    /// <param name="textOf">Returns the cell of a computed column in a row.</param>
+    public Table With(TableOptions options, string[] names, Func<int, int, string> textOf)
+    {
+        TakeKept()?.Dispose();
+        ScannedTable whole = _selection?.Whole ?? new(Options, _layout, Profile, _readings, _signs);
+        string[] all = [.. _layout.Names, .. names.Where(name => PlaceOf(name) is null)], keys = [.. names.Select(Wording.Key)];
+        int[] computed = [.. all.Select(name => Array.IndexOf(keys, Wording.Key(name)))];
+        whole = whole with
+        {
+            Layout = whole.Layout with { Names = all },
+            Readings = [.. computed.Select((column, place) => column < 0 ? whole.Readings[place] : new ColumnReading())],
+            Signs = [.. computed.Select((column, place) => column < 0 ? whole.Signs[place] : default)],
+            Computed = [.. whole.Computed, .. all.Where((_, place) => computed[place] >= 0)],
+        };
+        TableFile file = _file.Extended(rows => new ExtendedRows(rows, Lines, computed, textOf) { Source = rows.Source });
+        return new(Profile.Source, file, options, isReadNext: false, new RowSelection(whole, Lines));
+    }
+
     /// <summary>
     /// Returns the table with the schema's missing-value markers applied. The rows are scanned again only if the markers
     /// change.

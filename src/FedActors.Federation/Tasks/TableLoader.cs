@@ -40,7 +40,7 @@ internal static class TableLoader
         bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
         return new SiteExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
         {
-            Schema = schema,
+            Schema = schema.Deriving(options.Data.Request.Derive),
             Groups = rows.Groups is { } groups ? [.. trained.Select(held => Array.ConvertAll(held, row => groups[row]))] : null,
             Names = rows.Keys is { } keys && trained.Select(held => held.Select(row => keys[row]).Distinct().ToArray()).ToArray() is var own
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,

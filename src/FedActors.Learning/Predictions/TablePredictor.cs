@@ -47,7 +47,10 @@ internal sealed class TablePredictor : IPredictor
     public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _schema.Label.IsClass ? _schema.Label.Classes : null) : null;
 
     /// <summary>Opens a table using the schema's column kinds and missing-value markers.</summary>
-    public static Table OpenTable(string path, Schema schema, TableOptions options) => Table.Open(path, options.By(schema) with
+    public static Table OpenTable(string path, Schema schema, TableOptions options) =>
+        Derivation.ForModel(Open(path, schema, options), schema);
+
+    private static Table Open(string path, Schema schema, TableOptions options) => Table.Open(path, options.By(schema) with
     {
         Label = schema.Label.Name,
         IsRegression = !schema.Label.IsClass,

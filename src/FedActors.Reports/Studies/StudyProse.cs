@@ -12,6 +12,7 @@ internal static class StudyProse
         [
             $"We analysed {StudyNumbers.Count(result.Participants.Analysed)} rows from "
                 + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
+            facts.Data?.Derive is { } derived ? $"Derived variables were {DerivedColumn.Describe(derived)}." : null,
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,
             result.Participants.Incomplete == 0 || result.IsOfTraining ? null
                 : result.Study.Label is not null ? "Rows without a label were excluded."

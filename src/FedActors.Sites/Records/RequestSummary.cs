@@ -60,6 +60,7 @@ internal static class RequestSummary
         DataRequest data = request.Description.Data;
         return (data.Where is { } filter ? $"rows where {filter}" : "all rows")
             + (request.Rows is { } count ? $" ({count} at present)" : "")
+            + (data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "")
             + (data.TestShare is { } share ? $"; {100 * share:0.#} % are kept for testing" : "");
     }
 

@@ -38,7 +38,8 @@ internal static class StudyRequestSummary
     public static string Rows(SiteRequest request) =>
         (request.Description.Data.Where is { } filter ? $"rows where {filter}" : "all rows")
         + ", excluding rows that lack a value in a needed column"
-        + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "");
+        + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "")
+        + (request.Description.Data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "");
 
     public static string Columns(SiteRequest request)
     {

@@ -75,6 +75,10 @@ public sealed class RowFilterTests
     [InlineData("zip = 02139", "1 3")]
     [InlineData("form = no", "2 3 5")]
     [InlineData("died = yes", "2 4")]
+    [InlineData("age * dose > 25 & ward_name == 'icu'", "1")]
+    [InlineData("!(ward_name %in% c('icu', 'surgery'))", "4 5")]
+    [InlineData("is.na(age) | seen - as.Date('2024-02-01') == 12", "1 3 5")]
+    [InlineData("smoker & !flag", "3")]
     public void Cells_compare_as_training_reads_them(string where, string rows)
     {
         using var wards = new Wards(Untidy);
@@ -122,12 +126,14 @@ public sealed class RowFilterTests
         using var wards = new Wards(["a,w,d,died", .. rows.Select((row, i) => $"{string.Join(',', row).Replace("'", "", StringComparison.Ordinal)},{i % 2}")]);
         using SiteRows all = SiteRows.Open(wards.Source(), DataRequest.None);
 
+        long[] Lines(string where) =>
+            new TableEvaluator(all.Table, "", RowFilter.Parse(where).ToExpression()).LinesWhere(RowFilter.Parse(where).ToExpression());
         foreach (string where in Enumerable.Range(0, 300).Select(_ => Filter(3)))
         {
             using var command = new NpgsqlCommand($"select array(select line from t where {where} order by line)", connection);
             long[] expected = (long[])command.ExecuteScalar()!;
-            Assert.Equal(expected, new RowSelector(all.Table, RowFilter.Parse(where)).Lines());
-            Assert.Equal(expected, new RowSelector(all.Table, RowFilter.Parse(RowFilter.Parse(where).ToString())).Lines());
+            Assert.Equal(expected, Lines(where));
+            Assert.Equal(expected, Lines(RowFilter.Parse(where).ToString()));
         }
     }
 }

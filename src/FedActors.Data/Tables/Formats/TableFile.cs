@@ -11,6 +11,7 @@ internal sealed class TableFile
     private readonly TableBytes? _bytes;
     private readonly ExcelSheets? _sheets;
     private Encoding? _encoding;
+    private Func<CellRows, CellRows> _extend = rows => rows;
 
     private TableFile(string path, TableOptions options)
     {
@@ -92,12 +93,20 @@ internal sealed class TableFile
         new BoundedText(new StreamReader(_bytes!.Open(), _encoding!, detectEncodingFromByteOrderMarks: true, bufferSize: 1 << 16), _path, delimiter);
 
     /// <param name="delimiter">The field delimiter of a text file. A space character matches any run of spaces.</param>
-    public CellRows OpenRows(char delimiter) => Guard<CellRows>(() => Kind switch
+    public CellRows OpenRows(char delimiter) => _extend(Guard<CellRows>(() => Kind switch
     {
         TableFileKind.Excel => _sheets!.OpenRows(),
         TableFileKind.Parquet => new ParquetRows(Parquet!) { Source = _path },
         _ => delimiter == ' ' ? new SpacedRows(OpenText(delimiter)) { Source = _path } : new DelimitedRows(OpenText(delimiter), delimiter) { Source = _path },
-    });
+    }));
+
+    /// <summary>Returns a view of the file whose rows pass through a function.</summary>
+    public TableFile Extended(Func<CellRows, CellRows> extend)
+    {
+        var view = (TableFile)MemberwiseClone();
+        view._extend = rows => extend(_extend(rows));
+        return view;
+    }
 
     private TableFileKind FindKind()
     {

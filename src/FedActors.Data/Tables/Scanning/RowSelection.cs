@@ -60,7 +60,8 @@ internal sealed class RowSelection
     /// </summary>
     public TableProfile Complete(TableProfile profile, TableOptions options) => profile with
     {
-        Columns = [.. profile.Columns.Select(column => (Own: column, All: Whole.Profile.Find(column.Name))).Where(pair => pair.All is not null)
+        Columns = [.. profile.Columns.Select(column => (Own: column,
+                All: Whole.Computed.Contains(column.Name) ? column : Whole.Profile.Find(column.Name))).Where(pair => pair.All is not null)
             .Select(pair => IsLabel(pair.Own.Name, options) ? pair.Own : pair.Own with { PassedOver = pair.Own.PassedOver ?? pair.All!.PassedOver })],
         Notes = Whole.Profile.Notes,
         Surprises = Whole.Profile.Surprises,

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace FedActors.Data.Requests;
+namespace FedActors.Data.Expressions;
 
 /// <summary>
 /// Parses the values in a filter. Unlike table cells, filter values have one fixed format, so that a filter has the same
@@ -19,6 +19,9 @@ internal static partial class FilterValue
             : IsoDate().IsMatch(text) && DateText.TryRead(text, DateOrder.DayFirst, out double days, ref dates) ? (ColumnKind.Date, Instant(days))
             : null;
     }
+
+    /// <summary>Parses a date as days since 1970. Returns null for other text.</summary>
+    public static double? Days(string text) => Ordered(text) is (ColumnKind.Date, var instant) ? instant / MillisecondsPerDay : null;
 
     /// <summary>
     /// Converts days to whole milliseconds, so that different representations of the same instant compare as equal.

@@ -1,0 +1,43 @@
+namespace FedActors.Data.Expressions;
+
+/// <summary>An entry of <c>data.derive</c>.</summary>
+/// <param name="Expression">The definition in terms of the table's own columns.</param>
+internal sealed record DerivedColumn(string Name, Expression Expression)
+{
+    private const int CountMax = 100, DepthMax = 10;
+
+    /// <summary>
+    /// Parses definitions, which may use each other in any order. Within its own definition, a name means the table's column.
+    /// </summary>
+    /// <exception cref="FormatException">A definition is invalid. The message names it.</exception>
+    public static DerivedColumn[] Parse(IReadOnlyDictionary<string, string>? definitions)
+    {
+        string[] names = [.. (definitions?.Keys ?? []).Order(StringComparer.Ordinal)];
+        var known = new Dictionary<string, Expression>();
+        return names.Length > CountMax || names.DistinctBy(Wording.Key).Count() < names.Length
+            || names.Any(name => string.IsNullOrWhiteSpace(name) || name.Any(ExpressionParser.IsHidden))
+            ? throw new FormatException($"expected at most {CountMax} columns with different, visible names.")
+            : [.. names.Select(name => new DerivedColumn(name, Resolve(name, 0)))];
+
+        Expression Resolve(string name, int depth)
+        {
+            try
+            {
+                Expression whole = known.GetValueOrDefault(name) ?? ExpressionParser.Parse(definitions![name] ?? "").Replacing(column =>
+                    Array.Find(names, other => other != name && Wording.Key(other) == Wording.Key(column.Text)) is not { } used ? column
+                    : depth < DepthMax ? Grammar.Enclosed(Resolve(used, depth + 1))
+                    : throw column.Fault($"{used} depends on itself, or on a chain of more than {DepthMax} derived columns."));
+                return known[name] = !whole.Descendants.Skip(ExpressionParser.NodesMax).Any() ? Grammar.Validate(whole)
+                    : throw whole.Fault($"with the columns that it uses, it has more than {ExpressionParser.NodesMax} parts.");
+            }
+            catch (ExpressionException error)
+            {
+                throw new FormatException($"{name}: {error.Message}");
+            }
+        }
+    }
+
+    /// <summary>Formats definitions for a sentence.</summary>
+    public static string Describe(IReadOnlyDictionary<string, string> definitions) =>
+        string.Join("; ", definitions.Select(each => $"{each.Key} = {each.Value}"));
+}
