@@ -101,7 +101,7 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
 
     private string? Obstacle(TreeProblem problem)
     {
-        int cellMin = problem.Study.CellMin, rare = Array.FindIndex(Classes, rows => rows > 0 && rows < cellMin);
+        int cellMin = problem.Study.CellMin, rare = Array.FindIndex(Classes, rows => Threshold.IsFew(rows, cellMin));
         return Rows < problem.LeafRowsMin
             ? $"there are fewer training rows than the minimum for one leaf ({problem.LeafRowsMin}). Add rows, or lower "
                 + "data.csv.test-share."

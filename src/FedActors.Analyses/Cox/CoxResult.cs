@@ -1,6 +1,5 @@
 using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Numerics;
-using FedActors.Analyses.Suppression;
 
 namespace FedActors.Analyses.Cox;
 
@@ -43,7 +42,7 @@ internal static class CoxResult
         (string Name, double? Value)[] figures =
         [
             ("rows", census.Rows),
-            ("events", CellSuppression.IsFew(census.Rows - (long)census.OutcomeSum, cellMin) ? null : census.OutcomeSum),
+            ("events", Threshold.IsFew(census.Rows - (long)census.OutcomeSum, cellMin) ? null : census.OutcomeSum),
             ("logLikelihood", best.LogLikelihood),
             ("nullLogLikelihood", start.LogLikelihood),
             ("aic", 2 * (degrees - best.LogLikelihood)),

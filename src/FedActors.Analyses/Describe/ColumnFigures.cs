@@ -17,7 +17,7 @@ internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
     /// </summary>
     /// <param name="far">The number of values more than half a standard deviation from the mean.</param>
     public static bool IsDominated(long far, long present, int cellMin) =>
-        CellSuppression.IsFew(far, cellMin) && 4 * far <= present;
+        Threshold.IsFew(far, cellMin) && 4 * far <= present;
 
     /// <summary>
     /// Returns a copy without the values that the disclosure threshold withholds, and without any values that would reveal them

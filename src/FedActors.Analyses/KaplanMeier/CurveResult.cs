@@ -30,12 +30,12 @@ internal sealed class CurveResult
         test.AddStratum(stratified is null ? tables : []);
         _groups = [.. Enumerable.Range(0, tables.Length).Where(at => rows[at] > 0).Select(at => new Group(
             plan.Groups.Label(at), sizes[at], counts[0][at], test.Expected[at],
-            sizes[at] is null || CellSuppression.IsFew(events[at], plan.CellMin) ? null
+            sizes[at] is null || Threshold.IsFew(events[at], plan.CellMin) ? null
                 : new(tables[at], grid, plan.IsLogLog, plan.CellMin)))];
 
         _statistics = new (string Name, double? Value)[] { ("rows", sizes[^1]), ("events", counts[0][^1]), ("grid", grid.Width) }
             .Where(figure => figure.Value is not null).ToDictionary(figure => figure.Name, figure => figure.Value!.Value);
-        if (test.Test(events) is (double chiSquared, > 0 and int degrees) && !CellSuppression.IsFew(events.Sum(), plan.CellMin))
+        if (test.Test(events) is (double chiSquared, > 0 and int degrees) && !Threshold.IsFew(events.Sum(), plan.CellMin))
         {
             (_statistics["logRankChiSquared"], _statistics["logRankDegreesOfFreedom"]) = (chiSquared, degrees);
             _statistics["logRankPValue"] = Distributions.ChiSquaredUpper(chiSquared, degrees);

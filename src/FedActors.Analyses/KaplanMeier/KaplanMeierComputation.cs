@@ -1,6 +1,5 @@
 using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Numerics;
-using FedActors.Analyses.Suppression;
 using FedActors.Analyses.Survival;
 
 namespace FedActors.Analyses.KaplanMeier;
@@ -104,7 +103,7 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
         string? reason = data.Permits(SitePermissions.EventTimes) ? null
             : intervals.Any(interval => interval > IntervalsWithoutPermission)
             ? $"the grid has more than {IntervalsWithoutPermission} intervals"
-            : (data.IsMasked && !isAlone) || !counts.Any(count => CellSuppression.IsFew(count, data.CellMin)) ? null
+            : (data.IsMasked && !isAlone) || !counts.Any(count => Threshold.IsFew(count, data.CellMin)) ? null
             : $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and "
                 + (data.IsMasked ? "all the site's rows are in one group, so that group's totals could reveal them despite "
                     + "secure aggregation" : "secure aggregation is off");

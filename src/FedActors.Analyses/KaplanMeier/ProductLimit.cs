@@ -47,7 +47,7 @@ internal sealed class ProductLimit
     private int Last => _points.FindLastIndex(point => point.AtRisk >= _cellMin);
 
     public long? AtRisk(double time) => (_points.Find(point => point.Time >= time)?.AtRisk ?? 0) is var rows
-        && !CellSuppression.IsFew(rows, _cellMin) && _departures.Admit(_rows - rows) ? rows : null;
+        && !Threshold.IsFew(rows, _cellMin) && _departures.Admit(_rows - rows) ? rows : null;
 
     /// <summary>Returns the survival estimate at the given time, or null if the estimate is withheld.</summary>
     public SurvivalPoint? At(double time) => _points.FindLastIndex(point => point.Time <= time) is var at && at < 0

@@ -1,5 +1,5 @@
 using FedActors.Analyses.Numerics;
-using static FedActors.Analyses.Suppression.CellSuppression;
+using static FedActors.Core.Policy.Threshold;
 
 namespace FedActors.Analyses.Scores;
 

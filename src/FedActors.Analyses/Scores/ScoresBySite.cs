@@ -1,4 +1,4 @@
-using static FedActors.Analyses.Suppression.CellSuppression;
+using static FedActors.Core.Policy.Threshold;
 
 namespace FedActors.Analyses.Scores;
 

@@ -25,7 +25,7 @@ internal static class ParticipantCount
         bool isShown = data.Permits(SitePermissions.FiguresBySite);
         sum.Integers("analysed")[0] = data.Rows;
         sum.Integers("analysed by site")[data.Site] = isShown ? data.Rows : Withheld;
-        sum.Integers("incomplete by site")[data.Site] = isShown && !IsSmall(rows.Incomplete, data.CellMin)
+        sum.Integers("incomplete by site")[data.Site] = isShown && !Threshold.IsFew(rows.Incomplete, data.CellMin)
             ? rows.Incomplete : Withheld;
         sum.Integers("holds back")[data.Site] = rows.HoldsBack ? 1 : 0;
 
@@ -79,7 +79,7 @@ internal static class ParticipantCount
     internal static long?[] ShownBeside(IEnumerable<long?> counts, long? total, int cellMin)
     {
         long?[] shown = [.. counts.Select(count => Shown(count, cellMin))];
-        while (shown.Contains(null) && total - shown.Sum() is { } rest && IsSmall(rest, cellMin)
+        while (shown.Contains(null) && total - shown.Sum() is { } rest && Threshold.IsFew(rest, cellMin)
             && shown.Where(count => count > 0).Min() is { } least)
         {
             shown[Array.IndexOf(shown, least)] = null;
@@ -88,9 +88,7 @@ internal static class ParticipantCount
         return shown;
     }
 
-    private static bool IsSmall(long count, int cellMin) => count > 0 && count < cellMin;
-
-    private static long? Shown(long? count, int cellMin) => count is { } known && IsSmall(known, cellMin) ? null : count;
+    private static long? Shown(long? count, int cellMin) => count is { } known && Threshold.IsFew(known, cellMin) ? null : count;
 
     private static void RequireListed(Study study, StudyColumn? column)
     {

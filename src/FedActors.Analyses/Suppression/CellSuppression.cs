@@ -7,8 +7,6 @@ namespace FedActors.Analyses.Suppression;
 /// </summary>
 internal static class CellSuppression
 {
-    public static bool IsFew(long? count, int cellMin) => count > 0 && count < cellMin;
-
     /// <summary>Applies suppression to a list of counts whose last element is their total.</summary>
     public static long?[] OfLine(IEnumerable<long?> counts, int cellMin)
     {
@@ -32,7 +30,7 @@ internal static class CellSuppression
         var lines =
             columns.Concat(columns.Length == 1 ? [] : table.Select((_, row) => columns.Select(cells => cells[row]).ToArray()));
         var primary = columns.SelectMany(cells => cells)
-            .Where(at => table[at.Row][at.Column] is var count && (count is null || IsFew(count, cellMin))).ToList();
+            .Where(at => table[at.Row][at.Column] is var count && (count is null || Threshold.IsFew(count, cellMin))).ToList();
         primary.ForEach(at => table[at.Row][at.Column] = null);
         primary.ForEach(at => WithholdRectangle(table, at));
         while (lines.Select(line => NextToWithhold(table, line, cellMin)).FirstOrDefault(at => at is not null) is { } next)
@@ -47,7 +45,7 @@ internal static class CellSuppression
     private static (int Row, int Column)? NextToWithhold(long?[][] table, (int Row, int Column)[] line, int cellMin)
     {
         long?[] counts = [.. line.Select(at => table[at.Row][at.Column])];
-        return counts[..^1].Contains(null) && IsFew(counts[^1] - counts[..^1].Sum(), cellMin)
+        return counts[..^1].Contains(null) && Threshold.IsFew(counts[^1] - counts[..^1].Sum(), cellMin)
             ? line.Where((_, i) => counts[i] > 0).MinBy(at => table[at.Row][at.Column]) : null;
     }
 

@@ -24,7 +24,7 @@ internal static class NumberDisclosure
         }
 
         long present = Math.Min(column.Present, rows);
-        if (!isMasked && SmallCells.IsSmall(rows - present, cellMin))
+        if (!isMasked && Threshold.IsFew(rows - present, cellMin))
         {
             present = rows - cellMin >= cellMin ? rows - cellMin : rows;
         }

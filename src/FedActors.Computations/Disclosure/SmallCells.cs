@@ -6,8 +6,6 @@ namespace FedActors.Computations.Disclosure;
 /// </summary>
 internal static class SmallCells
 {
-    public static bool IsSmall(long count, int cellMin) => count > 0 && count < cellMin;
-
     /// <summary>
     /// Sets small counts to 0. The remainder (the total minus the counts) must not be small either, so the largest count is
     /// reduced if necessary. No count ever exceeds its true value.
@@ -19,12 +17,12 @@ internal static class SmallCells
         long rest = rows;
         for (int i = 0; i < counts.Length; i++)
         {
-            counts[i] = IsSmall(counts[i], cellMin) ? 0 : counts[i];
+            counts[i] = Threshold.IsFew(counts[i], cellMin) ? 0 : counts[i];
             largest = counts[i] > counts[largest] ? i : largest;
             rest -= counts[i];
         }
 
-        if (IsSmall(rest, cellMin) && !counts.IsEmpty)
+        if (Threshold.IsFew(rest, cellMin) && !counts.IsEmpty)
         {
             long left = counts[largest] - (cellMin - rest);
             counts[largest] = left >= cellMin ? left : 0;

@@ -76,7 +76,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
     {
         (CategoryCount Cell, long Difference)[] both = [.. shown.Join(
             before, cell => CategoryKey.Of(cell.Value), cell => CategoryKey.Of(cell.Value), (cell, earlier) => (cell, cell.Count - earlier.Count))];
-        bool IsSmall(long difference) => SmallCells.IsSmall(Math.Abs(difference), CellMin ?? 1);
+        bool IsSmall(long difference) => Threshold.IsFew(Math.Abs(difference), CellMin ?? 1);
         return both.FirstOrDefault(each => IsSmall(each.Difference)).Cell
             ?? (both.Length > 0 && IsSmall(Rows - rowsBefore - both.Sum(each => each.Difference)) ? both.MinBy(each => each.Cell.Count).Cell : null);
     }
@@ -120,7 +120,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
             (mean, spread) = (Math.Round(mean), 0);
         }
 
-        return new ColumnStatistics(layout.Fields[field].Name, SmallCells.IsSmall(missing, cellMin) ? cellMin : missing)
+        return new ColumnStatistics(layout.Fields[field].Name, Threshold.IsFew(missing, cellMin) ? cellMin : missing)
         {
             Mean = mean,
             Deviation = spread,

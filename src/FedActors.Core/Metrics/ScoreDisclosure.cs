@@ -53,7 +53,7 @@ internal static class ScoreDisclosure
     /// </summary>
     public static bool TellsCell(ScoreCounts counts, double? accuracy, int cellMin) =>
         counts.HasConfusion && accuracy is { } share && (long)Math.Round(share * counts.Examples) is var right
-        && (IsSmall(right, cellMin) || IsSmall(counts.Examples - right, cellMin)) && IsOneSided(counts);
+        && (Threshold.IsFew(right, cellMin) || Threshold.IsFew(counts.Examples - right, cellMin)) && IsOneSided(counts);
 
     /// <summary>
     /// Returns the part of the counts that may be disclosed together with the exact accuracy, or null if nothing may be
@@ -76,7 +76,7 @@ internal static class ScoreDisclosure
 
         // Withhold all scores if any class is rare, because its size could be derived from the row count and the other classes'
         // sizes.
-        if (classes.Any(truth => IsSmall(ScoreCounts.Sum(counts.ConfusionRow(truth)), cellMin)))
+        if (classes.Any(truth => Threshold.IsFew(ScoreCounts.Sum(counts.ConfusionRow(truth)), cellMin)))
         {
             return null;
         }
@@ -87,8 +87,6 @@ internal static class ScoreDisclosure
             : Math.Abs((ModelMetrics.Of(merged).Auc - ModelMetrics.Of(counts).Auc) ?? 0) > AucErrorMax ? null
             : keepsConfusion || !(IsOneSided(counts) || RevealsErrors(counts, merged, cellMin)) ? merged : null;
     }
-
-    internal static bool IsSmall(long count, int cellMin) => count > 0 && count < cellMin;
 
     private static bool HasSmall(ReadOnlySpan<long> counts, int cellMin) => counts.ContainsAnyInRange(1, cellMin - 1);
 
@@ -110,7 +108,7 @@ internal static class ScoreDisclosure
         long[] missed = [.. classes.Select(truth => ScoreCounts.Sum(exact.ConfusionRow(truth)) - found[truth])];
         (long Least, long Most)[] bounds = [.. classes.Select(truth => MissedBounds(merged, truth))];
         (long wrong, long least, long most) = (missed.Sum(), bounds.Sum(one => one.Least), bounds.Sum(one => one.Most));
-        return classes.Any(truth => (IsSmall(missed[truth], cellMin) || IsSmall(found[truth], cellMin))
+        return classes.Any(truth => (Threshold.IsFew(missed[truth], cellMin) || Threshold.IsFew(found[truth], cellMin))
             && Math.Max(bounds[truth].Least, wrong - (most - bounds[truth].Most))
                 >= Math.Min(bounds[truth].Most, wrong - (least - bounds[truth].Least)));
     }

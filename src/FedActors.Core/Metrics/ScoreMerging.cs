@@ -140,7 +140,7 @@ internal static class ScoreMerging
             (answers, right, confidence) = (answers + next[0], right + next[1], confidence + next[2]);
             (answersLeft, rightLeft) = (answersLeft - next[0], rightLeft - next[1]);
             long[] counts = [right, answers - right, rightLeft, answersLeft - rightLeft];
-            if (answers > 0 && !counts.Any(count => ScoreDisclosure.IsSmall(count, cellMin)))
+            if (answers > 0 && !counts.Any(count => Threshold.IsFew(count, cellMin)))
             {
                 Span<long> group = merged.ConfidenceLevel(ScoreCounts.LevelOf(confidence / ScoreCounts.ConfidenceUnit / answers));
                 (group[0], group[1], group[2]) = (group[0] + answers, group[1] + right, group[2] + confidence);

@@ -82,7 +82,7 @@ public sealed record MetricsPolicy
     /// Whether a metric is based on fewer rows than the disclosure threshold, or is itself a count below that threshold.
     /// </summary>
     internal bool IsSmall(NamedMetric metric) => CellMin > 1
-        && (metric.Kind == MetricKind.Sum ? double.IsInteger(metric.Total) && metric.Total > 0 && metric.Total < CellMin
+        && (metric.Kind == MetricKind.Sum ? double.IsInteger(metric.Total) && Threshold.IsFew((long)metric.Total, CellMin)
             : metric.Count < CellMin);
 
     internal IReadOnlyList<NamedMetric>? Release(IReadOnlyList<NamedMetric>? metrics, ISecretRandomness? secrets) => metrics

@@ -138,7 +138,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     {
         (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
         ulong[] selected = data.Study?.Table.Fingerprints ?? data.Rows!.Fingerprints;
-        if (data.Study is not null && filter is null && SmallCells.IsSmall(selected.Length, cellMin))
+        if (data.Study is not null && filter is null && Threshold.IsFew(selected.Length, cellMin))
         {
             claim = null;
             string few = $"has fewer than {cellMin} rows with a value in every column that the study needs "

@@ -31,6 +31,6 @@ internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
 
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => tests.Score(model) is { } counts && counts.Examples >= cellMin
         && !Enumerable.Range(0, counts.Classes).Any(truth =>
-            SmallCells.IsSmall(counts.Sums.Slice(truth * counts.Classes, counts.Classes).ToArray().Sum(), cellMin))
+            Threshold.IsFew(counts.Sums.Slice(truth * counts.Classes, counts.Classes).ToArray().Sum(), cellMin))
         ? counts : null;
 }

@@ -73,7 +73,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// </summary>
     public bool DiffersByFew(ulong[] fingerprints, string digest) =>
         Near(fingerprints, Answers()).FirstOrDefault(answer => answer.Rows == digest) is { } earlier
-        && SmallCells.IsSmall(CountLeft([.. fingerprints.Order()], earlier.Read(), []), cellMin);
+        && Threshold.IsFew(CountLeft([.. fingerprints.Order()], earlier.Read(), []), cellMin);
 
     /// <summary>Whether column statistics have been disclosed for the rows with the given digest.</summary>
     public bool HasFigures(string digest) => File.Exists(FiguresPath(digest));
@@ -111,7 +111,7 @@ internal sealed class RowHistory(string directory, int cellMin)
             for (int i = 0; i < columns.Length; i++)
             {
                 long present = columns[i].Present;
-                bool IsNear(ColumnFigures left) => left.Present >= cellMin && SmallCells.IsSmall(Math.Abs(left.Present - present), cellMin);
+                bool IsNear(ColumnFigures left) => left.Present >= cellMin && Threshold.IsFew(Math.Abs(left.Present - present), cellMin);
                 if (columns[i].Quantiles.Count > 0 && before[columns[i].Name].FirstOrDefault(IsNear) is { } left && isNested.Value)
                 {
                     columns[i] = columns[i] with { Present = left.Present, Mean = left.Mean, Squares = left.Squares, Quantiles = left.Quantiles };
@@ -148,7 +148,7 @@ internal sealed class RowHistory(string directory, int cellMin)
         }
     }
 
-    private bool HasDrifted(ulong[] rows, ulong[] before) => SmallCells.IsSmall(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
+    private bool HasDrifted(ulong[] rows, ulong[] before) => Threshold.IsFew(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
 
     private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) => answers.Where(answer => Math.Abs(answer.Count - rows.Length) < cellMin);
 
@@ -161,7 +161,7 @@ internal sealed class RowHistory(string directory, int cellMin)
         // Compare the sizes first, which rules out almost all pairs without reading their files. Each differing row changes the
         // size difference by at most 2.
         bool IsClose(long size) => Math.Abs(size) < 2L * cellMin;
-        bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) => SmallCells.IsSmall(CountLeft(whole, part, otherPart), cellMin);
+        bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) => Threshold.IsFew(CountLeft(whole, part, otherPart), cellMin);
         Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows)];
         return Near(rows, distinct).Any(answer => LeavesFew(rows, answer.Read(), []))
             || distinct.Any(one => distinct.Where(other => other != one).Any(other =>
