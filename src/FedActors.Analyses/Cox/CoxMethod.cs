@@ -1,4 +1,5 @@
 using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Preparation;
 using FedActors.Analyses.Survival;
 
 namespace FedActors.Analyses.Cox;
@@ -14,6 +15,8 @@ internal sealed class CoxMethod : IPredictiveMethod
         new("event", "The value in the event column that indicates an event. It can be omitted if that value is 1, yes or "
             + "true."),
         new("ties", "How tied event times are handled: efron (the default) or breslow."),
+        new("robust", "Whether standard errors are robust, and clustered by data.csv.group where a site sets it. The default is "
+            + "false, unless the formula has cluster()."),
         new("baseline",
             "The baseline hazard: \"site\" (the default) gives each site its own; \"common\" shares one across all sites. "
             + "\"common\" requires the grid setting and the \"event-times\" permission from every site."),
@@ -26,22 +29,30 @@ internal sealed class CoxMethod : IPredictiveMethod
         _ = (IsEfron(settings), TimeGrid.Read(settings));
         TimeGrid? shared = SharedGrid(settings);
         string kind = shared is null ? "stratified by site" : $"from sums for each event time on a grid of {shared.Width}";
-        return formula.Needs($"a Cox model, {kind}: {formula.Text}", EventOf(settings))
-            with { Permissions = shared is null ? SitePermissions.None : SitePermissions.EventTimes };
+        AnalysisNeeds needs = formula.Needs($"a Cox model, {kind}: {formula.Text}", EventOf(settings));
+        return Clusters.IsRobust(settings, formula) && shared is not null
+                ? throw new AnalysisException("robust errors need baseline = site.") { Setting = "baseline" }
+            : formula.Start is not null && settings.Has("grid")
+                ? throw new AnalysisException("Surv(start, stop, event) needs baseline = site and no grid.") { Setting = "grid" }
+            : needs with { Permissions = needs.Permissions | (shared is null ? SitePermissions.None : SitePermissions.EventTimes) };
     }
 
-    public Computation Create(AnalysisSettings settings, Study study)
+    public Computation Create(AnalysisSettings settings, Study study) => PreparedModel.Of(study, known => FrameOf(settings, known), frame =>
     {
-        var plan = new CoxPlan(FrameOf(settings, study), IsEfron(settings), TimeGrid.Read(settings));
+        var plan = new CoxPlan(frame, IsEfron(settings), TimeGrid.Read(settings)) { IsRobust = Clusters.IsRobust(settings, frame.Formula) };
         return SharedGrid(settings) is { } grid ? Computation.Of(new CommonCox(plan, grid), CoxJson.Default)
             : Computation.Of(new StratifiedCox(plan), CoxJson.Default);
-    }
+    });
+
+    public Computation CreateForFold(AnalysisSettings settings, Study study) => FrameOf(settings, study).Start is { } start
+        ? throw start.Node.Error("a model with start times has no concordance, so it cannot be validated. Remove the validation settings.")
+        : Create(settings, study);
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) => PredictionKind.Risk;
 
     public Predicted Predict(AnalysisSettings settings, Study study, JsonElement model, ISiteData data)
     {
-        (ModelFrame frame, CoxModel fitted) = (FrameOf(settings, study), CoxModel.Read(model));
+        (ModelFrame frame, CoxModel fitted) = (FrameOf(settings, PreparedModel.StudyOf(model, study)), CoxModel.Read(model));
         return new Predicted(
             new Design(frame, fitted.Coding).LinearPredictor(data, fitted.Coefficients), frame.Outcome(data), frame.Times(data));
     }

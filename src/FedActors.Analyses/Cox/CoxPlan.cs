@@ -11,6 +11,8 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
 {
     private const double ValueMax = 1e75;
 
+    public bool IsRobust { get; init; }
+
     /// <summary>The cache key for a site's rows arranged by event time. It is used together with the design matrix.</summary>
     public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
 

@@ -14,7 +14,7 @@ internal static class CoxResult
         TermEstimate[] terms = [.. design.Columns.Select((column, term) =>
             fit.Null!.IsSingular[term] ? TermEstimates.Collinear(column)
             : fit.Diverges(term) ? TermEstimates.Separated(column, best.Coefficients[term])
-            : TermEstimates.Wald(column, best.Coefficients[term], best.Errors[term], hasRatio: true))];
+            : TermEstimates.Wald(column, best.Coefficients[term], (state.Robust?.Errors ?? best.Errors)[term], hasRatio: true))];
         string grid = plan.Grid is null ? "" : $" Times are rounded up to multiples of {plan.Grid.Width}.";
         string bins = state.Concordance?.ErrorMax is > 0 and { } error
             ? " The concordance is computed from binned risk scores and differs from the exact value by at most "
@@ -24,12 +24,17 @@ internal static class CoxResult
         {
             Formula = plan.Frame.Formula.Text,
             Method = $"Cox proportional hazards model {baseline}. Ties are handled by "
-                + $"{(plan.IsEfron ? "Efron" : "Breslow")}'s method, and intervals are Wald intervals.{grid}{bins}",
+                + $"{(plan.IsEfron ? "Efron" : "Breslow")}'s method, and intervals are Wald intervals.{grid}{bins}"
+                + (state.Robust is null ? "" : $" Standard errors and the Wald test are robust, for {state.Robust.Clusters} clusters "
+                    + "within sites; the other tests treat rows as independent.")
+                + (plan.Frame.Start is null ? "" : " Each row is at risk after its start, up to and including its stop.")
+                + plan.Frame.Response.Censoring,
             Terms = terms,
             RatioName = "hazard ratio",
             References = design.References,
             Statistics = Statistics(state, plan.Frame.Study.CellMin),
-            Warnings = Warnings(state, terms).ToList() is { Count: > 0 } warnings ? warnings : null,
+            Warnings = Warnings(state, terms).Concat(Clusters.Warnings(state.Census.Rows, state.Robust?.Clusters ?? long.MaxValue, true))
+                .ToList() is { Count: > 0 } warnings ? warnings : null,
             Model = JsonSerializer.SerializeToElement(CoxModel.Of(plan, state.Query), CoxJson.Default.CoxModel),
         };
     }
@@ -50,9 +55,10 @@ internal static class CoxResult
             ("degreesOfFreedom", degrees),
             ("likelihoodRatioPValue", ratio is null ? null : Distributions.ChiSquaredUpper(ratio.Value, degrees)),
             ("scoreTest", degrees == 0 ? null : start.Decrement),
-            ("waldTest", degrees == 0 ? null : best.Wald),
+            ("waldTest", degrees == 0 ? null : state.Robust?.Wald ?? best.Wald),
+            ("clusters", state.Robust?.Clusters),
             ("concordance", state.Concordance?.Value),
-            ("concordanceStandardError", state.Concordance?.StandardError),
+            ("concordanceStandardError", state.Robust?.Clusters < census.Rows ? null : state.Concordance?.StandardError),
             ("concordanceErrorMax", state.Concordance?.ErrorMax),
             ("iterations", state.Fit.Evaluations - 1),
         ];

@@ -20,6 +20,9 @@ internal enum CoxStep
     Concordance,
 
     Finished,
+
+    /// <summary>Sums the cross products of the clusters' score residuals.</summary>
+    Robust,
 }
 
 /// <summary>
@@ -62,6 +65,8 @@ internal sealed record CoxState(CoxQuery Query)
     public Concordance? Concordance { get; init; }
 
     public string? StrataWarning { get; init; }
+
+    public RobustErrors? Robust { get; init; }
 
     /// <summary>
     /// Returns the next state, which evaluates the fit's trial coefficients or, if the fit has finished, computes the

@@ -14,7 +14,8 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
 
     /// <summary>Computes the part of the partial likelihood that depends only on sums by event time.</summary>
     /// <param name="isShared">Whether the sums are totals over all sites.</param>
-    public Hazards Sweep(RiskSums sums, int terms, bool isEfron, bool isShared)
+    /// <param name="means">Receives the means of the risk sets; null if they are not needed.</param>
+    public Hazards Sweep(RiskSums sums, int terms, bool isEfron, bool isShared, RiskMeans? means = null)
     {
         int width = terms + 1;
         double[] cumulative = new double[Events.Length], ofTies = new double[Events.Length], atRisk = new double[width];
@@ -45,6 +46,14 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
                 tiedSquares += share * share * inverse * inverse;
             }
 
+            for (int term = 0; means is not null && term < terms; term++)
+            {
+                (double all, double tied) = (mean[term + 1], tiedMean[term + 1]);
+                means.AtEvent(time)[term] = ((all * cumulative[time]) - (tied * ofTies[time])) * atRisk[0] / Events[time];
+                means.Cumulative(time)[term] = ((all * squares) - (tied * cross)) / atRisk[0];
+                means.OfTies(time)[term] = ((all * cross) - (tied * tiedSquares)) / atRisk[0];
+            }
+
             // For d tied events, the sum of the d outer products of the risk-set means reduces to two outer products.
             TensorPrimitives.MultiplyAdd(tiedMean, -cross / squares, mean, mean);
             products.Add(mean.AsSpan(1), squares);
@@ -54,6 +63,10 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
         for (int time = 1; time < Events.Length; time++)
         {
             cumulative[time] += Strata[time] == Strata[time - 1] ? cumulative[time - 1] : 0;
+            if (means is not null && Strata[time] == Strata[time - 1])
+            {
+                TensorPrimitives.Add(means.Cumulative(time), means.Cumulative(time - 1), means.Cumulative(time));
+            }
         }
 
         return new Hazards(logLikelihood, cumulative, ofTies, products.Packed());

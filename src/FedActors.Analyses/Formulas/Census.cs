@@ -76,7 +76,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         ModelDisclosure.CheckTotal(frame, rows, columns.Count, total);
         double[] sums = total.Values("sums");
         double CentreOf(DesignColumn column) =>
-            frame.HasIntercept && column.Factors is [{ Level: null } only] ? sums[only.Variable] / rows : 0;
+            frame.HasIntercept && column.Factors is [{ Level: null, Part: 0 } only] ? sums[only.Variable] / rows : 0;
         return new Census(rows, total.Values("outcome")[0], new Coding(levels, [.. columns.Select(CentreOf)]));
     }
 

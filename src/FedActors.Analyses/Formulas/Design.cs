@@ -14,7 +14,8 @@ internal sealed record Coding(int[][] Levels, double[] Centres);
 internal sealed record DesignColumn(string Name, string Label, IReadOnlyList<DesignFactor> Factors);
 
 /// <summary>A numeric variable, or the indicator of one level of a category.</summary>
-internal readonly record struct DesignFactor(int Variable, int? Level);
+/// <param name="Part">The column of a spline's basis.</param>
+internal readonly record struct DesignFactor(int Variable, int? Level, int Part = 0);
 
 /// <summary>A design matrix with treatment contrasts, matching R's <c>model.matrix</c>.</summary>
 internal sealed class Design(ModelFrame frame, Coding coding)
@@ -118,15 +119,15 @@ internal sealed class Design(ModelFrame frame, Coding coding)
         IReadOnlyList<DesignFactor> factors = Columns[column].Factors;
         if (factors is [{ Level: null } only])
         {
-            ReadOnlySpan<double> values = frame.Variables[only.Variable].Values(data).Slice(firstRow, destination.Length);
+            ReadOnlySpan<double> values = frame.Variables[only.Variable].Values(data, only.Part).Slice(firstRow, destination.Length);
             TensorPrimitives.Subtract(values, coding.Centres[column], destination);
             return;
         }
 
         destination.Fill(1);
-        foreach ((int variable, int? level) in factors)
+        foreach ((int variable, int? level, int part) in factors)
         {
-            ReadOnlySpan<double> values = frame.Variables[variable].Values(data).Slice(firstRow, destination.Length);
+            ReadOnlySpan<double> values = frame.Variables[variable].Values(data, part).Slice(firstRow, destination.Length);
             for (int row = 0; row < values.Length; row++)
             {
                 destination[row] *= level is null ? values[row] : values[row] == level ? 1 : 0;
@@ -141,7 +142,9 @@ internal sealed class Design(ModelFrame frame, Coding coding)
 
     private static IEnumerable<DesignColumn> PartsOf(
         Variable variable, int index, int[] levels, bool hasContrasts, bool isAlone) =>
-        variable.Levels is not { } names ? [new(variable.Name, variable.Label, [new(index, null)])]
+        variable.Width > 1 ? Enumerable.Range(0, variable.Width).Select(part =>
+            new DesignColumn($"{variable.Name}{part + 1}", $"spline of {variable.Core}, part {part + 1}", [new(index, null, part)]))
+        : variable.Levels is not { } names ? [new(variable.Name, variable.Label, [new(index, null)])]
         : levels.Skip(hasContrasts ? 1 : 0).Select(level => new DesignColumn(
             variable.Name + names[level],
             !isAlone ? $"{variable.Label} ({names[level]})"

@@ -5,7 +5,7 @@ internal sealed class Formula
 {
     private Formula(string text, Expression left, Expression right, bool isSurvival)
     {
-        (Text, Right) = (text.Trim(), right);
+        Text = text.Trim();
         if (isSurvival != left.IsCall("Surv"))
         {
             throw left.Error(isSurvival ? $"expected Surv(time, event) before ~, found {left}." :
@@ -14,21 +14,23 @@ internal sealed class Formula
 
         if (isSurvival)
         {
-            (Time, left) = left.Parts is [{ ArgumentName: null or "time" } time, { ArgumentName: null or "event" } status]
-                ? (time with { ArgumentName = null }, status with { ArgumentName = null })
-                : throw left.Error(
-                    "expected Surv(time, event). Start-stop times and other kinds of censoring are not supported.");
-            Transform.Validate(Time);
+            Expression?[] arguments = left.Parts.Count > 2 ? left.Arguments(3, "time", "time2", "event") : left.Arguments(2, "time", "event");
+            (Start, Time, left) = (arguments.Length > 2 ? Grammar.Validate(arguments[0]!) : null, Grammar.Validate(arguments[^2]!), arguments[^1]!);
         }
 
         Expression inner = left.IsCall("I") || left.Kind == NodeKind.Parentheses ? left.Parts[0] : left;
         (Outcome, Event) = !inner.IsOperator("==") || left.Parts.Count > (inner == left ? 2 : 1) ? (left, null)
             : inner.Parts is [{ Kind: NodeKind.Column } column, { Kind: NodeKind.Text or NodeKind.Number } value]
             ? (column, value)
-            : throw inner.Error("expected a column and a value, as in status == 2 or status == \"dead\".");
-        Variable.Validate(Outcome);
+            : (left, null);
+        Variable.Validate(Outcome.IsCall("scale", "ns") ? Grammar.Validate(Outcome) : Outcome);
         var terms = new TermList(right, [], isSurvival);
-        (Offsets, Strata) = (terms.Offsets, terms.Strata);
+        (Offsets, Strata, Cluster, Right) = (terms.Offsets, terms.Strata, terms.Cluster, WithoutCluster(right));
+        Computed = [.. Left.Concat(Offsets).Concat(terms.Variables).Where(Variable.NeedsPermission)];
+        if (Computed.Select(Variable.CoreOf).SelectMany(Grammar.Conditions).Count() > Grammar.ConditionsMax)
+        {
+            throw right.Error($"the formula has more than {Grammar.ConditionsMax} conditions and breaks. Simplify it.");
+        }
     }
 
     public string Text { get; }
@@ -42,6 +44,22 @@ internal sealed class Formula
     /// <summary>The follow-up time; null unless this is a survival model.</summary>
     public Expression? Time { get; }
 
+    /// <summary>The time at which a row begins to be at risk; null if all rows are at risk from time 0.</summary>
+    public Expression? Start { get; }
+
+    /// <summary>The column that a cluster() term names, or null. It is not read, but must be each site's group column.</summary>
+    public string? Cluster { get; }
+
+    /// <summary>The parts that are more than a plain transformation of one column.</summary>
+    public IReadOnlyList<Expression> Computed { get; }
+
+    /// <summary>The columns in which a row can lack a value and still be complete.</summary>
+    public IEnumerable<string> OptionalColumns => NamesOf(LeftColumns.Concat(Right.Columns)).Except(RequiredColumns);
+
+    private string[] RequiredColumns => NamesOf(Left.Append(Right).SelectMany(Grammar.RequiredColumns));
+
+    private IEnumerable<Expression> Left => new[] { Start, Time, Outcome }.OfType<Expression>();
+
     public Expression Right { get; }
 
     public IReadOnlyList<Expression> Offsets { get; }
@@ -49,14 +67,14 @@ internal sealed class Formula
     public IReadOnlyList<Expression> Strata { get; }
 
     /// <summary>The columns on the left-hand side of the formula.</summary>
-    public IEnumerable<Expression> LeftColumns => (Time?.Columns ?? []).Concat(Outcome.Columns);
+    public IEnumerable<Expression> LeftColumns => Left.SelectMany(part => part.Columns);
 
     /// <exception cref="AnalysisException">The formula is invalid or uses an unsupported feature.</exception>
-    public static Formula Parse(string text, bool isSurvival = false) =>
+    public static Formula Parse(string text, bool isSurvival = false) => FormulaSyntax.Guard(() =>
         ExpressionParser.Parse(text) is { Kind: NodeKind.Operator, Text: "~", Parts: [var left, var right] }
             ? new Formula(text, left, right, isSurvival)
             : throw FormulaSyntax.ErrorAt(
-                1, $"expected a formula with ~, such as {(isSurvival ? "Surv(time, event)" : "y")} ~ age + sex.");
+                1, $"expected a formula with ~, such as {(isSurvival ? "Surv(time, event)" : "y")} ~ age + sex."));
 
     /// <param name="eventLevel">The outcome value that counts as the event, or null if no setting specifies one.</param>
     public AnalysisNeeds Needs(string summary, string? eventLevel = null)
@@ -67,14 +85,23 @@ internal sealed class Formula
                 + "setting, but not in both.") { Setting = "event" };
         }
 
-        IEnumerable<Expression> factors = Right.Descendants.Concat(Outcome.Descendants).Where(Variable.IsFactor).Concat(Strata);
-        return new AnalysisNeeds(summary, NamesOf(LeftColumns.Concat(Right.Columns)))
+        IEnumerable<Expression> factors = Right.Descendants.Concat(Outcome.Descendants).Where(Variable.IsFactor)
+            .Where(factor => Variable.CoreOf(factor).Kind == NodeKind.Column).Concat(Strata);
+        return new AnalysisNeeds(summary, RequiredColumns)
         {
-            Categorical = NamesOf(factors.SelectMany(factor => factor.Columns).Concat(eventLevel is null ? [] : Outcome.Columns)),
+            OptionalColumns = [.. OptionalColumns],
+            Expressions = [.. Computed.Select(Variable.CoreOf)],
+            Permissions = Computed.Count > 0 ? SitePermissions.Expressions : SitePermissions.None,
+            Clusters = Cluster is null ? [] : [Cluster],
+            Categorical = NamesOf(factors.SelectMany(factor => factor.Columns).Concat(eventLevel is null || Variable.NeedsPermission(Outcome) ? [] : Outcome.Columns)),
             UsesAllColumns = Right.Descendants.Any(node => node.Kind == NodeKind.Dot),
             Outcome = Outcome.Columns.First().Text,
         };
     }
+
+    /// <summary>Empties cluster(), because its column is not one of the study's.</summary>
+    private static Expression WithoutCluster(Expression node) =>
+        node with { Parts = node.IsCall("cluster") ? [] : [.. node.Parts.Select(WithoutCluster)] };
 
     private static string[] NamesOf(IEnumerable<Expression> columns) => [.. columns.Select(column => column.Text).Distinct()];
 }

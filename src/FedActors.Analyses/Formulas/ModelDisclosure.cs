@@ -74,7 +74,7 @@ internal static class ModelDisclosure
         !data.IsMasked ? "secure aggregation is off. Use secure aggregation with three or more sites, merge rare values, or "
             + "use fewer terms"
         : frame.Variables.Where(
-            (variable, index) => levels[index].Length == 1 || variable.Column == frame.Study.Find(Study.SiteColumn))
+            (variable, index) => levels[index].Length == 1 || variable.Inputs.Contains(frame.Study.Find(Study.SiteColumn)))
             .FirstOrDefault() is { } own
         ? $"the term {own.Name} can reveal this site's part of the masked sums. Remove that term, or merge rare values" : null;
 }

@@ -8,6 +8,7 @@ internal sealed class ModelFrame
     {
         (Formula, Study, Response) = (formula, study, new Response(formula, study, kind, eventLevel));
         Time = formula.Time is null ? null : NumberOf(formula.Time, "a time");
+        Start = formula.Start is null ? null : NumberOf(formula.Start, "a time");
         Offsets = [.. formula.Offsets.Select(offset => NumberOf(offset, "an offset"))];
         Strata = [.. formula.Strata.Select(column => study.Column(column.Resolve(study).Text)).Distinct()];
         string[] left = [.. formula.LeftColumns.Select(column => column.Resolve(study).Text)];
@@ -16,7 +17,8 @@ internal sealed class ModelFrame
             .Except(left);
         var terms = new TermList(formula.Right.Resolve(study), [.. others], Time is not null);
         List<Expression> nodes = [.. terms.Terms.SelectMany(term => term).Distinct()];
-        if (nodes.Find(node => left.Contains(node.Columns.First().Text)) is { } repeated)
+        string[] outcomes = [.. new[] { Time, Response.Variable }.Where(each => each?.Inputs.Count == 1).Select(each => each!.Inputs[0].Name)];
+        if (nodes.Find(node => node.Columns.Any(column => outcomes.Contains(column.Text))) is { } repeated)
         {
             throw repeated.Error($"{repeated} uses the outcome as a term. Remove it from the right-hand side of ~.");
         }
@@ -35,7 +37,13 @@ internal sealed class ModelFrame
     /// <summary>The follow-up time; null unless this is a survival model.</summary>
     public Variable? Time { get; }
 
+    /// <inheritdoc cref="Formula.Start"/>
+    public Variable? Start { get; }
+
     public IReadOnlyList<Variable> Variables { get; }
+
+    /// <summary>The variables of both sides of the formula.</summary>
+    public IEnumerable<Variable> AllVariables => Variables.Concat(Offsets).Concat(new[] { Start, Time, Response.Variable }.OfType<Variable>());
 
     /// <summary>For each term, the indices of the variables that it contains.</summary>
     public IReadOnlyList<int[]> Terms { get; }
@@ -57,7 +65,7 @@ internal sealed class ModelFrame
     public static bool IsUsable(double value) => Math.Abs(value) < 1e30;
 
     public static string Undefined(Variable variable) => $"{variable.Name} cannot be computed for every row: "
-        + $"{Transform.Requirement(variable.Node)}. Change the term, or correct or exclude those rows.";
+        + $"{Grammar.Requirement(variable.Node)}. Change the term, or correct or exclude those rows.";
 
     public double[] Outcome(ISiteData data) => Response.Values(data);
 

@@ -1,17 +1,23 @@
 namespace FedActors.Analyses.Formulas;
 
-internal enum OutcomeKind { Binary, Count, Number }
+internal enum OutcomeKind { Binary, Count, Number, Causes }
 
 /// <summary>A model's outcome, encoded as a number: for a binary outcome, 1 if the event occurred and 0 otherwise.</summary>
 internal sealed class Response
 {
     // The number or level index that represents the event, or null if the outcome values are used unchanged.
     private readonly double? _event;
+    private readonly bool _isSurvival;
 
     public Response(Formula formula, Study study, OutcomeKind kind, string? eventLevel)
     {
         (Variable, Kind) = (new Variable(formula.Outcome, study), kind);
-        Label = Variable.Label;
+        (Label, _isSurvival) = (Variable.Label, formula.Time is not null);
+        if (kind == OutcomeKind.Causes)
+        {
+            return;
+        }
+
         if (kind != OutcomeKind.Binary)
         {
             if (Variable.Levels is not null || formula.Event is not null)
@@ -52,17 +58,24 @@ internal sealed class Response
     public string Problem => Kind switch
     {
         OutcomeKind.Binary => $"{Label} has values other than 0 and 1. If it has two codes, such as 1 and 2, specify the event: "
-            + $"write {Variable.Name} == 2 in the formula.",
+            + $"write {Variable.Name} == 2 in the formula.{(_isSurvival ? Competing : "")}",
         OutcomeKind.Count => $"{Label} has negative or fractional values, so it is not a count. For a rate, use the count as "
             + "the outcome and add offset(log(time)).",
         _ => ModelFrame.Undefined(Variable),
     };
 
+    /// <summary>A sentence for a survival model whose event is one of possibly several; otherwise empty.</summary>
+    public string Censoring => Event is null || Variable.Column.Levels is { Count: 2 } ? ""
+        : $" Rows with any other value of {Variable.Label} count as censored, even if that value is a competing event.";
+
+    private string Competing => " With more codes, a competing event would then count as censored; for the cumulative incidence "
+        + $"of each, use kind = kaplan-meier with factor({Variable.Name}).";
+
     public bool Allows(double value) => Kind == OutcomeKind.Binary ? value is 0 or 1
         : ModelFrame.IsUsable(value) && (Kind == OutcomeKind.Number || (value >= 0 && double.IsInteger(value)));
 
     public double[] Values(ISiteData data) => data.Cached((typeof(Response), Variable.Name, _event), () => Array.ConvertAll(
-        Variable.Values(data).ToArray(), value => _event is null || double.IsNaN(value) ? value : value == _event ? 1 : 0));
+        Variable.Values(data).ToArray(), value => _event is null || !double.IsFinite(value) ? value : value == _event ? 1 : 0));
 
     private int EventOf(string? stated, bool isSurvival)
     {

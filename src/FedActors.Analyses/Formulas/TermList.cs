@@ -33,7 +33,13 @@ internal sealed class TermList
 
     public IReadOnlyList<Expression> Offsets => _offsets;
 
+    /// <summary>Every variable that the formula names, even in a term that it removes.</summary>
+    public IReadOnlyList<Expression> Variables => _variables;
+
     public IReadOnlyList<Expression> Strata => _strata;
+
+    /// <summary>The column of a cluster() term, or null.</summary>
+    public string? Cluster { get; private set; }
 
     private Expression[] VariablesOf(BigInteger term) => [.. _variables.Where((_, bit) => !(term >> bit).IsEven)];
 
@@ -46,7 +52,7 @@ internal sealed class TermList
             NodeKind.Operator => Combine(node, place),
             NodeKind.Dot => _otherColumns.Select(name => BitOf(new Expression(NodeKind.Column, name, node.Position))),
             NodeKind.Number => SetIntercept(node, place),
-            _ => node.IsCall("offset", "strata") ? AddSpecial(node, place) : [BitOf(node)],
+            _ => node.IsCall("offset", "strata", "cluster") ? AddSpecial(node, place) : [BitOf(node)],
         }).Distinct().Take(TermsMax + 1)];
         return terms.Count <= TermsMax ? terms : throw node.Error($"the formula has more than {TermsMax} terms. Use fewer "
             + "terms.");
@@ -67,7 +73,7 @@ internal sealed class TermList
             {
                 "/" or "%in%" => "For nesting, write a + a:b; to divide, write I(x/10).",
                 "|" or "||" => "Random effects are not supported; to give each site its own intercept, add site as a term.",
-                _ => "Use +, -, : and *.",
+                _ => "Use +, -, : and *, and put a condition inside I().",
             });
         }
 
@@ -123,9 +129,15 @@ internal sealed class TermList
             throw node.Error($"{node.Text}() must be added to the formula with + and cannot be part of an interaction.");
         }
 
-        if (node.Text == "offset")
+        if (node.Text == "cluster")
         {
-            Transform.Validate(
+            Cluster = node.Parts is [] ? null
+                : Cluster is null && node.Parts is [{ Kind: NodeKind.Column, ArgumentName: null } person] ? person.Text
+                : throw node.Error("expected one cluster() term with one column.");
+        }
+        else if (node.Text == "offset")
+        {
+            Grammar.Validate(
                 node.Parts is [{ ArgumentName: null } inner] ? inner : throw node.Error("offset() takes one argument."));
             _offsets.AddRange(node.Parts.ExceptBy(_offsets.Select(offset => offset.ToString()), offset => offset.ToString()));
         }

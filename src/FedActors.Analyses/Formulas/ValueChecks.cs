@@ -39,6 +39,10 @@ internal static class ValueChecks
             data => AreUsable(variable.Values(data)), () => variable.Node.Error(ModelFrame.Undefined(variable)))),
         new(data => frame.Time is null || frame.Times(data).All(time => time >= 0), () => frame.Time!.Node.Error(
             $"{frame.Time.Name} has negative values. Follow-up times must be non-negative: correct or exclude those rows.")),
+        .. frame.Start is not { } start ? [] : (Check[])[new(
+            data => start.Values(data).ToArray().Zip(frame.Times(data)).All(row => row.First >= 0 && row.First < row.Second),
+            () => start.Node.Error($"{start.Name} must be 0 or more, and less than {frame.Time!.Name}. Correct the other rows, or "
+                + $"exclude them with data.where = \"I({start.Name} < {frame.Time.Name})\"."))],
     ];
 
     private static bool AreUsable(ReadOnlySpan<double> values) =>

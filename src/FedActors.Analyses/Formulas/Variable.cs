@@ -1,34 +1,57 @@
+using FedActors.Analyses.Numerics;
+
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>A variable of a formula: a categorical column, or a numeric column with an optional transformation.</summary>
+/// <summary>A variable of a formula: a column, or an expression of columns.</summary>
 internal sealed class Variable
 {
-    private readonly double[]? _numberOfLevel;
+    private readonly Study _study;
+    private readonly double[]? _constants;
 
     public Variable(Expression node, Study study)
     {
-        Node = node.Resolve(study);
-        (Name, Column) = (Node.ToString(), study.Column(Node.Columns.First().Text));
-        if (IsFactor(Node) || (Node.Kind == NodeKind.Column && Column is { Levels: not null, HoldsNumbers: false }))
+        (Node, _study) = (node.Resolve(study), study);
+        (Name, Core, Pooled, IsComputed) = (Node.ToString(), CoreOf(Node), PooledTerm.Of(Node), NeedsPermission(Node));
+        Inputs = [.. Node.Columns.Select(column => study.Column(column.Text)).Distinct()];
+        Series type = Core.Evaluate(study, data: null);
+        string label = (Core.IsCall("I") ? Core.Parts[0].ToString() : Name).Replace("`", "");
+        Column = IsComputed ? new StudyColumn(label, type.Levels) : Inputs[0];
+        if (IsFactor(Node) || type.Levels is not null)
         {
-            Levels = Column.Levels ?? throw Node.Error($"\"{Column.Name}\" is not a category. Add it to data.csv.categorical.");
+            Levels = Pooled is not null ? throw Node.Error($"{Name} needs numbers, but {Core} is a category.")
+                : (IsComputed || Core.Kind == NodeKind.Column ? Column.Levels : type.Levels) ?? throw Node.Error(Core.Kind == NodeKind.Column
+                    ? $"\"{Column.Name}\" is not a category. Add it to data.csv.categorical."
+                    : $"the levels of {Core} depend on the rows. Name it in data.derive, and write factor() of that name.");
             Reference = Node.IsCall("relevel") ? LevelOf(Node.Parts[1].Text, Node.Parts[1].Error) : null;
         }
-        else if (Column.Levels is { } levels)
+
+        _constants = Pooled is { NeedsRows: false } ? [.. Pooled.Knots.Select(knot => knot.Value)] : study.Constants?.GetValueOrDefault(Name);
+        if (_constants is not null && (Pooled!.IsSpline ? _constants.Zip(_constants.Skip(1)).Any(pair => pair.First >= pair.Second) : _constants[1] == 0))
         {
-            _numberOfLevel = [.. levels.Select(NumberOf)];
-            if (!Column.HoldsNumbers || _numberOfLevel.Any(double.IsNaN))
-            {
-                throw Node.Error($"{Name} needs numbers, but \"{Column.Name}\" is a category ({Examples}).");
-            }
+            throw Node.Error(!Pooled.IsSpline ? $"{Core} has the same value in all analysed rows. Remove it from the formula."
+                : $"the knots of {Pooled.CallWith(_constants)} must differ and lie between the boundary knots. Lower df, or state others.");
         }
     }
+
+    /// <summary>The part of <see cref="Node"/> that is computed row by row.</summary>
+    public Expression Core { get; }
+
+    public PooledTerm? Pooled { get; }
+
+    /// <summary>Whether the variable is more than a plain transformation of one column.</summary>
+    public bool IsComputed { get; }
+
+    public IReadOnlyList<StudyColumn> Inputs { get; }
+
+    /// <summary>The number of design columns of a numeric variable.</summary>
+    public int Width => Pooled is { IsSpline: true } ? Pooled.Knots.Length - 1 : 1;
 
     public Expression Node { get; }
 
     /// <summary>The variable's name in R's notation.</summary>
     public string Name { get; }
 
+    /// <summary>The column that the variable reads or, if it is computed, a description of its own values.</summary>
     public StudyColumn Column { get; }
 
     /// <summary>The levels of a category, or null for a numeric variable.</summary>
@@ -51,25 +74,28 @@ internal sealed class Variable
     public static double NumberOf(string text) =>
         double.TryParse(text, NumberStyles.Float, provider: null, out double number) ? number : double.NaN;
 
-    /// <exception cref="AnalysisException">The expression is not supported.</exception>
+    public static Expression CoreOf(Expression node) => IsFactor(node) ? CoreOf(node.Parts[0]) : PooledTerm.Of(node)?.Input ?? node;
+
+    public static bool NeedsPermission(Expression node) => node.IsCall("scale", "ns") || !CoreOf(node).IsPlain();
+
+    /// <exception cref="ExpressionException">The expression is not supported.</exception>
     public static void Validate(Expression node)
     {
         if (!IsFactor(node))
         {
-            Transform.Validate(node);
+            Grammar.Validate(CoreOf(node));
         }
-        else if (node.Text != "relevel" && node.Parts is not [{ Kind: NodeKind.Column, ArgumentName: null }])
+        else if (node.Text != "relevel")
         {
-            throw node.Error(
-                $"{node.Text}() takes a single column as its only argument. For a reference level, write relevel(x, ref = "
-                + "\"a\").");
+            Grammar.Validate(node.Parts is [{ ArgumentName: null } only] ? only : throw node.Fault(
+                $"{node.Text}() takes a single column as its only argument. For a reference level, write relevel(x, ref = \"a\")."));
         }
-        else if (node.Text == "relevel")
+        else
         {
             // In R, a number without quotes is the position of a level, not its name.
             Validate(node.Parts is [{ ArgumentName: null } inner, { Kind: NodeKind.Text, ArgumentName: null or "ref" }]
-                && (inner.Kind == NodeKind.Column || inner.IsCall("factor", "as.factor")) ? inner
-                : throw node.Error("expected a column and a level in quotes, as in relevel(x, ref = \"a\")."));
+                && !inner.IsCall("relevel", "scale", "ns")
+                ? inner : throw node.Fault("expected a column and a level in quotes, as in relevel(x, ref = \"a\")."));
         }
     }
 
@@ -85,13 +111,14 @@ internal sealed class Variable
         return found >= 0 ? found : throw error($"\"{Column.Name}\" has no level \"{level}\". Its levels are {Examples}.");
     }
 
-    /// <summary>Returns each row's numeric value, or its level index for a category.</summary>
-    public ReadOnlySpan<double> Values(ISiteData data) =>
-        Levels is not null || (Node.Kind == NodeKind.Column && _numberOfLevel is null)
-        ? data[Column.Name] : data.Cached((typeof(Variable), Name), () =>
-        {
-            Func<double, double> transform = Transform.Compile(Node);
-            return Array.ConvertAll(data[Column.Name].ToArray(), value =>
-                double.IsNaN(value) ? value : transform(_numberOfLevel is null ? value : _numberOfLevel[(int)value]));
-        });
+    /// <summary>Returns each row's level index, or its value in one of the variable's design columns.</summary>
+    public ReadOnlySpan<double> Values(ISiteData data, int part = 0) => _constants is null ? CoreValues(data)
+        : data.Cached((Name, ConstantsKey), () => Pooled!.IsSpline ? new NaturalSpline(_constants).Basis(CoreValues(data))
+            : [Array.ConvertAll(CoreValues(data).ToArray(), value => (value - _constants[0]) / _constants[1])])[part];
+
+    /// <summary>Returns the values of <see cref="Core"/>.</summary>
+    public ReadOnlySpan<double> CoreValues(ISiteData data) => Core.Kind == NodeKind.Column && (Levels is not null || Inputs[0].Levels is null)
+        ? data[Core.Text] : data.Cached((typeof(Variable), Name), () => Core.Evaluate(_study, data).Values);
+
+    private string ConstantsKey => field ??= string.Join(',', _constants!);
 }

@@ -14,7 +14,7 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         state.Null is { HasConverged: false } ? state.Null.Intercept : null);
 
     public SumLayout Layout(GlmQuery query) =>
-        query.Stage == GlmStage.Census ? Census.Layout(frame) : GlmSums.Layout(query.Coding!.Centres.Length);
+        query.Stage == GlmStage.Census ? Census.Layout(frame) : GlmSums.Layout(query.Coding!.Centres.Length, query.Coefficients is null);
 
     public void Answer(GlmQuery query, ISiteData data, SumWriter sum)
     {
@@ -31,12 +31,20 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
     public GlmState Update(GlmState state, SumReader total) => state.Stage switch
     {
         GlmStage.Census => Begin(Census.Read(frame, total)),
-        GlmStage.Robust => state with { Stage = GlmStage.Done, Fit = state.Fit! with { Meat = total.Values("information") } },
+        GlmStage.Robust => state with { Stage = GlmStage.Done, Fit = WithMeat(state, total) },
         _ => new NewtonRound(options, frame.HasIntercept, state, total).Next(),
     };
 
     public AnalysisResult Finish(GlmState state) =>
         new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
+
+    /// <summary>With G clusters, the variance has the factor G / (G - 1), as in R's sandwich::vcovCL for a glm.</summary>
+    private GlmFit WithMeat(GlmState state, SumReader total)
+    {
+        long repeats = (long)total.Values("repeats")[0];
+        double factor = repeats == 0 ? 1 : 1 + (1.0 / (Clusters.RequireEnough(state.Census!.Rows - repeats, frame.Study) - 1));
+        return state.Fit! with { Meat = [.. total.Values("information").Select(product => factor * product)], Repeats = repeats };
+    }
 
     private GlmState Begin(Census census)
     {

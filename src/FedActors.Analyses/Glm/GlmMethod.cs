@@ -1,4 +1,5 @@
 using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Preparation;
 
 namespace FedActors.Analyses.Glm;
 
@@ -14,7 +15,8 @@ internal sealed class GlmMethod : IPredictiveMethod
             + "(counts and rates)."),
         new("event", "The outcome value that counts as the event, for family = binomial. The default is 1 or \"yes\". For any "
             + "other pair of text values, the default is the second level."),
-        new("robust", "Whether standard errors are robust (sandwich, HC0). The default is false."),
+        new("robust", "Whether standard errors are robust (sandwich, HC0), and clustered by data.csv.group where a site sets "
+            + "it. The default is false."),
         new("ridge", "The strength of the ridge (L2) penalty. The sum of squared coefficients, excluding the intercept, is "
             + "multiplied by this value and added to the deviance. The default is 0."),
     ];
@@ -28,7 +30,7 @@ internal sealed class GlmMethod : IPredictiveMethod
     public Computation Create(AnalysisSettings settings, Study study)
     {
         var options = GlmOptions.Read(settings);
-        return Computation.Of(new GlmComputation(options, options.FrameIn(study)), GlmJson.Default);
+        return PreparedModel.Of(study, options.FrameIn, frame => Computation.Of(new GlmComputation(options, frame), GlmJson.Default));
     }
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
@@ -38,7 +40,7 @@ internal sealed class GlmMethod : IPredictiveMethod
     {
         var options = GlmOptions.Read(settings);
         GlmModel fitted = model.Deserialize(GlmJson.Default.GlmModel)!;
-        var design = new Design(options.FrameIn(study), fitted.Coding);
+        var design = new Design(options.FrameIn(PreparedModel.StudyOf(model, study)), fitted.Coding);
         return new Predicted(
             [.. design.LinearPredictor(data, fitted.Coefficients).Select(options.Family.Mean)], design.Frame.Outcome(data));
     }

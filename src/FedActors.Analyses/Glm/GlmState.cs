@@ -71,6 +71,10 @@ internal sealed record GlmFit(double Deviance, double Pearson, double[] Informat
 {
     /// <summary>The cross products of the rows' scores; null unless robust standard errors are requested.</summary>
     public double[]? Meat { get; init; }
+
+    /// <summary>The number of rows minus the number of people.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Repeats { get; init; }
 }
 
 /// <param name="Coefficients">The coefficients of the centred columns, with 0 for a collinear column.</param>

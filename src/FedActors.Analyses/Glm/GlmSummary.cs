@@ -53,7 +53,8 @@ internal sealed class GlmSummary
             RatioName = _options.Family.RatioName,
             References = _design.References,
             Statistics = Statistics().Where(each => double.IsFinite(each.Value)).ToDictionary(),
-            Warnings = Warnings(terms).ToList() is { Count: > 0 } warnings ? warnings : null,
+            Warnings = Warnings(terms).Concat(Clusters.Warnings(Rows, Rows - Fit.Repeats, _options.IsRobust)).ToList()
+                is { Count: > 0 } warnings ? warnings : null,
             Model = JsonSerializer.SerializeToElement(model, GlmJson.Default.GlmModel),
         };
     }
@@ -98,6 +99,7 @@ internal sealed class GlmSummary
         return new()
         {
             ["rows"] = Rows,
+            ["clusters"] = _options.IsRobust && Fit.Repeats > 0 ? Rows - Fit.Repeats : double.NaN,
             ["events"] = IsLinear ? double.NaN : _state.Census!.OutcomeSum,
             ["logLikelihood"] = logLikelihood,
             ["deviance"] = Fit.Deviance,
@@ -116,7 +118,8 @@ internal sealed class GlmSummary
         + "fitted to the complete rows of all sites by maximum likelihood"
         + (_options.Ridge > 0 ? $" with a ridge penalty of {_options.Ridge} on the unstandardised coefficients" : "")
         + $". Wald intervals (95 %) and p-values are based on {(IsLinear ? "Student's t" : "the normal distribution")}"
-        + (_options.IsRobust ? " and robust (HC0) standard errors." : ".");
+        + (!_options.IsRobust ? "." : Fit.Repeats == 0 ? " and robust (HC0) standard errors."
+            : $" and robust standard errors for {Rows - Fit.Repeats} clusters within sites, with the factor G / (G - 1).");
 
     private IEnumerable<string> Warnings(List<TermEstimate> terms)
     {

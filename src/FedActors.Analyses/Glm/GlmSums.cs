@@ -10,15 +10,21 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
     private readonly double[] _residuals = new double[RowBlock.RowsMax];
     private double _deviance, _pearson, _saturated;
 
-    public static SumLayout Layout(int columns) => new SumLayout()
+    /// <summary>
+    /// The field "repeats" counts the rows beyond each person's first. It takes the place of a field that only the first query
+    /// needs, so a node of an earlier release sends 0, which matches the errors that it computes.
+    /// </summary>
+    public static SumLayout Layout(int columns, bool isFirst) => new SumLayout()
         .Exact("information", SymmetricSystem.PackedLength(columns)).Exact("score", columns)
-        .Exact("deviance").Exact("pearson").Exact("saturated").Exact("null", 3);
+        .Exact("deviance").Exact("pearson").Exact(isFirst ? "saturated" : "repeats").Exact("null", 3);
 
     public void Write(ISiteData data, SumWriter sum)
     {
         double[] outcomes = design.Frame.Outcome(data);
         double[] offsets = design.Frame.Offset(data) ?? data.Cached(typeof(GlmSums), () => new double[data.Rows]);
         var block = new RowBlock(design.Columns.Count);
+        int repeats = data.Rows - Clusters.Count(data), terms = design.Columns.Count;
+        double[]? scores = query.Stage == GlmStage.Robust && repeats > 0 ? new double[(data.Rows - repeats) * terms] : null;
         for (int first = 0; first < data.Rows; first += RowBlock.RowsMax)
         {
             block.Rows = Math.Min(RowBlock.RowsMax, data.Rows - first);
@@ -39,9 +45,19 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
 
             block.AddCrossProducts(_weights, sum.Values("information"));
             block.AddProducts(_residuals, sum.Values("score"));
+            if (scores is not null)
+            {
+                AddScores(block, Clusters.Of(data).AsSpan(first, block.Rows), scores);
+            }
         }
 
-        (sum.Values("deviance")[0], sum.Values("pearson")[0], sum.Values("saturated")[0]) = (_deviance, _pearson, _saturated);
+        if (scores is not null)
+        {
+            Clusters.Meat(data, scores, terms).CopyTo(sum.Values("information"));
+        }
+
+        (sum.Values("deviance")[0], sum.Values("pearson")[0]) = (_deviance, _pearson);
+        sum.Values(query.Coefficients is null ? "saturated" : "repeats")[0] = query.Coefficients is null ? _saturated : repeats;
         if (query.NullIntercept is { } intercept)
         {
             AddNullModel(intercept, outcomes, offsets, sum.Values("null"));
@@ -75,6 +91,17 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
                 (query.Stage == GlmStage.Robust ? fit.Residual * fit.Residual : fit.Weight, fit.Residual);
             _deviance += fit.Deviance;
             _pearson += fit.Residual * fit.Residual / fit.Weight;
+        }
+    }
+
+    private void AddScores(RowBlock block, ReadOnlySpan<int> clusters, double[] scores)
+    {
+        for (int column = 0, terms = design.Columns.Count; column < terms; column++)
+        {
+            for (int row = 0; row < clusters.Length; row++)
+            {
+                scores[(clusters[row] * terms) + column] += block[column][row] * _residuals[row];
+            }
         }
     }
 

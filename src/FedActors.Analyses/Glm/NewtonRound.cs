@@ -110,7 +110,10 @@ internal sealed class NewtonRound
             {
                 Stage = _options.IsRobust ? GlmStage.Robust : GlmStage.Done,
                 Coefficients = PackedMatrix.Add(at, 1, step),
-                Fit = new GlmFit(_total.Values("deviance")[0], _total.Values("pearson")[0], _information, diverges ? step : null),
+                Fit = new GlmFit(_total.Values("deviance")[0], _total.Values("pearson")[0], _information, diverges ? step : null)
+                {
+                    Repeats = (long)_total.Values("repeats")[0],
+                },
             };
         }
 

@@ -11,14 +11,14 @@ internal sealed class CurveResult
 
     private readonly CurvePlan _plan;
     private readonly TimeGrid _grid;
-    private readonly string? _strataWarning;
+    private readonly CurveState _state;
     private readonly Group[] _groups;
     private readonly Dictionary<string, double> _statistics;
 
     public CurveResult(CurvePlan plan, CurveState state)
     {
         (TimeGrid grid, LifeTable[] tables, LogRank? stratified) = (state.Query.Grid!, state.Tables!, state.Stratified);
-        (_plan, _grid, _strataWarning) = (plan, grid, state.StrataWarning);
+        (_plan, _grid, _state) = (plan, grid, state);
         long[] events = [.. tables.Select(table => table.Events.Sum())], rows = [.. tables.Select(table => table.Rows)];
         long?[] sizes = CellSuppression.OfLine([.. rows, rows.Sum()], plan.CellMin);
         long?[] Line(IEnumerable<long> counts) =>
@@ -59,18 +59,20 @@ internal sealed class CurveResult
         ResultTable[] atTimes = _plan.Times.Length == 0 ? [] : [AtTimes()];
         var curves = _groups.Where(group => group.Estimate is not null)
             .Select(group => (Group: group, Points: group.Estimate!.Curve())).ToList();
-        double[] ticks = Ticks(curves.Select(curve => curve.Points.LastOrDefault()?.Time ?? 0).DefaultIfEmpty().Max());
+        double[] ticks = Ticks(_grid, curves.Select(curve => curve.Points.LastOrDefault()?.Time ?? 0).DefaultIfEmpty().Max());
         string test = !HasTest ? "" : " Groups are compared by the log-rank test"
             + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
         string steps = _plan.CellMin == 1 ? "" : " For disclosure control, each step of a curve covers at least "
             + $"{_plan.CellMin} events, and curves and medians end where fewer than {_plan.CellMin} rows are at risk. The "
-            + "values at the steps are exact; between steps a curve overestimates survival.";
+            + "values at the steps are exact; survival between them is not shown.";
         return new AnalysisResult(
             _plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
         {
             Formula = _plan.Frame.Formula.Text,
             Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, and 95% intervals from "
-                + $"Greenwood's formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}{steps}",
+                + $"Greenwood's formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}{steps}"
+                + (_plan.Frame.Start is null ? "" : $" Rows are at risk after their start, and events count from time {_plan.StartTime}.")
+                + _plan.Frame.Response.Censoring,
             Statistics = _statistics,
             Tables = [ByGroup(), .. atTimes],
             Curves = [.. curves.Select(curve => CurveOf(curve.Group, curve.Points, ticks))],
@@ -89,11 +91,11 @@ internal sealed class CurveResult
 
     private static string Time(double? time) => time?.ToString("G10", provider: null) ?? "not reached";
 
-    private double[] Ticks(double end)
+    public static double[] Ticks(TimeGrid grid, double end)
     {
-        double last = _grid.IntervalOf(end);
+        double last = grid.IntervalOf(end);
         long step = (long)RoundUp(Math.Max(1, last / 6), [1, 2, 3, 4, 5, 6]);
-        return [.. Enumerable.Range(0, (int)(last / step) + 1).Select(tick => _grid.TimeOf(tick * step))];
+        return [.. Enumerable.Range(0, (int)(last / step) + 1).Select(tick => grid.TimeOf(tick * step))];
     }
 
     private ResultTable ByGroup()
@@ -117,7 +119,9 @@ internal sealed class CurveResult
         return Noted(new ResultTable("Survival at selected times", header,
         [
             .. _groups.SelectMany(group => _plan.Times.Select(string[] (time) =>
-                [group.Label, Time(time), Text(group.Estimate?.AtRisk(time)), .. Estimate(group.Estimate?.At(time))])),
+                _state.Reading(time) is not { } known || (_plan.CellMin == 1 && !group.Estimate!.Covers(known))
+                    ? [group.Label, Time(time), "-", "not known", "-"]
+                    : [group.Label, Time(time), Text(group.Estimate?.AtRisk(known)), .. Estimate(group.Estimate?.At(known))])),
         ]));
     }
 
@@ -127,21 +131,14 @@ internal sealed class CurveResult
 
     private IEnumerable<string> Warnings()
     {
-        if (_strataWarning is not null)
+        if (_state.StrataWarning is not null)
         {
-            yield return _strataWarning;
+            yield return _state.StrataWarning;
         }
 
-        if (_plan.Grid is null)
+        foreach (string warning in DefaultGrid.Warnings(_plan, _state))
         {
-            yield return $"No time grid was specified, so times are rounded up to multiples of {_grid.Width}. This affects the "
-                + "medians and the log-rank test; use the \"grid\" setting to choose another width.";
-        }
-
-        if (_plan.Times.Where(time => _grid.TimeOf((long)_grid.IntervalOf(time)) != time).ToList() is { Count: > 0 } between)
-        {
-            yield return "These times are not on the grid, so survival is reported at the preceding grid time: "
-                + $"{string.Join(", ", between)}.";
+            yield return warning;
         }
 
         if (_groups.Where(group => group.Estimate is null).Select(group => group.Label).ToList() is { Count: > 0 } omitted)

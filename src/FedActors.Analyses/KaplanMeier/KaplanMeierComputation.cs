@@ -25,9 +25,10 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
     public SumLayout Layout(CurveQuery query) => query.Grid is null
         ? TimeGrid.WithBound(
             ValueChecks.AddTo(plan.Strata?.AddTo(new SumLayout()) ?? new(), plan.Frame).Count("rows").Exact("time"))
-        : new SumLayout().Fixed("events", plan.Groups.Count * query.Intervals)
+        : new SumLayout().Fixed("events", plan.Causes.Length * plan.Groups.Count * query.Intervals)
             .Fixed("censored", plan.Groups.Count * query.Intervals)
-            .Exact("expected", TestedGroups).Exact("covariance", SymmetricSystem.PackedLength(TestedGroups));
+            .Exact("expected", TestedGroups).Exact("covariance", SymmetricSystem.PackedLength(TestedGroups))
+            .Fixed("entered", plan.Frame.Start is null ? 0 : plan.Groups.Count * query.Intervals);
 
     public void Answer(CurveQuery query, ISiteData data, SumWriter sum)
     {
@@ -39,7 +40,9 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
         (double[] times, double[] events) = (plan.Frame.Times(data), plan.Frame.Outcome(data));
         if (query.Grid is not { } grid)
         {
-            (sum.Integers("rows")[0], sum.Values("time")[0]) = (data.Rows, plan.Grid is null ? times.Sum() : 0);
+            // With a stated grid, the field "time" counts the rows of the sites that need no rounding.
+            sum.Values("time")[0] = plan.Grid is null ? times.Sum() : times.All(plan.Grid.Contains) ? data.Rows : 0;
+            sum.Integers("rows")[0] = data.Rows;
             TimeGrid.AnswerBound(times, sum);
             plan.Strata?.Answer(data, sum);
             return;
@@ -47,12 +50,21 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 
         int[] groups = plan.Groups.Of(data), intervals = [.. times.Select(time => (int)(plan.Grid ?? grid).IntervalOf(time))];
         Span<long> eventCounts = sum.Integers("events"), censoredCounts = sum.Integers("censored");
-        for (int row = 0; row < data.Rows; row++)
+        Span<long> entered = sum.Integers("entered");
+        ReadOnlySpan<double> starts = plan.Frame.Start is { } start ? start.Values(data) : [];
+        for (int row = 0, none = plan.Censored ?? 0; row < data.Rows; row++)
         {
-            (events[row] == 1 ? eventCounts : censoredCounts)[(groups[row] * query.Intervals) + intervals[row]]++;
+            int first = groups[row] * query.Intervals, cause = (int)events[row] - (events[row] > none ? 1 : 0);
+            bool isEvent = events[row] != none && times[row] >= plan.StartTime;
+            (isEvent ? eventCounts[(cause * censoredCounts.Length)..] : censoredCounts)[first + intervals[row]]++;
+            if (!starts.IsEmpty)
+            {
+                // A row that starts and ends within one interval is at risk there only if it has the event.
+                entered[first + Math.Min((int)(plan.Grid ?? grid).IntervalOf(starts[row]), intervals[row] - (isEvent ? 1 : 0))]++;
+            }
         }
 
-        RequirePermission(data, groups, intervals, [.. eventCounts, .. censoredCounts]);
+        RequirePermission(data, groups, intervals, [.. eventCounts, .. censoredCounts, .. entered]);
         var test = LogRank.Empty(TestedGroups);
         foreach (var stratum in (plan.Strata?.Of(data) ?? []).Index().GroupBy(row => row.Item, row => row.Index))
         {
@@ -72,24 +84,24 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
             long rows = total.Integers("rows")[0];
             double bound = TimeGrid.ReadBound(total);
             TimeGrid grid = rows == 0 ? throw new AnalysisException("no site has a complete row.")
-                : plan.Grid ?? CoarseGrid(total.Values("time")[0] / rows, bound);
-            var query = new CurveQuery(grid, grid.Intervals(bound, 2 * plan.Groups.Count));
-            return state with { Query = query, StrataWarning = plan.Strata?.Read(total) };
+                : plan.Grid ?? DefaultGrid.Of(plan, total.Values("time")[0] / rows, bound);
+            var query = new CurveQuery(grid, grid.Intervals(bound, (1 + plan.Causes.Length) * plan.Groups.Count));
+            bool isExact = plan.Grid is not null && total.Values("time")[0] == rows;
+            return state with { Query = query, StrataWarning = plan.Strata?.Read(total), IsExact = isExact };
         }
 
-        int length = state.Query.Intervals;
+        long[][] Counts(string field) => [.. total.Integers(field).Chunk(state.Query.Intervals)];
+        (long[][] events, long[][] entered) = (Counts("events"), Counts("entered"));
         return state with
         {
-            Tables = [.. total.Integers("events").Chunk(length).Zip(total.Integers("censored").Chunk(length), LifeTable.Of)],
+            Tables = [.. Counts("censored").Select((censored, group) => LifeTable.Of(
+                [.. events.Where((_, at) => at % plan.Groups.Count == group)], censored, entered.ElementAtOrDefault(group)))],
             Stratified = plan.Strata is null ? null : new LogRank(total.Values("expected"), total.Values("covariance")),
         };
     }
 
-    public AnalysisResult Finish(CurveState state) => new CurveResult(plan, state).Result();
-
-    /// <summary>Returns a grid whose interval width is a round number and at least a tenth of the mean follow-up time.</summary>
-    private static TimeGrid CoarseGrid(double meanTime, double bound) =>
-        new(bound == 0 ? 1 : CurveResult.RoundUp(Math.Max(meanTime / 10, bound / IntervalsWithoutPermission), [1, 2, 5]));
+    public AnalysisResult Finish(CurveState state) =>
+        plan.Censored is null ? new CurveResult(plan, state).Result() : new IncidenceResult(plan, state).Result();
 
     private void RequirePermission(ISiteData data, int[] groups, int[] intervals, long[] counts)
     {
@@ -119,7 +131,15 @@ internal sealed record CurveQuery(TimeGrid? Grid, int Intervals);
 
 /// <param name="Tables">The life table of each group, or null until the counts have been received.</param>
 /// <param name="Stratified">The sums for the stratified log-rank test, added across sites, if the formula has strata.</param>
-internal sealed record CurveState(CurveQuery Query, LifeTable[]? Tables, LogRank? Stratified, string? StrataWarning = null);
+internal sealed record CurveState(CurveQuery Query, LifeTable[]? Tables, LogRank? Stratified, string? StrataWarning = null)
+{
+    /// <summary>Whether all times are known to lie on the grid.</summary>
+    public bool IsExact { get; init; }
+
+    /// <summary>Returns the time at which to read a curve for a stated time, or null if the grid hides the value there.</summary>
+    public double? Reading(double time) =>
+        Query.Grid!.Contains(time) ? Query.Grid.TimeOf((long)Query.Grid.IntervalOf(time)) : IsExact ? time : null;
+}
 
 [JsonSerializable(typeof(CurveState))]
 internal sealed partial class CurveJson : JsonSerializerContext;

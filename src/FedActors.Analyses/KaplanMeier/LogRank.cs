@@ -11,9 +11,9 @@ internal sealed record LogRank(double[] Expected, double[] Covariance)
 
     public void AddStratum(LifeTable[] groups)
     {
-        double[] atRisk = [.. groups.Select(group => (double)group.Rows)];
+        double[] atRisk = [.. groups.Select(group => (double)group.First)];
         var cells = groups.SelectMany((table, group) => table.Intervals.Select(
-            (interval, at) => (Interval: interval, Group: group, Events: table.Events[at], Censored: table.Censored[at])));
+            (interval, at) => (Interval: interval, Group: group, Events: table.Events[at], Leaving: table.Leaving(at))));
         foreach (var time in cells.GroupBy(cell => cell.Interval).OrderBy(time => time.Key))
         {
             double events = time.Sum(cell => cell.Events), all = atRisk.Sum();
@@ -30,7 +30,7 @@ internal sealed record LogRank(double[] Expected, double[] Covariance)
 
             foreach (var cell in time)
             {
-                atRisk[cell.Group] -= cell.Events + cell.Censored;
+                atRisk[cell.Group] -= cell.Leaving;
             }
         }
     }

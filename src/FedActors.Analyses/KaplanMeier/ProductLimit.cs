@@ -20,15 +20,15 @@ internal sealed class ProductLimit
     public ProductLimit(LifeTable table, TimeGrid grid, bool isLogLog, int cellMin)
     {
         (_events, _departures, _cellMin, _rows) = (new SpacedCounts(cellMin), new SpacedCounts(cellMin), cellMin, table.Rows);
-        (double survival, double greenwood, long atRisk) = (1, 0, _rows);
-        foreach ((int interval, long events, long censored) in table.Intervals.Zip(table.Events, table.Censored))
+        (double survival, double greenwood, long atRisk) = (1, 0, table.First);
+        foreach ((int at, (int interval, long events)) in table.Intervals.Zip(table.Events).Index())
         {
-            survival *= (double)(atRisk - events) / atRisk;
-            greenwood += events / ((double)atRisk * (atRisk - events));
+            survival *= events == 0 ? 1 : (double)(atRisk - events) / atRisk;
+            greenwood += events == 0 ? 0 : events / ((double)atRisk * (atRisk - events));
             _points.Add(
                 WithInterval(new SurvivalPoint(grid.TimeOf(interval), survival, atRisk, events), Math.Sqrt(greenwood), isLogLog));
             _eventsSoFar.Add(_eventsSoFar.LastOrDefault() + events);
-            atRisk -= events + censored;
+            atRisk -= table.Leaving(at);
         }
     }
 
@@ -46,13 +46,16 @@ internal sealed class ProductLimit
 
     private int Last => _points.FindLastIndex(point => point.AtRisk >= _cellMin);
 
+    /// <summary>Whether follow-up reaches the time, or all rows have had the event before it.</summary>
+    public bool Covers(double time) => time <= _points[^1].Time || _points[^1].Survival == 0;
+
     public long? AtRisk(double time) => (_points.Find(point => point.Time >= time)?.AtRisk ?? 0) is var rows
         && !Threshold.IsFew(rows, _cellMin) && _departures.Admit(_rows - rows) ? rows : null;
 
     /// <summary>Returns the survival estimate at the given time, or null if the estimate is withheld.</summary>
     public SurvivalPoint? At(double time) => _points.FindLastIndex(point => point.Time <= time) is var at && at < 0
         ? new SurvivalPoint(time, 1, null, null) { StandardError = 0, Lower = 1, Upper = 1 }
-        : at <= Last && _events.Admit(_eventsSoFar[at]) ? _points[at] : null;
+        : at <= Last && Covers(time) && _events.Admit(_eventsSoFar[at]) ? _points[at] : null;
 
     /// <summary>
     /// Returns the points that may be published. Without a disclosure threshold, returns all points with their counts.
@@ -67,11 +70,10 @@ internal sealed class ProductLimit
     }
 
     /// <param name="error">The standard error of the log survival probability.</param>
-    private static SurvivalPoint WithInterval(SurvivalPoint point, double error, bool isLogLog)
+    public static SurvivalPoint WithInterval(SurvivalPoint point, double error, bool isLogLog)
     {
         double survival = point.Survival, reach = Distributions.Normal95 * error;
-        double Limit(int sign) => error == 0 ? 1
-            : isLogLog ? Math.Pow(survival, Math.Exp(sign * reach / Math.Log(survival)))
+        double Limit(int sign) => error == 0 ? survival : isLogLog ? Math.Pow(survival, Math.Exp(sign * reach / Math.Log(survival)))
             : Math.Min(1, survival * Math.Exp(sign * reach));
         return survival == 0 ? point : point with { StandardError = survival * error, Lower = Limit(-1), Upper = Limit(1) };
     }
@@ -80,7 +82,7 @@ internal sealed class ProductLimit
     private double? MedianOf(Func<SurvivalPoint, double?> curve)
     {
         const double Tolerance = 1.4901161193847656e-8;
-        List<SurvivalPoint> below = [.. _points.Take(Last + 1).Where(point => curve(point) < 0.5 + Tolerance)];
+        List<SurvivalPoint> below = [.. _points.Take(Last + 1).Where(point => point.AtRisk >= _cellMin && curve(point) < 0.5 + Tolerance)];
         return below is not [var first, ..] ? null
             : curve(first) > 0.5 - Tolerance && below.Find(point => curve(point) < curve(first)) is { } next
             ? (first.Time + next.Time) / 2

@@ -63,6 +63,12 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// </summary>
     internal bool UsesFeatures { get; init; }
 
+    /// <summary>The expressions that need a permission. A row is complete only if none of them is missing.</summary>
+    internal IReadOnlyList<Expression> Expressions { get; init; } = [];
+
+    /// <summary>The columns of cluster() terms.</summary>
+    internal IReadOnlyList<string> Clusters { get; init; } = [];
+
     /// <summary>Returns a copy of the requirements with the label added as the first required column.</summary>
     internal AnalysisNeeds WithLabel(string label, bool isRegression) => this with
     {

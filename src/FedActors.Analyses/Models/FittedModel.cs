@@ -1,6 +1,7 @@
 using FedActors.Analyses.Cox;
 using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Glm;
+using FedActors.Analyses.Preparation;
 
 namespace FedActors.Analyses.Models;
 
@@ -11,7 +12,7 @@ internal sealed class FittedModel
     {
         FittedCoefficients fitted = note.Result.Model!.Value.Deserialize(FittedJson.Default.FittedCoefficients)!;
         (Note, Coefficients) = (note, fitted.Coefficients);
-        Design = new Design(FrameOf(note.Analysis, new Study(note.Columns, [])), fitted.Coding);
+        Design = new Design(FrameOf(note.Analysis, PreparedModel.StudyOf(note.Result.Model.Value, new Study(note.Columns, []))), fitted.Coding);
         if (Coefficients.Length != Design.Columns.Count || fitted.Coding.Centres.Length != Coefficients.Length)
         {
             throw new AnalysisException(
@@ -22,9 +23,10 @@ internal sealed class FittedModel
         Cox = Family is null ? CoxModel.Read(note.Result.Model.Value) : null;
         var schema = new Schema
         {
-            Columns = [.. Frame.Variables.Concat(Frame.Offsets).Select(variable => variable.Column).Distinct().Select(InputOf)],
+            Columns = [.. Frame.Variables.Concat(Frame.Offsets).SelectMany(variable => variable.Inputs).Distinct().Select(InputOf)],
             Label = new SchemaLabel(Frame.Response.Variable.Column.Name) { Classes = Family == Family.Binomial ? Classes() : [] },
             MissingWords = missingWords,
+            Derived = note.Derived,
         };
         Card = new ModelCard { RunId = run, Schema = schema };
     }

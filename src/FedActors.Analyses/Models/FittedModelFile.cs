@@ -4,7 +4,11 @@ namespace FedActors.Analyses.Models;
 
 /// <summary>The contents of the metadata entry <c>fedactors.analysis</c> in a fitted model's file.</summary>
 /// <param name="Columns">The study columns that the formula reads.</param>
-internal sealed record FittedNote(AnalysisSpec Analysis, IReadOnlyList<StudyColumn> Columns, AnalysisResult Result);
+internal sealed record FittedNote(AnalysisSpec Analysis, IReadOnlyList<StudyColumn> Columns, AnalysisResult Result)
+{
+    /// <inheritdoc cref="Schema.Derived"/>
+    public IReadOnlyDictionary<string, string>? Derived { get; init; }
+}
 
 /// <summary>The properties of <see cref="AnalysisResult.Model"/> that are common to all methods.</summary>
 internal sealed record FittedCoefficients(Coding Coding, double[] Coefficients);
@@ -94,6 +98,6 @@ internal static class FittedModelFile
         IEnumerable<StudyColumn> columns = study.Columns.Where(used.Contains)
             .Select(column => column.HoldsNumbers && !NeedsLevels(column) ? column with { Levels = null, HoldsNumbers = false }
                 : column);
-        return new FittedNote(analysis, [.. columns], result with { Validation = null, Tables = null });
+        return new FittedNote(analysis, [.. columns], result with { Validation = null, Tables = null }) { Derived = study.Derived };
     }
 }

@@ -15,6 +15,7 @@ internal sealed class FittedPredictor : IPredictor
     private readonly FeatureEncoder _encoder;
     private readonly ColumnEncoder? _outcome;
     private readonly int[] _kept;
+    private readonly string[] _optional;
     private readonly ScoreCounts? _counts;
     private long _emptyRows;
 
@@ -22,14 +23,14 @@ internal sealed class FittedPredictor : IPredictor
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
     public FittedPredictor(FittedModel model, Table table, IReadOnlyList<string> kept)
     {
-        (_model, _table) = (model, table);
+        (_model, _table, _optional) = (model, table, [.. model.Frame.Formula.OptionalColumns]);
         var advice = new ColumnAdvice(table);
         _encoder = new FeatureEncoder(table, model.Schema, advice.MissingFeature, (_, _, _) => false);
         _encoder.RequireClear(_encoder.Columns, encoder => encoder.Column.Kind != ColumnKind.Date ? encoder.Profile?.NumberDoubt
             : encoder.Profile?.DateDoubt ?? (encoder.Serials is null ? null : encoder.Profile?.NumberDoubt));
         _kept = [.. kept.Select(name => table.PlaceOf(name) ?? throw advice.MissingKept(name))];
         StudyColumn outcome = model.Frame.Response.Variable.Column;
-        if (model.Family is not null && table.PlaceOf(outcome.Name) is { } place)
+        if (model.Family is not null && !model.Frame.Response.Variable.IsComputed && table.PlaceOf(outcome.Name) is { } place)
         {
             _outcome = new(place, FittedModel.ReadingOf(outcome, outcome.Levels), table.Readings[place],
                 new(table.Options.MissingWords), table.Options);
@@ -55,6 +56,9 @@ internal sealed class FittedPredictor : IPredictor
         .. _model.Result.Terms!.Where(term => term.Note == "separation").Take(1)
             .Select(_ => "the model was fitted to data with separation, so its most extreme predictions are overconfident"),
         .. _model.Design.Columns.Select(OtherUnit).OfType<string>(),
+        .. Times.Select(time => (Asked: time, Known: _model.Cox!.Baseline!.LastOrDefault(step => step.Time <= time)?.Time ?? 0))
+            .Where(time => time.Known < time.Asked).Select(time => $"the model's baseline has no step at {time.Asked}, so "
+                + $"S({time.Asked}) is the survival at {time.Known}, which is an upper bound"),
     ];
 
     public IReadOnlyList<string> Notes =>
@@ -131,7 +135,7 @@ internal sealed class FittedPredictor : IPredictor
             {
                 columns[encoder.Column.Name][row] = encoder.Column.HasCategories ? LevelOf(encoder.Column, found) : number;
             }
-            else if (encoder != _outcome)
+            else if (encoder != _outcome && (found != ColumnEncoder.Missing || !DataRequest.Names(_optional, encoder.Column.Name)))
             {
                 problems.Add(ProblemOf(encoder, found, rows[encoder.Place].ToString()));
             }
@@ -155,7 +159,9 @@ internal sealed class FittedPredictor : IPredictor
         {
             Variable? cause = _model.Frame.Variables.Concat(_model.Frame.Offsets)
                 .FirstOrDefault(each => !double.IsFinite(each.Values(data)[row]));
-            string? problem = cause is null ? null : $"{cause.Name}: {Transform.Requirement(cause.Node)}";
+            string? problem = cause is null ? null
+                : double.IsNaN(cause.CoreValues(data)[row]) ? $"{cause.Name} is missing: an input is missing or outside the breaks"
+                : $"{cause.Name}: {Grammar.Requirement(cause.Node)}";
             return answer with { Problem = problem ?? "the row's values are too large to compute a prediction" };
         }
 

@@ -79,4 +79,7 @@ public enum SitePermissions
     /// Sending the histograms of boosted trees without secure aggregation. A histogram bin often holds a single row.
     /// </summary>
     UnmaskedHistograms = 32,
+
+    /// <summary>Computing a run's own expressions in formulas, filters and derived columns.</summary>
+    Expressions = 128,
 }

@@ -44,6 +44,10 @@ public sealed record AnalysisResult(string Title)
     [JsonInclude]
     internal IReadOnlyList<SurvivalCurve>? Curves { get; init; }
 
+    /// <summary>Aalen-Johansen curves, one for each group and event.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<IncidenceCurve>? Incidences { get; init; }
+
     /// <summary>The statistics from which a descriptive table is built.</summary>
     [JsonInclude]
     internal IReadOnlyList<ColumnSummary>? Summaries { get; init; }

@@ -28,7 +28,7 @@ internal sealed class CodedRows
         }
 
         HasErrors = study.Columns.Where((column, i) => IsUnlisted[i] && !ToleratesUnlisted(study, column)).Any();
-        int[] rows = StudyTable.CompleteAmong(required.Distinct(), table.AllRows);
+        int[] rows = StudyTable.CompleteAmong(required.Distinct().Concat(table.Terms), table.AllRows);
         Dictionary<string, double[]> columns = study.Columns.Index().ToDictionary(
             each => each.Item.Name, each =>
                 rows.Length == table.AllRows ? coded[each.Index] : Array.ConvertAll(rows, row => coded[each.Index][row]));

@@ -19,6 +19,8 @@ internal static class StudyNeeds
             OptionalColumns = [.. Distinct(all.SelectMany(needs => needs.OptionalColumns).Concat(categorical))
                 .Where(name => !DataRequest.Names(required, name))],
             Categorical = categorical,
+            Expressions = [.. all.SelectMany(needs => needs.Expressions)],
+            Clusters = [.. all.SelectMany(needs => needs.Clusters)],
             UsesAllColumns = all.Any(needs => needs.UsesAllColumns),
             UsesFeatures = all.Any(needs => needs.UsesFeatures),
             FollowsOtherAnalyses = all.Any(needs => needs.FollowsOtherAnalyses)

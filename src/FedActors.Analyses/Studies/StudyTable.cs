@@ -8,13 +8,18 @@ internal sealed class StudyTable
     private readonly long[] _lines;
     private readonly Lazy<ulong[]> _fingerprints;
 
-    private StudyTable(ValueColumn[] columns, bool[] isRequired, long[] lines, int[]? groups, Lazy<ulong[]> fingerprints)
+    private StudyTable(ValueColumn[] columns, bool[] isRequired, long[] lines, int[]? groups, Lazy<ulong[]> fingerprints,
+        params double[][] terms)
     {
         (Columns, IsRequired, _lines, Groups, _fingerprints) = (columns, isRequired, lines, groups, fingerprints);
-        CompleteRows = CompleteAmong(columns.Where((_, i) => isRequired[i]).Select(column => column.Values), lines.Length);
+        Terms = terms;
+        CompleteRows = CompleteAmong(columns.Where((_, i) => isRequired[i]).Select(column => column.Values).Concat(terms), lines.Length);
     }
 
     public IReadOnlyList<ValueColumn> Columns { get; }
+
+    /// <summary>The values of the terms with conditions, whose missing values differ from those of their columns.</summary>
+    public double[][] Terms { get; }
 
     /// <summary>For each column, whether a missing value makes a row incomplete.</summary>
     public IReadOnlyList<bool> IsRequired { get; }
@@ -59,6 +64,13 @@ internal sealed class StudyTable
     {
         Table table = rows.Table;
         needs = needs.UsesFeatures ? needs.WithLabel(table.Options.Label!, table.Options.IsRegression) : needs;
+        if (needs.Clusters.FirstOrDefault(name => !DataRequest.Names([table.Options.Group ?? ""], name)) is { } cluster)
+        {
+            string problem = $"cluster({cluster}) needs data.csv.group = {cluster} at each site. If the sites name their group "
+                + "columns differently, write robust = true instead.";
+            throw new DataRequestException(table.Profile.Source, problem, problem);
+        }
+
         var choice = new ColumnChoice(table, plan, needs, key);
         (ColumnProfile Column, bool IsRequired)[] chosen = choice.Run();
         GroupColumn? groups = table.Options.Group is not { } group ? null
@@ -71,7 +83,7 @@ internal sealed class StudyTable
         ValueColumn[] columns = [.. reader.Run(groups is null ? null : groups.Add)
             .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
         return new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(),
-            new(() => rows.Fingerprints))
+            new(() => rows.Fingerprints), TermsOf(table, needs))
         {
             Options = table.Options, Skipped = choice.Skipped, TestShare = rows.Data.TestShare,
         };
@@ -117,10 +129,20 @@ internal sealed class StudyTable
     public StudyTable Subset(int[] rows) => new(
         [.. Columns.Select(column => column.Subset(rows))], [.. IsRequired], Array.ConvertAll(rows, row => _lines[row]),
         Groups is { } groups ? Array.ConvertAll(rows, row => groups[row]) : null,
-        new(() => Array.ConvertAll(rows, row => _fingerprints.Value[row])))
+        new(() => Array.ConvertAll(rows, row => _fingerprints.Value[row])),
+        [.. Terms.Select(values => Array.ConvertAll(rows, row => values[row]))])
     {
         Options = Options, Skipped = Skipped, TestShare = TestShare,
     };
+
+    private static double[][] TermsOf(Table table, AnalysisNeeds needs)
+    {
+        // The implicit column "site" is not in the table. If a term that uses it is missing, the model's first round fails.
+        Expression[] terms = [.. needs.Expressions.Where(term => term.Columns.All(column => table.Profile.Find(column.Text) is not null)
+            && (Grammar.Conditions(term).Any() || term.Descendants.Any(part => part.IsCall("ifelse"))))];
+        TableEvaluator? evaluator = terms.Length == 0 ? null : new(table, "the formula", terms);
+        return [.. terms.Select(term => evaluator!.Of(term).Values)];
+    }
 
     private static ValueColumn FewLevels(ValueColumn column, string source)
     {

@@ -8,10 +8,15 @@ internal sealed class SpacedCounts(int cellMin)
 {
     private readonly SortedSet<long> _published = [0];
 
-    /// <summary>
-    /// Whether a statistic based on this count may be published. If so, the count is recorded, and later counts that are too
-    /// close to it are rejected.
-    /// </summary>
-    public bool Admit(long count) => _published.Contains(count)
-        || (_published.GetViewBetween(count - cellMin + 1, count + cellMin - 1).Count == 0 && _published.Add(count));
+    /// <summary>Whether a statistic based on this count may be published.</summary>
+    public bool Allows(long count) =>
+        _published.Contains(count) || _published.GetViewBetween(count - cellMin + 1, count + cellMin - 1).Count == 0;
+
+    /// <summary>If the count is allowed, records it, so that later counts that are too close to it are rejected.</summary>
+    public bool Admit(long count)
+    {
+        bool isAllowed = Allows(count);
+        _published.UnionWith(isAllowed ? [count] : []);
+        return isAllowed;
+    }
 }

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Formulas;
+
 namespace FedActors.Analyses.Survival;
 
 /// <summary>
@@ -8,8 +10,11 @@ internal sealed class Crossing
 {
     private const int CountMax = 1 << 16;
 
-    public Crossing(IReadOnlyList<StudyColumn> columns)
+    private readonly Variable[] _computed;
+
+    public Crossing(IReadOnlyList<StudyColumn> columns, IReadOnlyList<Variable>? variables = null)
     {
+        _computed = [.. (variables ?? []).Where(variable => variable.IsComputed)];
         double count = columns.Aggregate(1.0, (product, column) => product * Math.Max(1, column.Levels!.Count));
         Columns = columns;
         Count = count <= CountMax ? (int)count : throw new AnalysisException(
@@ -30,7 +35,8 @@ internal sealed class Crossing
         var combinations = new int[data.Rows];
         foreach (StudyColumn column in Columns)
         {
-            ReadOnlySpan<double> levels = data[column.Name];
+            ReadOnlySpan<double> levels =
+                Array.Find(_computed, each => each.Column == column) is { } variable ? variable.Values(data) : data[column.Name];
             for (int row = 0; row < combinations.Length; row++)
             {
                 combinations[row] = (combinations[row] * column.Levels!.Count) + (int)levels[row];

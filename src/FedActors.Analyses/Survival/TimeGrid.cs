@@ -36,6 +36,8 @@ internal sealed record TimeGrid(double Width)
     // above 11.
     public double IntervalOf(double time) => Math.Ceiling(time / Width * (1 - 1e-13));
 
+    public bool Contains(double time) => Math.Abs((IntervalOf(time) * Width) - time) <= 1e-12 * time;
+
     public double TimeOf(long interval) => double.Parse($"{interval * Width:G15}", provider: null);
 
     /// <summary>Returns the number of grid intervals needed to cover all times up to the given bound.</summary>

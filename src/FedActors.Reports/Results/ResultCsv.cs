@@ -21,6 +21,9 @@ internal static class ResultCsv
             [
                 curve.Group, point.Time, point.AtRisk, point.Events, point.Survival, point.StandardError, point.Lower, point.Upper,
             ]))),
+        ("incidence.csv", "group,event,time,incidence,standard_error,lower,upper",
+            result => result.Incidences?.SelectMany(curve => curve.Points.Select(point => (object?[])
+                [curve.Group, curve.Event, point.Time, point.Incidence, point.StandardError, point.Lower, point.Upper]))),
         ("importance.csv", "feature,share,gain,splits",
             result => result.Training?.Importance.Select(each => (object?[])[each.Feature, each.Share, each.Gain, each.Splits])),
         ("learning-curve.csv", "measure,iteration,value",

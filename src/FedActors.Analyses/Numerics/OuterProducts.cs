@@ -1,6 +1,4 @@
-using FedActors.Analyses.Numerics;
-
-namespace FedActors.Analyses.Cox;
+namespace FedActors.Analyses.Numerics;
 
 /// <summary>Accumulates a sum of weighted outer products. The vectors are processed in blocks for speed.</summary>
 internal sealed class OuterProducts(int size)

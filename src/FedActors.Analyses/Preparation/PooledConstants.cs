@@ -1,0 +1,140 @@
+using FedActors.Analyses.Describe;
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Preparation;
+
+/// <summary>The state of the search for the constants of <c>scale</c> and <c>ns</c> terms. It is also the query.</summary>
+/// <param name="Means">The mean of each term's input; null before the first round.</param>
+/// <param name="Deviations">Their standard deviations; null before the second round.</param>
+/// <param name="Moved">The terms with a knot that the disclosure threshold has moved.</param>
+internal sealed record ConstantSearch(long Rows, double[]? Means, double[]? Deviations, RankSearch[] Searches, int[] Moved)
+{
+    [JsonIgnore]
+    public bool IsOpen => Deviations is null || Searches.Any(search => search.IsOpen);
+}
+
+/// <summary>Finds pooled means, standard deviations and quantiles (R's type 7) from sums and counts.</summary>
+internal sealed class PooledConstants(ModelFrame frame)
+{
+    private const int Cuts = Quartiles.CutCount;
+
+    public IReadOnlyList<Variable> Terms { get; } = [.. frame.Variables.Where(variable => variable.Pooled is { NeedsRows: true })];
+
+    private int CellMin => frame.Study.CellMin;
+
+    public SumLayout Layout(ConstantSearch query) => query.Deviations is null
+        ? ValueChecks.AddTo(new SumLayout(), frame).Count("rows").Exact("sums", Terms.Count)
+        : new SumLayout().Fixed("below", query.Searches.Length * Cuts).Fixed("upTo", query.Searches.Length * Cuts);
+
+    public void Answer(ConstantSearch query, ISiteData data, SumWriter sum)
+    {
+        if (query.Deviations is not null)
+        {
+            Count(query.Searches, data, sum);
+        }
+        else if (ValueChecks.Pass(frame, data, sum))
+        {
+            if (!data.IsMasked)
+            {
+                Census.RequireAnswerable(frame, data);
+            }
+
+            sum.Integers("rows")[0] = data.Rows;
+            foreach ((int at, Variable term) in Terms.Index())
+            {
+                sum.Values("sums")[at] = term.CoreValues(data).ToArray()
+                    .Sum(value => query.Means is { } means ? (value - means[at]) * (value - means[at]) : value);
+            }
+        }
+    }
+
+    public ConstantSearch Update(ConstantSearch state, SumReader total)
+    {
+        if (state.Deviations is not null)
+        {
+            return Refine(state, [.. total.Integers("below").Chunk(Cuts)], [.. total.Integers("upTo").Chunk(Cuts)]);
+        }
+
+        ValueChecks.Require(frame, total);
+        long rows = total.Integers("rows")[0];
+        if (state.Means is null)
+        {
+            return rows >= 2 * CellMin ? state with { Rows = rows, Means = [.. total.Values("sums").Select(sum => sum / rows)] }
+                : throw Terms[0].Node.Error($"{Terms[0].Name} needs at least {2 * CellMin} complete rows.");
+        }
+
+        // No value is further than sqrt(n) standard deviations from the mean.
+        double[] deviations = [.. total.Values("sums").Select(squares => Math.Sqrt(squares / (rows - 1)))];
+        IEnumerable<RankSearch> SearchesOf(Variable term, int at) => RanksOf(term, rows).Select(rank => Allowed(rank, rows)).Distinct()
+            .Select(rank => new RankSearch(Quartiles.Around(at, 0, state.Means[at], deviations[at] * Math.Sqrt(rows) / 2), rank));
+        return state with { Deviations = deviations, Searches = [.. Terms.SelectMany(SearchesOf)] };
+    }
+
+    public Dictionary<string, double[]> Read(ConstantSearch state)
+    {
+        return Terms.Index().ToDictionary(each => each.Item.Name, double[] (each) => each.Item.Pooled is { IsSpline: true } spline
+            ? [.. spline.Knots.Select(knot => knot.IsQuantile ? Quantile(each.Index, knot.Value * (state.Rows - 1)) : knot.Value)]
+            : [state.Means![each.Index], state.Deviations![each.Index]]);
+
+        double Quantile(int term, double rank)
+        {
+            double At(double whole) =>
+                state.Searches.Single(search => search.Cuts.Column == term && search.Rank == Allowed((long)whole, state.Rows)).Value!.Value;
+            return At(Math.Floor(rank)) + ((rank - Math.Floor(rank)) * (At(Math.Ceiling(rank)) - At(Math.Floor(rank))));
+        }
+    }
+
+    private static IEnumerable<long> RanksOf(Variable term, long rows) => term.Pooled!.Knots.Where(knot => knot.IsQuantile)
+        .SelectMany(knot => new[] { (long)Math.Floor(knot.Value * (rows - 1)), (long)Math.Ceiling(knot.Value * (rows - 1)) });
+
+    private static int CountBelow(double[] sorted, double cut)
+    {
+        int low = 0;
+        for (int high = sorted.Length; low < high;)
+        {
+            int middle = low + ((high - low) / 2);
+            (low, high) = sorted[middle] < cut ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    /// <summary>A knot needs as many rows on each side as the threshold, counting those that equal it.</summary>
+    private long Allowed(long rank, long rows) => Math.Clamp(rank, CellMin - 1, rows - CellMin);
+
+    private void Count(RankSearch[] searches, ISiteData data, SumWriter sum)
+    {
+        if (!data.IsMasked && data.CellMin > 1)
+        {
+            throw new DisclosureException("finding knots needs a fine histogram, which the site sends only under secure "
+                + "aggregation. State them, as in ns(age, knots = c(50, 65), Boundary.knots = c(30, 85))");
+        }
+
+        foreach ((int at, RankSearch search) in searches.Index().Where(each => each.Item.IsOpen))
+        {
+            Variable term = Terms[search.Cuts.Column];
+            double[] sorted = data.Cached((typeof(PooledConstants), term.Name), () => Sorted([.. term.CoreValues(data)]));
+            for (int cut = 0; cut < Cuts; cut++)
+            {
+                sum.Integers("below")[(at * Cuts) + cut] = CountBelow(sorted, search.Cuts.At(cut));
+                sum.Integers("upTo")[(at * Cuts) + cut] = CountBelow(sorted, Math.BitIncrement(search.Cuts.At(cut)));
+            }
+        }
+
+        static double[] Sorted(double[] values)
+        {
+            Array.Sort(values);
+            return values;
+        }
+    }
+
+    private ConstantSearch Refine(ConstantSearch state, long[][] below, long[][] upTo)
+    {
+        RankSearch[] next = [.. state.Searches.Select((search, at) => search.IsOpen ? Quartiles.Refine(search, below[at], upTo[at]) : search)];
+
+        // A knot has not moved if the rank that R would take has the same value.
+        bool HasMoved(RankSearch search, int at) => search.IsOpen && !next[at].IsOpen && RanksOf(Terms[search.Cuts.Column], state.Rows)
+            .Any(rank => Allowed(rank, state.Rows) == search.Rank && Quartiles.Refine(search with { Rank = rank }, below[at], upTo[at]).Value != next[at].Value);
+        return state with { Searches = next, Moved = [.. state.Moved.Union(state.Searches.Where(HasMoved).Select(search => search.Cuts.Column))] };
+    }
+}
