@@ -63,6 +63,14 @@ public sealed class InitImagesTests : IDisposable
     }
 
     [Fact]
+    public void A_residual_network_gets_a_lower_learning_rate()
+    {
+        Run("init --to study a=a --model resnet18");
+
+        Assert.Contains("training.learning-rate = 0.003", File.ReadAllText(_directory["study/run.conf"]));
+    }
+
+    [Fact]
     public async Task Own_network_is_trained_on_unequal_folders_by_up_and_by_start_and_classifies_a_new_image()
     {
         File.Copy(OwnAssembly.Path, _directory["My.Networks.dll"]);

@@ -156,6 +156,12 @@ internal sealed class InitPlan
             yield return setting;
         }
 
+        if (_runFile is null && stated.String("model.kind", "") == "resnet18")
+        {
+            // At the general default of 0.1, the first steps overshoot and a short run does not recover.
+            yield return "training.learning-rate=0.003";
+        }
+
         yield return $"data.centres={Sites.Count}";
         foreach (string setting in UsesSiteData
             ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
