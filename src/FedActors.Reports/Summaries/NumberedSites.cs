@@ -1,7 +1,6 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace FedActors.Core.Identity;
+namespace FedActors.Reports.Summaries;
 
 /// <summary>State machines and trainers know sites only by number.</summary>
 internal static partial class NumberedSites
