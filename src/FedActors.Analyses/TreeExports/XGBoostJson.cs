@@ -10,6 +10,15 @@ namespace FedActors.Analyses.TreeExports;
 /// </summary>
 internal static class XGBoostJson
 {
+    /// <summary>The name of the Python module that converts a table to the model's inputs.</summary>
+    public const string ModuleName = "fedactors_xgboost.py";
+
+    public static void WriteModule(Stream destination)
+    {
+        using Stream module = typeof(XGBoostJson).Assembly.GetManifestResourceStream(ModuleName)!;
+        module.CopyTo(destination);
+    }
+
     /// <summary>Returns the features' names without the characters that XGBoost forbids.</summary>
     public static IReadOnlyList<string> FeatureNames(TreeModel model)
     {
@@ -31,7 +40,8 @@ internal static class XGBoostJson
             ("tree_info", List(Enumerable.Range(0, model.Trees.Count).Select(tree => tree % model.Outputs))),
             ("trees", List(model.Trees.Select((tree, id) => TreeOf(tree.Nodes, id, features, id == 0 ? residual : 0)))));
         string learner = Members(
-            ("attributes", Members(("fedactors.schema", Text(SchemaJson.Write(file.Schema))))),
+            ("attributes", Members(
+                ("fedactors.schema", Text(SchemaJson.Write(file.Schema))), ("fedactors.words", Text(Words(file))))),
             ("feature_names", List(FeatureNames(model).Select(Text))),
             ("feature_types", List(model.Features.Select(column => Text(column.Levels is null ? "float" : "c")))),
             ("gradient_booster", Members(("model", trees), ("name", Text("gbtree")))),
@@ -45,6 +55,12 @@ internal static class XGBoostJson
                     ("reg_loss_param", Parameters(("scale_pos_weight", 1))))));
         return Encoding.UTF8.GetBytes(Members(("learner", learner), ("version", "[3,1,0]")));
     }
+
+    /// <summary>The reader's vocabulary, so that the Python module needs no copy of it.</summary>
+    private static string Words(TreeModelFile file) => Members(
+        ("missing", Text(new Cells(file.MissingWords).MissingPattern())), ("stated", List(file.MissingWords.Select(Text))),
+        ("numbers", List(new Cells(file.MissingWords).Numbers)),
+        ("yes", List(Wording.WordsFor(true).Select(Text))), ("no", List(Wording.WordsFor(false).Select(Text))));
 
     /// <summary>
     /// XGBoost stores a logistic base margin as a float32 probability, which is imprecise near 1. The returned residual is the

@@ -121,6 +121,12 @@ internal static class ModelExportCommand
         bool isXGBoost = format is XGBoost or "json";
         byte[] bytes = isXGBoost ? XGBoostJson.Write(trees) : format == Onnx ? TreeOnnx.Write(trees) : trees.ToBytes();
         DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
+        string module = Path.Combine(Path.GetDirectoryName(file) ?? "", XGBoostJson.ModuleName);
+        if (isXGBoost)
+        {
+            DurableFile.Replace(module, XGBoostJson.WriteModule, isDurable: false);
+        }
+
         IEnumerable<string> renamed = trees.Model.Features.Zip(XGBoostJson.FeatureNames(trees.Model))
             .Where(each => each.First.Name != each.Second).Select(each => $"\"{each.First.Name}\" to \"{each.Second}\"");
         if (isXGBoost && string.Join(", ", renamed) is { Length: > 0 } names)
@@ -130,7 +136,7 @@ internal static class ModelExportCommand
         }
 
         Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,
-            isXGBoost ? "To use the model, see the Python example in docs/TREES.md" : null);
+            isXGBoost ? $"{module} reads tables for this model; see the Python example in docs/TREES.md" : null);
     }
 
     private static UsageException NotTrees() =>
