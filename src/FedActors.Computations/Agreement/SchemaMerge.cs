@@ -132,7 +132,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             return new SchemaLabel(name) { Deviation = Math.Pow(2, sites.Max(each => each.Table.Magnitude)) };
         }
 
-        IReadOnlyList<string> classes = United(sites.SelectMany(each => each.Table.Classes!), out bool isYesNo);
+        IReadOnlyList<string> classes = United(sites.Select(each => each.Table.Classes!), out bool isYesNo);
         RefuseStrangers(name, isYesNo);
         NoteMissing(name, classes);
         return classes.Count >= 2
@@ -193,7 +193,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     private string HowToDeclare(string name)
     {
-        IReadOnlyList<string> classes = United(sites.SelectMany(each => each.Table.Classes!), out _);
+        IReadOnlyList<string> classes = United(sites.Select(each => each.Table.Classes!), out _);
         return classes.Count > 20 ? "list all classes in the run file (data.schema)"
             : $"declare them in the run file: data.schema = {{ label = {Quoted(name)}, classes = "
                 + $"[{string.Join(", ", classes.Select(Quoted))}] }}";
@@ -334,7 +334,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         // A numeric column is compatible with a text column only if the numbers are 0 and 1 and the text values mean "no" and
         // "yes".
         (string Site, SiteColumn Column)[] numbers = [.. filled.Where(found => found.Column.Words is null)], words = [.. filled.Where(found => found.Column.Words is not null)];
-        IReadOnlyList<string> categories = CategoriesOf(group, [.. words.SelectMany(found => found.Column.Words!)], out bool isYesNo, out string? other);
+        IReadOnlyList<string> categories = CategoriesOf(group, out bool isYesNo, out string? other);
         if (numbers.Length > 0 && !(isYesNo && numbers.All(found => found.Column.IsBinary)))
         {
             string shown = string.Join(", ", categories.Take(3).Select(word => $"\"{word}\""));
@@ -361,19 +361,21 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// <summary>
     /// Returns the disclosed levels of a column, plus one catch-all level if some are too rare for any site to disclose.
     /// </summary>
-    private IReadOnlyList<string> CategoriesOf(Group group, string[] named, out bool isYesNo, out string? other)
+    private IReadOnlyList<string> CategoriesOf(Group group, out bool isYesNo, out string? other)
     {
+        IReadOnlyList<string>[] bySite = [.. group.Filled.Select(found => found.Column.Words ?? [])];
+        string[] named = [.. bySite.SelectMany(words => words)];
         other = null;
         SiteColumn[] withRare = [.. group.Found.Select(found => found.Column).Where(column => column.HasOther)];
         if (withRare.Length == 0)
         {
-            return United(named, out isYesNo);
+            return United(bySite, out isYesNo);
         }
 
         // In a yes/no column with one disclosed level, the undisclosed rare level must be its opposite.
         if (withRare.All(column => column.Kind == ColumnKind.YesNo) && named.All(word => Wording.YesOrNo(word) is not null))
         {
-            return United(named.Concat(["no", "yes"]), out isYesNo);
+            return United([.. bySite, ["no", "yes"]], out isYesNo);
         }
 
         isYesNo = false;
@@ -388,13 +390,15 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     /// <summary>
     /// Returns the distinct levels in ordinal order, each in its most common spelling. If every level means "no" or "yes",
-    /// returns one level for "no" and one for "yes".
+    /// returns one level for "no" and one for "yes". Codes that one site tells apart, such as 1 and X, are not synonyms.
     /// </summary>
-    internal static IReadOnlyList<string> United(IEnumerable<string> words, out bool isYesNo)
+    private static IReadOnlyList<string> United(IEnumerable<IReadOnlyList<string>> bySite, out bool isYesNo)
     {
-        string[] all = [.. words];
+        string[] all = [.. bySite.SelectMany(words => words)];
         bool?[] answers = [.. all.Select(Wording.YesOrNo)];
-        isYesNo = all.Length > 0 && !answers.Contains(null) && answers.Contains(true) && answers.Contains(false);
+        isYesNo = all.Length > 0 && !answers.Contains(null) && answers.Contains(true) && answers.Contains(false)
+            && !bySite.Any(words => words.Where(word => word.Length == 1).DistinctBy(Wording.Key)
+                .CountBy(word => Wording.YesOrNo(word) == true).Any(same => same.Value > 1));
         return isYesNo
             ? [MostUsual(all.Where((_, i) => answers[i] == false)), MostUsual(all.Where((_, i) => answers[i] == true))]
             : Distinct(all);

@@ -219,6 +219,15 @@ public sealed class SchemaMergeTests
         Assert.Equal(("x", 8.0), (new SchemaMerge(sites, whole).Run().Schema.Columns is [var only] ? (only.Name, only.Deviation) : default));
     }
 
+    [Fact]
+    public void Codes_that_a_site_tells_apart_are_not_merged_as_synonyms_of_yes()
+    {
+        Schema schema = Merge(("a", Table(["N", "O", "S"], Words("nodes", "0", "1", "X")))).Schema;
+
+        Assert.Equal(["N", "O", "S"], schema.Label.Classes);
+        Assert.Equal(["0", "1", "X"], schema.Columns[0].Categories);
+    }
+
     /// <summary>Returns sites named a, b, c and so on, with the given classes.</summary>
     private static (string, SiteTable)[] ByLetter(string classes) => [.. classes.Split(',').Select((words, site) => ($"{(char)('a' + site)}", Table(words.Split(' '), Number("x"))))];
 
