@@ -86,6 +86,9 @@ internal static class CsvSettings
         .Set("header", Flag.OrNull(true), o => o.HasHeader,
             "Whether the first line contains column names; null detects this automatically. Without a header, the columns are "
             + "named c1, c2 and so on.")
+        .Set("footer-rows", Whole(0, 1000).OrNull(1), o => o.FooterRows,
+            "The number of non-empty rows at the end that are not data. null skips only rows that are provably totals "
+            + "or remarks.")
         .Set("encoding", TextOrNull, o => o.Encoding,
             "The text encoding, such as windows-1250. null detects UTF-8 and UTF-16, and otherwise assumes windows-1252.")
         .Set("sheet", TextOrNull, o => o.Sheet, "The worksheet to read; null selects the first sheet that has the label column.")

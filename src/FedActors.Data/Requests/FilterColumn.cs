@@ -85,7 +85,8 @@ internal sealed class FilterColumn
         bool? yes = _profile.Kind == ColumnKind.YesNo ? Wording.YesOrNo(KeyOf(value)) : FilterValue.YesOrNo(value);
         return CategoryKey.Of(value) == CategoryKey.Of(category) || KeyOf(value) == CategoryKey.Of(category)
             || (yes is not null && yes == Wording.YesOrNo(category))
-            || (!_table.Readings[_place].AreCodes && FilterValue.Ordered(value) is var (kind, number)
+            || (_table.Readings[_place] is { AreCodes: false, IsLiteral: false }
+                && FilterValue.Ordered(value) is var (kind, number)
                 && Read(EncoderOf(kind), category, out double cell) == 0 && cell == number);
     }
 

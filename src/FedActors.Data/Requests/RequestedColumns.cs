@@ -41,9 +41,12 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         string[] unused = [.. table.Profile.Columns.Select(column => column.Name)
             .Where(name => !IsExcluded(name) && (label is null || !DataRequest.Names([label], name)) && IsUnused(name))];
         bool isRegression = request.Regression ?? (isOwnLabel && _own.IsRegression);
-        return unused.Length == 0 && isRegression == _own.IsRegression && isOwnLabel && (_own.Label is not null || label is null) ? _own : _own with
+        string[] skipped = [.. used.Where(name => table.Profile.Find(name) is { PassedOver: not null } or { IsConstant: true })];
+        return unused.Length + skipped.Length == 0 && isRegression == _own.IsRegression
+            && isOwnLabel && (_own.Label is not null || label is null) ? _own : _own with
         {
             Label = label, IsRegression = isRegression, Ignored = [.. _own.Ignored, .. unused], Unused = [.. _own.Unused, .. unused],
+            Named = [.. _own.Named, .. used],
         };
     }
 

@@ -100,6 +100,10 @@ internal sealed record DataOptions
             Shuffled = Split == SplitKind.Shuffled ? true : null,
         };
     }
+
+    /// <summary>Returns these options with <see cref="TableOptions.Factors"/> set.</summary>
+    public DataOptions WithFactors(IReadOnlyList<string> factors) =>
+        this with { Csv = Csv with { Table = Csv.Table with { Factors = factors } } };
 }
 
 internal enum DataSource { Synthetic, Idx, Csv, Pictures, Text, Linear, Blobs, None, Declared, Sql }

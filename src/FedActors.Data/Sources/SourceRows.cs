@@ -14,12 +14,14 @@ internal sealed class SourceRows : IDisposable
 
         // Only a single file has a stable row order. In a folder, a new file may sort anywhere among the existing ones.
         _hasLastingOrder = !isSql && !Directory.Exists(path);
-        _snapshot = isSql ? new(_ => SqlSource.Read(source.Sql)) : isCopied ? new(SnapshotFile.CopyOf) : null;
+        (SnapshotFile Rows, StoredType[] Types) result = isSql ? SqlSource.Read(source.Sql) : default;
+        _snapshot = isSql ? new(_ => result.Rows) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
         {
             // SQL query results always need row fingerprints, and their format is known in advance, so compute the fingerprints
             // on another thread during the scan.
-            options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
+            options = (isSql ? SqlSource.AsWritten(options, result.Types) : options)
+                with { OpenFile = _snapshot is null ? null : _snapshot.Open };
 #pragma warning disable RS0030 // The fingerprints depend only on the rows, so computing them on another thread does not affect the result.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
                 ? Task.Run(() => RowFingerprints.Of(layout.Names.Index(), options, rows)) : null);

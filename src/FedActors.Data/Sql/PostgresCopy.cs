@@ -1,4 +1,5 @@
 using Npgsql;
+using Npgsql.PostgresTypes;
 
 namespace FedActors.Data.Sql;
 
@@ -8,8 +9,8 @@ namespace FedActors.Data.Sql;
 /// </summary>
 internal static class PostgresCopy
 {
-    /// <summary>Writes the query result to a file, and returns whether the result has at least one row.</summary>
-    public static bool Write(NpgsqlConnection connection, string query, TimeSpan timeout, Stream file)
+    /// <summary>Writes the query result to a file, and returns the types of its columns, or null if it has no row.</summary>
+    public static StoredType[]? Write(NpgsqlConnection connection, string query, TimeSpan timeout, Stream file)
     {
         using NpgsqlTransaction transaction = connection.BeginTransaction();
 
@@ -22,20 +23,29 @@ internal static class PostgresCopy
 
         // The line break ends any SQL comment at the end of the query.
         command.CommandText = $"select * from ({query}\n) as q limit 0";
-        string[] types;
+        PostgresType[] types;
         using (NpgsqlDataReader described = command.ExecuteReader())
         {
             SqlSource.WriteHeader(described, file);
-            types = [.. Enumerable.Range(0, described.FieldCount).Select(i => described.GetPostgresType(i).Name)];
+            types = [.. Enumerable.Range(0, described.FieldCount).Select(described.GetPostgresType)];
         }
 
-        string values = string.Join(", ", types.Select((type, i) => AsText($"c{i}", type))), names = string.Join(", ", types.Select((_, i) => $"c{i}"));
+        string values = string.Join(", ", types.Select((type, i) => AsText($"c{i}", type.Name)));
+        string names = string.Join(", ", types.Select((_, i) => $"c{i}"));
         using var rows = (NpgsqlCopyTextReader)connection.BeginTextExport($"copy (select {values} from ({query}\n) as q ({names})) to stdout (format csv)");
         rows.Timeout = (int)wait.TotalMilliseconds;
         long header = file.Position;
         rows.BaseStream.CopyTo(file);
-        return file.Position > header;
+        return file.Position > header ? Array.ConvertAll(types, StoredTypeOf) : null;
     }
+
+    private static StoredType StoredTypeOf(PostgresType type) => type is PostgresEnumType ? StoredType.Levels : type.Name switch
+    {
+        "smallint" or "integer" or "bigint" or "real" or "double precision" or "numeric" or "money" => StoredType.Number,
+        "interval" => StoredType.Days,
+        "text" or "character varying" or "character" or "citext" => StoredType.Text,
+        _ => StoredType.Other,
+    };
 
     /// <summary>
     /// Returns the SQL expression for a column, converting the types that PostgreSQL formats differently from other sources.
@@ -43,10 +53,12 @@ internal static class PostgresCopy
     private static string AsText(string column, string type) => type switch
     {
         "boolean" => $"case when {column} then 'yes' when not {column} then 'no' end",
-        "real" or "double precision" or "date" or "timestamp without time zone" => $"nullif(nullif({column}, 'infinity'), '-infinity')",
+        "real" or "double precision" => $"nullif(nullif(nullif({column}, 'infinity'), '-infinity'), 'nan')",
+        "numeric" => $"nullif(nullif(nullif({column}::text, 'Infinity'), '-Infinity'), 'NaN')",
+        "date" or "timestamp without time zone" => $"nullif(nullif({column}, 'infinity'), '-infinity')",
         "timestamp with time zone" => $"nullif(nullif({column}, 'infinity'), '-infinity') at time zone 'UTC'",
         "time with time zone" => $"({column} at time zone 'UTC')::time",
-        "interval" => $"extract(epoch from {column}) * interval '1 second'",
+        "interval" => AsText($"extract(epoch from {column})::float8 / 86400", "double precision"),
         "money" => $"{column}::numeric",
         _ => column,
     };

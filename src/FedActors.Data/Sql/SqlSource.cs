@@ -12,11 +12,14 @@ internal static class SqlSource
     private static readonly SearchValues<char> NeedQuotes = SearchValues.Create(",\"\r\n");
 
     /// <summary>Returns the options adjusted to the CSV format in which the query result is stored.</summary>
-    public static TableOptions AsWritten(TableOptions options) =>
-        options with { Delimiter = ',', Decimal = options.Decimal ?? '.', HasHeader = true, Encoding = "utf-8", Sheet = null };
+    public static TableOptions AsWritten(TableOptions options, StoredType[] types) => options with
+    {
+        Delimiter = ',', Decimal = options.Decimal ?? '.', HasHeader = true, Encoding = "utf-8", Sheet = null, FooterRows = null,
+        StoredTypes = types,
+    };
 
     /// <exception cref="MalformedInputException">The database cannot be reached, or the query fails or returns no row.</exception>
-    public static SnapshotFile Read(SqlOptions sql)
+    public static (SnapshotFile Rows, StoredType[] Types) Read(SqlOptions sql)
     {
         using DbConnection connection = SqlConnections.Create(sql);
         string secrets = connection.ConnectionString, query = sql.Query!.TrimEnd(';', ' ', '\t', '\r', '\n');
@@ -25,14 +28,12 @@ internal static class SqlSource
         {
             connection.Open();
             isOpen = true;
-            return SnapshotFile.Write(file =>
-            {
-                if (!(connection is NpgsqlConnection postgres ? PostgresCopy.Write(postgres, query, sql.Timeout, file) : Write(connection, query, sql.Timeout, file)))
-                {
-                    throw new MalformedInputException(Name,
-                        "the query returned no rows. Expected a SELECT statement that returns at least one row.");
-                }
-            });
+            StoredType[]? types = null;
+            SnapshotFile rows = SnapshotFile.Write(file => types = (connection is NpgsqlConnection postgres
+                    ? PostgresCopy.Write(postgres, query, sql.Timeout, file) : Write(connection, query, sql.Timeout, file))
+                ?? throw new MalformedInputException(Name,
+                    "the query returned no rows. Expected a SELECT statement that returns at least one row."));
+            return (rows, types!);
         }
         catch (Exception error) when (error is not (MalformedInputException or OutOfMemoryException))
         {
@@ -54,8 +55,8 @@ internal static class SqlSource
     public static void WriteHeader(DbDataReader result, Stream file) =>
         file.Write(Encoding.UTF8.GetBytes(string.Join(',', Enumerable.Range(0, result.FieldCount).Select(i => Quoted(result.GetName(i)))) + "\n"));
 
-    /// <summary>Writes the query result to a file, and returns whether the result has at least one row.</summary>
-    private static bool Write(DbConnection connection, string query, TimeSpan timeout, Stream file)
+    /// <summary>Writes the query result to a file, and returns the types of its columns, or null if it has no row.</summary>
+    private static StoredType[]? Write(DbConnection connection, string query, TimeSpan timeout, Stream file)
     {
         // The transaction is never committed, so a statement that writes has no lasting effect.
         using DbTransaction? transaction = Begin(connection);
@@ -75,19 +76,27 @@ internal static class SqlSource
         WriteHeader(result, file);
         bool[] isFlag = [.. Enumerable.Range(0, result.FieldCount).Select(i => result.GetDataTypeName(i).StartsWith("bool", StringComparison.OrdinalIgnoreCase))];
         using var text = new StreamWriter(file, new UTF8Encoding(false), leaveOpen: true);
+
+        // In SQLite each value has its own type, so the values decide, not the declaration.
+        var types = new StoredType?[isFlag.Length];
         bool hasRow = false;
         for (; result.FieldCount > 0 && result.Read(); hasRow = true)
         {
             deadline.Token.ThrowIfCancellationRequested();
             for (int i = 0; i < isFlag.Length; i++)
             {
-                string cell = TextOf(result.GetValue(i), isFlag[i]);
+                object value = result.GetValue(i);
+                StoredType type = value is string ? StoredType.Text
+                    : Convert.GetTypeCode(value) is >= TypeCode.SByte and <= TypeCode.Decimal ? StoredType.Number
+                    : StoredType.Other;
+                types[i] = value is DBNull ? types[i] : (types[i] ?? type) == type ? type : StoredType.Other;
+                string cell = TextOf(value, isFlag[i]);
                 text.Write(cell.AsSpan().ContainsAny(NeedQuotes) ? Quoted(cell) : cell);
                 text.Write(i + 1 < isFlag.Length ? ',' : '\n');
             }
         }
 
-        return hasRow;
+        return hasRow ? Array.ConvertAll(types, type => type ?? StoredType.Other) : null;
     }
 
     /// <summary>

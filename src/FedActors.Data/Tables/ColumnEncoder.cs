@@ -27,7 +27,8 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     /// Whether an empty cell means "no". If the run fills missing values with "yes", an empty cell is treated as missing
     /// instead.
     /// </summary>
-    public bool IsTicked { get; } = reading.AreTicks && (column.FillCategory is not { } usual || Wording.YesOrNo(usual) == false);
+    public bool IsTicked { get; } = reading.AreTicks && (column.FillCategory is not { } usual || Wording.YesOrNo(usual) == false)
+        && (column.Kind != ColumnKind.Category || column.Categories.Any(level => Wording.Key(level) == "no"));
 
     public SchemaColumn Column => column;
 
@@ -125,14 +126,22 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         DateSigns signs = DateSigns.None;
         bool isWhole = DateText.TryReadDays(cell, out int whole);
         days = whole;
-        return column.Kind == ColumnKind.Date ? isWhole
-            : column.Unit == "days" && (cell.Contains(" day", StringComparison.Ordinal) || cell.IndexOf(':') is 1 or 2) && DateText.TryRead(cell, reading.OpenDates, out days, ref signs);
+        NumberSigns marks = NumberSigns.None;
+
+        // The schemas of earlier releases describe a database's intervals as dates.
+        return column.Kind == ColumnKind.Date
+            ? isWhole || (reading.Unit == "days" && NumberText.TryRead(cell, _openDecimal, out days, ref marks))
+            : column.Unit == "days"
+                && (cell.Contains(" day", StringComparison.Ordinal) || (cell.Contains(':') && !cell.ContainsAny(" T")))
+                && DateText.TryRead(cell, reading.OpenDates, out days, ref signs);
     }
 
     private int Find(string cell)
     {
         NumberSigns signs = NumberSigns.None;
-        if (cells.IsMissing(cell) || (cells.HaveNumbers && NumberText.TryRead(cell, _openDecimal, out double number, ref signs) && cells.IsMissing(number, _openDecimal)))
+        if ((cells.IsMissing(cell) && (cells.IsStated(cell) || !column.Categories.Contains(cell)))
+            || (cells.HaveNumbers && NumberText.TryRead(cell, _openDecimal, out double number, ref signs)
+                && cells.IsMissing(number, _openDecimal)))
         {
             return Missing;
         }

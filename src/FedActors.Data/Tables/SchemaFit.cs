@@ -28,7 +28,7 @@ internal static class SchemaFit
         foreach (ColumnProfile column in profile.Columns.Where(column => column != label))
         {
             string name = Wording.Key(column.Name);
-            bool isWanted = categories.Contains(name);
+            bool isWanted = categories.Contains(name) || options.Named.Contains(column.Name);
             string? reason = ignored.Contains(name) ? "it is ignored"
                 : column.Present == 0 ? "it is empty"
                 : isWanted ? null

@@ -31,14 +31,17 @@ internal sealed class Table
         _signs = scan.Signs;
         Lines = selection?.Lines ?? [.. scan.Lines];
         Scanned = isReadNext ? scan.Columns : [];
-        IReadOnlyList<string> surprises = TableNotes.Surprises(scan);
         Profile = new TableProfile
         {
             Source = path,
             Rows = scan.Rows,
-            Columns = [.. RowIndex.Mark(columns, scan, _file.Parquet?.Index, options).Where((_, i) => !IsNoColumn(columns[i], i))],
-            Notes = [.. TableNotes.Of(_file, _layout, scan, columns, options), .. columns.Take(1).Where(first => first.Present > 0 && IsNoColumn(first, 0)).Select(TableNotes.OfIndex), .. surprises],
-            Surprises = surprises,
+            Columns = [.. RowIndex.Mark(columns, scan, _file.Parquet?.Index).Where((_, i) => !IsNoColumn(columns[i], i))],
+            Format =
+            [
+                .. TableNotes.Of(_file, _layout, scan, options),
+                .. columns.Take(1).Where(first => first.Present > 0 && IsNoColumn(first, 0)).Select(TableNotes.OfIndex),
+            ],
+            Decisions = TableNotes.Decisions(scan, columns, options),
             MissingWords = options.MissingWords ?? [],
         };
         Profile = selection?.Complete(Profile, options) ?? Profile;

@@ -17,6 +17,7 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     [
         "none", "nil", "x", "nd", "n.d.", "nr", "n.r.", "tbd", "unk", "unknown", "missing", "not available", "not known", "not applicable", "not done", "not measured", "not recorded", "no data", "pending", "refused", "bad input", "i/o timeout",
         "k.a.", "k. a.", "n.v.", "n/v", "n.b.", "n. b.", "n.e.", "keine", "keine angabe", "ohne angabe", "unbekannt", "nicht bekannt", "nicht verfügbar", "nicht erhoben", "nicht gemessen", "entfällt", "fehlt",
+        "inf", "+inf", "-inf", "infinity", "+infinity", "-infinity", "na", "nan", "nat",
         "s/o", "s/d", "s.d.", "inconnu", "manquant", "non disponible", "desconocido", "no disponible", "sin datos", "sconosciuto", "onbekend", "brak", "brak danych", "(null)", "(none)", "(blank)", "(leer)", "(vide)",
     ];
 
@@ -37,8 +38,16 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     /// Whether the cell is missing in any kind of column. This includes Excel errors in any language, such as #DIV/0! or
     /// #WERT!.
     /// </summary>
-    public bool IsMissing(ReadOnlySpan<char> cell) => cell.IsEmpty || _words.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
+    public bool IsMissing(ReadOnlySpan<char> cell) => cell.IsEmpty
+        || (_words.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell) && (!IsName(cell) || IsStated(cell)))
         || (_areUsual && cell is ['#', _, .., '!' or '?']);
+
+    /// <summary>Whether the cell is empty or one of the configured markers.</summary>
+    public bool IsStated(ReadOnlySpan<char> cell) =>
+        cell.IsEmpty || stated?.Contains(cell.ToString(), StringComparer.OrdinalIgnoreCase) == true;
+
+    /// <summary>Whether a marker is a word, such as "none", as opposed to punctuation or SAS's ".A".</summary>
+    public static bool IsWord(string marker) => marker.Any(char.IsLetter) && !IsSpecial(marker);
 
     /// <summary>Whether the cell is missing in a numeric or date column.</summary>
     public bool IsMissingNumber(ReadOnlySpan<char> cell) => IsMissing(cell) || _numberWords.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
@@ -77,6 +86,9 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
 
     /// <summary>Whether a cell contains only dashes, dots and similar punctuation.</summary>
     public static bool IsStrokes(ReadOnlySpan<char> cell) => !cell.ContainsAnyExcept(Strokes);
+
+    /// <summary>No program writes NA, NaN or NaT in these ways, but sodium and some names are written so.</summary>
+    private static bool IsName(ReadOnlySpan<char> cell) => cell is "Na" or "Nan" or "Nat" or "NAT";
 
     /// <summary>SAS has special missing values, .A to .Z.</summary>
     private static bool IsSpecial(ReadOnlySpan<char> cell) => cell is ['.', var letter] && char.IsAsciiLetter(letter);

@@ -7,7 +7,7 @@ namespace FedActors.Data.Values;
 /// </summary>
 internal static class DateText
 {
-    private const int LengthMax = 40, HoursOfDay = 24, HoursMax = 10_000;
+    private const int LengthMax = 40, HoursOfDay = 24, HoursMax = 10_000_000;
 
     private static readonly NumberFormatInfo WithCommas = new() { NumberDecimalSeparator = "," };
 
@@ -56,6 +56,12 @@ internal static class DateText
         while (start > 0 && char.IsAsciiDigit(text[start - 1]))
         {
             start--;
+        }
+
+        if (start == 1 && text[0] == '-' && TryReadClock(text[1..], HoursMax, out days))
+        {
+            days = -days;
+            return true;
         }
 
         // In SAS's format, as in 01FEB2024:13:45:00, the first colon follows the four-digit year instead of the hour.

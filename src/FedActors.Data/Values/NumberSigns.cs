@@ -28,4 +28,7 @@ internal enum NumberSigns
 
     /// <summary>Points and commas in one number, as in 1.234,56.</summary>
     Groups = 128,
+
+    /// <summary>A minus after one or two digits, as in 2-, which may also be a grade.</summary>
+    ShortMinus = 256,
 }

@@ -45,6 +45,13 @@ internal static class NumberText
         return true;
     }
 
+    /// <summary>Whether a text is a number with a mark that can also make it a level, as in "&gt;2" and "2-".</summary>
+    public static bool IsQualified(ReadOnlySpan<char> text)
+    {
+        NumberSigns signs = NumberSigns.None;
+        return TryRead(text, '.', out _, ref signs) && (signs & (NumberSigns.Limit | NumberSigns.ShortMinus)) != 0;
+    }
+
     private static ulong ReadDigits(ReadOnlySpan<char> text, ref int at, ulong digits)
     {
         uint digit;
@@ -111,9 +118,9 @@ internal static class NumberText
             text = text[..^1].Trim();
         }
 
-        // Accounting programs write a trailing minus sign, as in "1.250,00-". A short string such as the school grade "2-" is
-        // not a negative number.
-        bool isMinusBehind = text.Length > 3 && text[^1] == '-' && char.IsAsciiDigit(text[^2]);
+        // Accounting programs write a trailing minus sign, as in "1.250,00-".
+        bool isMinusBehind = text is [.., >= '0' and <= '9', '-' or '\u2212'];
+        found |= isMinusBehind && text.Length <= 3 ? NumberSigns.ShortMinus : 0;
         text = isMinusBehind ? text[..^1] : text;
         Span<char> plain = stackalloc char[LengthMax];
         int length = Simplify(text, openDecimal, plain, ref found);

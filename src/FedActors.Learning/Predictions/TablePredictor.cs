@@ -51,7 +51,8 @@ internal sealed class TablePredictor : IPredictor
     {
         Label = schema.Label.Name,
         IsRegression = !schema.Label.IsClass,
-        Categorical = [.. options.Categorical, .. schema.Columns.Where(column => column.HasCategories).Select(column => column.Name)],
+        Categories = schema.Columns.Where(column => column.HasCategories)
+            .ToDictionary(each => each.Name, each => each.Categories),
         Numeric = [.. options.Numeric, .. schema.Columns.Where(column => column.Kind == ColumnKind.Number).Select(column => column.Name)],
     });
 

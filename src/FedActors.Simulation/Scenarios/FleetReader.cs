@@ -91,7 +91,7 @@ internal static class FleetReader
             var row = new ConfigSection(HoconDocument.ParseText(settings.ToJsonString(), origin));
             FleetSite site = Site.Read(row, new());
             row.RejectUnknown();
-            return !TotalsFinder.NamesTotal(site.Name) ? site with { Origin = origin }
+            return !TotalWords.NamesTotal(site.Name) ? site with { Origin = origin }
                 : throw new MalformedInputException(origin, $"\"{site.Name}\" looks like a row of totals; remove or rename it.");
         }
         catch (HoconException error)

@@ -42,6 +42,18 @@ public abstract class SqlSourceContract : IDisposable
         Assert.Equal(expected.Train[0].Labels.ToArray(), found.Train[0].Labels.ToArray());
     }
 
+    [Fact]
+    public void Every_row_of_a_query_is_data_and_its_columns_keep_their_types()
+    {
+        const string Query = "select 'NA' as part, 20240101 as serial, 3 as died union all select 'EU', 20240102, 4 "
+            + "union all select null, null, null union all select 'EU', 20240103, 5 union all select 'total', null, 12";
+        Insert(0, 1, isFirst: true);
+        using SiteRows rows = SiteRows.Open(Options(Query, "").Data, DataRequest.None);
+
+        Assert.Equal((5, 20240102), (rows.Table.Profile.Rows, rows.Table.Profile.Columns[1].Mean));
+        Assert.Equal(["EU", "NA", "total"], rows.Table.Profile.Columns[0].Categories.Select(level => level.Value));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("sql.group = visitor")]
@@ -163,6 +175,8 @@ public sealed class PostgresSourceTests : SqlSourceContract
     protected override string Connection => $"driver = postgresql, connection = \"{PostgresServer.Shared.ConnectionString(_database.Schema)}\"";
 
     [Theory]
+    [InlineData("(age - 110) * interval '400 days 12 hours'", "(age - 110) * 400.5")]
+    [InlineData("case when age = 101 then '-infinity' else age::numeric end", "nullif(age, 101)")]
     [InlineData("(age - 99)::money", "age - 99")]
     [InlineData("(age - 99) * interval '1 day' + interval '2 hours'", "((age - 99) * 24 + 2) || ':00:00'")]
     [InlineData("(seen || ' 12:00:00+02')::timestamptz", "seen + time '10:00'")]

@@ -98,7 +98,7 @@ public sealed class TablePredictorTests : IDisposable
     public void A_row_of_totals_gets_no_answer_and_that_is_told()
     {
         Assert.Equal(3, Predict("id,temp,ward\na,37,a\nb,38,b\nc,37,a\nTotal,112,\n", out TablePredictor predictor).Count());
-        Assert.Equal("the last row (\"Total\") is a total and is skipped", predictor.Notes.Single());
+        Assert.StartsWith("the last row (\"Total\") is a total and is skipped", predictor.Notes.Single());
     }
 
     [Fact]

@@ -198,7 +198,7 @@ public sealed class FoundTableTests : IDisposable
         TableProfile Read(string last) => Table.Open(_directory.Write("a.csv", $"art;amount;pieces;y\n{rows}{last}"), new TableOptions { Label = "y" }).Profile;
 
         Assert.Equal((40, 2050.5), (Read("*;82020,0;120;\n").Rows, Read("*;82020,0;120;\n").Find("amount")!.Mean));
-        Assert.Contains("the last row (\"amount 82020\") is a total and is skipped", Read("*;82020,0;120;\n").Notes);
+        Assert.EndsWith("its amount is the sum of the rows above", Assert.Single(Read("*;82020,0;120;\n").Decisions).Evidence);
         Assert.Equal(41, Read("b;82020,0;3;1\n").Rows);
     }
 
@@ -256,6 +256,10 @@ public sealed class FoundTableTests : IDisposable
     [InlineData("Invoice Amount", "age", false)]
     [InlineData("number_of_steps", "age", false)]
     [InlineData("num_reads", "age", false)]
+    [InlineData("FLUID", "age", false)]
+    [InlineData("AMOUNT_PAID", "age", false)]
+    [InlineData("orderID", "age", true)]
+    [InlineData("ORDER_ID", "age", true)]
     [InlineData("X", "Y", false)]
     [InlineData("X", "age", true)]
     [InlineData("account_no", "age", true)]
@@ -290,7 +294,7 @@ public sealed class FoundTableTests : IDisposable
     {
         TableProfile profile = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile;
         Assert.Equal((3, 61), (profile.Rows, profile.Find("age")!.Quantiles[^1]));
-        Assert.Contains(note, profile.Notes);
+        Assert.Contains(note, profile.Decisions.Select(decision => decision.Action));
     }
 
     [Theory]

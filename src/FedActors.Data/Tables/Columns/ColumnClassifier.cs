@@ -8,6 +8,9 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
 {
     private const NumberSigns BothMarks = NumberSigns.PointIsDecimal | NumberSigns.CommaIsDecimal, BothOpen = NumberSigns.PointIsOpen | NumberSigns.CommaIsOpen;
 
+    /// <summary>Whether only some rows were scanned. Few values in them do not make a measurement a scale.</summary>
+    public bool IsOfSubset { get; init; }
+
     /// <summary>
     /// Returns the column's detected format. If it differs from the format used in the last scan, the column must be scanned
     /// again.
@@ -17,10 +20,17 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
         OpenDecimal = DecimalOf(column) ?? column.Reading.OpenDecimal,
         OpenDates = OrderOf(column) ?? column.Reading.OpenDates,
         Unit = column.Reading.Unit ?? (column.Words is { } words && !column.IsCategory ? UnitText.Of(words.Values, column.Reading.OpenDecimal) : null),
-        AreCodes = column.Reading.AreCodes || (((column.Codes.AreCodes && !IsAnalysed(column)) || ArePairs(column)) && MayMeasureNothing(column)),
+        AreCodes = column.Reading.AreCodes
+            || (((column.Codes.AreCodes && !column.Role.IsAnalysed) || ArePairs(column)) && MayMeasureNothing(column)),
         AreDates = column.Reading.AreDates || (column.Codes.AreDates && MayMeasureNothing(column)),
-        AreTicks = column.Reading.AreTicks || (column.Words is { } ticks && options.MissingWords?.Contains("") != true && Ticks.AreAll([.. ticks.Values], IsLabel(column) && Wording.YesOrNo(options.SpelledValue("", column.Name)) != false)),
-        IsNumeric = column.Words is null || (column.Words.Values.All(word => word.Kind != WordKind.Word) && column.Numbers.Count + column.Dates.Count > 0),
+
+        // factor() does not turn the missing values of a column of ones into "no".
+        AreTicks = column.Reading.AreTicks || (column.Words is { } ticks && options.MissingWords?.Contains("") != true
+            && !(column.Role.IsFactor && !column.IsCategory && column.Numbers.Count > 0)
+            && Ticks.AreAll([.. ticks.Values],
+                column.Role.IsLabel && Wording.YesOrNo(options.SpelledValue("", column.Name)) != false)),
+        IsLiteral = column.Reading.IsLiteral
+            || (!column.WantsWords && (!IsOfSubset || column.IsCategory) && MixedColumn.MayLoseLevels(column)),
     };
 
     /// <summary>
@@ -55,11 +65,8 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
     /// <summary>
     /// Whether the column's kind is left to detection, because the settings declare it neither categorical nor numeric.
     /// </summary>
-    private bool MayMeasureNothing(ColumnScan column) => !column.IsCategory && !options.Numeric.Any(name => Wording.Key(name) == Wording.Key(column.Name)) && !(options.IsRegression && IsLabel(column));
-
-    private bool IsAnalysed(ColumnScan column) => options.Analysed.Any(name => Wording.Key(name) == Wording.Key(column.Name));
-
-    private bool IsLabel(ColumnScan column) => options.Label is { } label && Wording.Key(label) == Wording.Key(column.Name);
+    private static bool MayMeasureNothing(ColumnScan column) =>
+        column.Role is { IsCategory: false, IsNumber: false, Stored: StoredType.Other or StoredType.Text };
 
     /// <summary>
     /// If every value looks like (3,4), the values are probably coordinates or ranges, not negative numbers in accounting

@@ -3,17 +3,15 @@ namespace FedActors.Data.Tables.Columns;
 /// <summary>Builds the profile of a column from the results of a scan.</summary>
 internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judge, ColumnScan column)
 {
-    // A column with at most CodesMax distinct, frequently repeated values is assumed to hold codes instead of measurements, so
-    // a text value in it is treated as another code.
-    private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4, WordsShown = 10;
+    // A column with at most CodesMax distinct values is not suspected of numbering its rows.
+    private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4;
 
     // Above this value, float32 cannot represent every integer, so distinct integers may appear equal in the sample.
     private const int ExactMax = 1 << 24;
 
     public ColumnProfile Profile()
     {
-        string? doubt = null;
-        ColumnKind kind = column.Words is null ? ColumnKind.Number : KindOfWords(out doubt);
+        (ColumnKind kind, string? doubt) = column.Words is null ? (ColumnKind.Number, null) : MixedColumn.KindOf(column);
         doubt ??= judge.Doubt(column, kind);
         return (kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt)) with
         {
@@ -23,48 +21,6 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     }
 
     private static double? MeanOf(RunningMoments spread) => spread.Count > 0 ? spread.Moments().Mean : null;
-
-    private ColumnKind KindOfWords(out string? doubt)
-    {
-        doubt = null;
-        long[] cells = [.. column.Uncounted], spellings = [.. column.Uncounted];
-        foreach (SpellingCount word in column.Words!.Values)
-        {
-            cells[(int)word.Kind] += word.Count;
-            spellings[(int)word.Kind]++;
-        }
-
-        long numbers = cells[(int)WordKind.Number], dates = cells[(int)WordKind.Date], words = cells[(int)WordKind.Word];
-        if (column.IsCategory || column.Reading.AreCodes || column.Reading.AreTicks || numbers + dates == 0)
-        {
-            return ColumnKind.Category;
-        }
-
-        if (words == 0 && (dates == 0 || numbers == 0))
-        {
-            return dates == 0 ? ColumnKind.Number : ColumnKind.Date;
-        }
-
-        ColumnKind most = numbers >= dates ? ColumnKind.Number : ColumnKind.Date;
-        WordKind main = most == ColumnKind.Number ? WordKind.Number : WordKind.Date;
-        long others = numbers + dates + words - cells[(int)main], otherSpellings = spellings[(int)WordKind.Number] + spellings[(int)WordKind.Date] + spellings[(int)WordKind.Word] - spellings[(int)main];
-        bool areCodes = spellings[(int)main] <= CodesMax && cells[(int)main] >= 2 * spellings[(int)main] && others * 20 >= cells[(int)main];
-        bool areNamedCodes = main == WordKind.Number && words > 0 && column.Words.Values.Any(word => word.Kind == WordKind.Word) && Identifiers.NamesCodes(column.Name)
-            && column.Sample.All(value => float.IsNaN(value) || float.IsInteger(value));
-        if (areCodes || areNamedCodes || others > cells[(int)main] || otherSpellings > Math.Max(3, spellings[(int)main] / 10))
-        {
-            return ColumnKind.Category;
-        }
-
-        FoundCell odd = column.Words.Values.Where(word => word.Kind is WordKind.Word or WordKind.Number or WordKind.Date && word.Kind != main).MinBy(word => word.First.Line)!.First;
-        string[] missing = [.. column.Words.Values.Where(word => word.Kind == WordKind.Word && !word.First.Text.ContainsAny('"', '\\')).Select(word => $"\"{Cells.Shorten(word.First.Text)}\"").Take(WordsShown)];
-        doubt =
-            $"{odd} is not a {(most == ColumnKind.Number ? "number" : "date")}, although most values in the column are. Correct "
-            + "it, "
-            + (missing.Length == 0 ? "" : $"set data.csv.missing = [{string.Join(", ", missing)}] if {(missing.Length == 1 ? "it stands for a missing value" : "these stand for missing values")}, ")
-            + "or list the column in data.csv.categorical.";
-        return most;
-    }
 
     private ColumnProfile OfNumbers(ColumnKind kind, string? doubt)
     {
@@ -89,8 +45,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         };
     }
 
-    private bool IsWanted(ColumnKind kind) => column.IsCategory || (options.Label is { } label && Wording.Key(label) == Wording.Key(column.Name))
-        || (kind == ColumnKind.Number && options.Numeric.Any(name => Wording.Key(name) == Wording.Key(column.Name)));
+    private bool IsWanted(ColumnKind kind) => column.Role.IsNamed || (kind == ColumnKind.Number && column.Role.IsNumber);
 
     private string? WhyNoMeasurement(float[] sample, RunningMoments spread)
     {
@@ -121,8 +76,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     private ColumnProfile OfWords(string? doubt)
     {
-        bool isCode = (column.IsCategory || column.Reading.AreCodes) && column.Words!.Values.All(word => word.Kind is WordKind.Number or WordKind.Missing or WordKind.Dash) && column.Numbers.Count > 0;
-        HashSet<SpellingCount> dashes = [.. isCode ? column.Words!.Values.Where(word => word.Kind == WordKind.Dash) : Dashes.BesideYesNo(column, options)];
+        HashSet<SpellingCount> dashes = [.. Dashes.MissingIn(column, options)];
         CategoryCount[] categories = [.. column.Words!.Values
             .Where(word => word.Kind != WordKind.Missing && !dashes.Contains(word))
             .GroupBy(word => CategoryKey.Of(options.SpelledValue(word.First.Text, column.Name)), StringComparer.Ordinal)
@@ -134,7 +88,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         long present = categories.Sum(category => category.Count) + uncounted;
         bool areMany = categories.Length > ColumnScan.WordsMax || uncounted > 0;
         bool areYesNo = !areMany && categories.Length is 1 or 2 && categories.Select(category => Wording.YesOrNo(category.Value)) is var meant
-            && meant.All(yes => yes is not null) && meant.Distinct().Count() == categories.Length;
+            && !column.Reading.IsLiteral && meant.All(yes => yes is not null) && meant.Distinct().Count() == categories.Length;
         return new ColumnProfile(column.Name, areYesNo ? ColumnKind.YesNo : ColumnKind.Category)
         {
             Present = present,
@@ -150,9 +104,14 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
                 : categories.Length > CodesMax && Identifiers.AreNumbers(categories, present) ?
                     "its values look like identifiers, each occurring in only a few rows"
                 : null,
-            Doubt = doubt,
+            Doubt = doubt ?? CaseDoubt(categories.Length),
         };
     }
+
+    /// <summary>Asks about short codes in which case seems to carry the meaning, such as the genotypes AA, Aa and aa.</summary>
+    private string? CaseDoubt(int levels) =>
+        levels == 1 && column.MergedSpellings().FirstOrDefault() is [{ Length: <= 2 }, ..] same
+        ? $"{Cells.List(same)} differ only in case, so they would be one level. Give each a name in data.csv.spellings." : null;
 
     /// <summary>
     /// Whether a column has too many distinct values to be a set of codes, and at least 5 % of its rows repeat an earlier

@@ -9,8 +9,8 @@ internal sealed record ColumnReading
     /// <summary>The order to assume for ambiguous dates such as 01/02/2024.</summary>
     public DateOrder OpenDates { get; init; }
 
-    /// <summary>Whether the values are numbers or dates, in which case a dash or "none" means missing.</summary>
-    public bool IsNumeric { get; init; }
+    /// <summary>Whether cells such as "&gt;2" and "none" are words; see <see cref="MixedColumn.MayLoseLevels"/>.</summary>
+    public bool IsLiteral { get; init; }
 
     /// <summary>Whether the numbers are codes such as 02139 or pairs such as (3,4), which are treated as levels.</summary>
     public bool AreCodes { get; init; }

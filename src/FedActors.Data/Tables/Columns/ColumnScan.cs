@@ -4,14 +4,15 @@ namespace FedActors.Data.Tables.Columns;
 /// Collects the statistics of one column, cell by cell. It assumes that the column is numeric until it finds a non-numeric
 /// cell, and then requests another pass to count the distinct strings.
 /// </summary>
-internal sealed class ColumnScan(string name, bool isCategory, Cells cells, TableOptions options)
+internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, TableOptions options)
 {
     /// <summary>The maximum number of levels of a category.</summary>
     public const int WordsMax = 1000;
 
     private readonly List<float> _sample = [];
+    private readonly HashSet<string> _markers = new(StringComparer.Ordinal);
     private readonly HashSet<WordKind> _kinds = [];
-    private Dictionary<string, SpellingCount>? _words = isCategory ? new(StringComparer.Ordinal) : null;
+    private Dictionary<string, SpellingCount>? _words = role.IsCategory || role.IsFactor ? new(StringComparer.Ordinal) : null;
     private Dictionary<string, SpellingCount>.AlternateLookup<ReadOnlySpan<char>> _spelled;
     private NumberSigns _numberSigns, _plainSigns;
     private DateSigns _dateSigns;
@@ -24,13 +25,18 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     public string Name => name;
 
     /// <summary>Whether the settings declare the column to be a category or the class label.</summary>
-    public bool IsCategory => isCategory;
+    public bool IsCategory => role.IsCategory;
+
+    public ColumnRole Role => role;
+
+    /// <summary>The cells, such as "none", that are missing values only if the column is a measurement.</summary>
+    public IReadOnlyCollection<string> Markers => _markers;
 
     /// <summary>The evidence collected so far about whether the column's numbers are codes, such as postal codes.</summary>
     public ref readonly CodeFinder Codes => ref _codes;
 
     /// <summary>The format used to parse ambiguous values in the current pass over the file.</summary>
-    public ColumnReading Reading { get; private set; } = new();
+    public ColumnReading Reading { get; private set; } = new() { Unit = role.Stored == StoredType.Days ? "days" : null };
 
     public ref readonly RunningMoments Numbers => ref _numbers;
 
@@ -146,6 +152,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         if (cells.IsMissingNumber(cell) && !(_numbers.Count == 0 && Ticks.Is(cell)))
         {
             Dashes += cell is "-" ? 1 : 0;
+            _ = !cells.IsMissing(cell) && _markers.GetAlternateLookup<ReadOnlySpan<char>>().Add(cell);
             return AddMissing();
         }
 
@@ -165,18 +172,23 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         _sample.AddRange(rest);
     }
 
-    public void Settle(ColumnReading reading) => Reading = reading;
+    /// <summary>Returns each set of spellings that count as one level, except those of yes and no.</summary>
+    public IEnumerable<string[]> MergedSpellings() => _words!.Values.Where(word => word.Kind == WordKind.Word)
+        .Select(word => CategoryKey.Plain(options.SpelledValue(word.First.Text, name))).Distinct().GroupBy(Wording.Key)
+        .Where(same => same.Count() > 1 && Wording.YesOrNo(same.Key) is null).Select(same => same.ToArray());
 
     /// <summary>Resets the statistics, so that the column can be scanned again.</summary>
     public void Restart(ColumnReading reading)
     {
         _plainMax = double.NaN;
-        _words = WantsWords || reading.AreCodes || reading.AreDates || _words is not null ? new(StringComparer.Ordinal) : null;
+        _words = WantsWords || reading.AreCodes || reading.AreDates || reading.AreTicks || reading.IsLiteral || _words is not null
+            ? new(StringComparer.Ordinal) : null;
         (Reading, _openDecimal, WantsWords, IsDone) = (reading, reading.OpenDecimal, false, false);
         (_numbers, _dates, _numberSigns, _dateSigns, Missing, Dashes, _countsUp, _isAboveOne) = (default, default, NumberSigns.None, DateSigns.None, 0, 0, true, false);
         (OpenNumber, OpenDate, Limit, AboveOne, TooLarge, _codes) = (default, default, default, default, default, default);
         _sample.Clear();
         _kinds.Clear();
+        _markers.Clear();
         Array.Clear(Uncounted);
     }
 
@@ -273,7 +285,15 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         double value;
         if (cells.IsMissing(cell))
         {
-            return Found(found, WordKind.Missing, 0);
+            // A database has NULL for missing values, so its text "NA" can be a level, as a declared "NA" is.
+            bool mayBeLevel = role.Stored is StoredType.Text or StoredType.Levels || role.Levels.Contains(found.Text);
+            return Found(found, mayBeLevel && !cells.IsStated(cell) ? WordKind.Dash : WordKind.Missing, 0);
+        }
+
+        if (Reading.IsLiteral && (NumberText.IsQualified(cell)
+            || (cells.IsMissingNumber(cell) && Cells.IsWord(found.Text) && options.SpelledNumber(cell, name) is null)))
+        {
+            return Found(found, WordKind.Word, 0);
         }
 
         if (!Reading.AreDates && NumberText.TryRead(UnitText.Without(cell, Reading.Unit), Reading.OpenDecimal, out value, ref _numberSigns))
@@ -300,7 +320,9 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
             return Found(found, WordKind.Date, value);
         }
 
-        return Found(found, cells.IsMissingNumber(cell) ? WordKind.Dash : WordKind.Word, 0);
+        bool isMarker = cells.IsMissingNumber(cell);
+        _ = isMarker && _markers.Add(found.Text);
+        return Found(found, isMarker ? WordKind.Dash : WordKind.Word, 0);
     }
 
     private SpellingCount Found(FoundCell first, WordKind kind, double value) => new(first, kind, value) { Code = _words!.Count < WordsMax * 2 ? _words.Count : CachedRows.Lost };

@@ -6,6 +6,16 @@ namespace FedActors.Data.Tables.Columns;
 /// </summary>
 internal static class Dashes
 {
+    /// <summary>Returns the markers that are missing values in a category: those beside numeric codes or yes and no.</summary>
+    public static IEnumerable<SpellingCount> MissingIn(ColumnScan column, TableOptions options)
+    {
+        SpellingCount[] words = [.. column.Words!.Values.Where(word => word.Kind != WordKind.Missing)];
+        bool areMissing = column.Reading.IsLiteral ? !words.Any(word => word.First.Text.Contains('+'))
+            : column.Numbers.Count > 0 ? words.All(word => word.Kind is WordKind.Number or WordKind.Dash)
+            : !column.IsCategory && words.All(word => Cells.IsStrokes(word.First.Text));
+        return areMissing ? words.Where(word => word.Kind == WordKind.Dash) : BesideYesNo(column, options);
+    }
+
     /// <summary>
     /// Returns the dashes and dots in a yes/no column. The result is empty unless all other values mean "yes" or "no", and at
     /// least one means "no".
@@ -18,7 +28,7 @@ internal static class Dashes
         }
 
         string Meant(SpellingCount word) => CategoryKey.Plain(options.SpelledValue(word.First.Text, column.Name));
-        IReadOnlyList<string> declared = Declared(column, options);
+        IReadOnlyList<string> declared = column.Role.Levels;
         ILookup<bool, SpellingCount> byDash = words.Values.Where(word => word.Kind != WordKind.Missing)
             .ToLookup(word => word.Kind == WordKind.Dash && Cells.IsStrokes(Meant(word)) && !declared.Contains(Meant(word)));
         bool?[] answers = [.. byDash[false].Select(word => Wording.YesOrNo(Meant(word)))];
@@ -31,7 +41,7 @@ internal static class Dashes
     /// </summary>
     public static string? AmongClasses(ColumnScan label, TableOptions options)
     {
-        if (label.Words is not { } words || Declared(label, options).Count > 0 || words.Keys.Any(word => word.StartsWith('+'))
+        if (label.Words is not { } words || label.Role.Levels.Count > 0 || words.Keys.Any(word => word.StartsWith('+'))
             || words.Values.All(word => word.Kind != WordKind.Word))
         {
             return null;
@@ -42,7 +52,4 @@ internal static class Dashes
         return odd.Length == 0 ? null : $"the label column \"{label.Name}\" has the class {Cells.List(odd)}. If that class "
             + $"represents a missing value, set data.csv.missing = [{Cells.List(odd)}]";
     }
-
-    private static IReadOnlyList<string> Declared(ColumnScan column, TableOptions options) =>
-        options.Categories.FirstOrDefault(declared => Wording.Key(declared.Key) == Wording.Key(column.Name)).Value ?? [];
 }

@@ -5,7 +5,7 @@ namespace FedActors.Data.Tables.Columns;
 /// <summary>Recognises identifier columns by their names, and by values that look like ID numbers.</summary>
 internal static partial class Identifiers
 {
-    private const int RowsOfEachMax = 10, RowsOfOneMax = 20, ValuesMax = 20, WordMax = 4;
+    private const int RowsOfEachMax = 10, RowsOfOneMax = 20, ValuesMax = 20, WordMax = 4, GroupsMax = 10;
 
     private static readonly HashSet<string> Words =
     [
@@ -22,7 +22,7 @@ internal static partial class Identifiers
     /// <summary>Whether the column's name suggests an identifier, such as account_no, but not account_balance.</summary>
     public static bool Names(string column) => !NamesQuantity(WordsOf(column))
         && (NamesCodes(column) || WordsOf(column).Any(IsIdentifierWord)
-            || column.EndsWith("Id", StringComparison.Ordinal) || column.EndsWith("ID", StringComparison.Ordinal));
+            || column is [.., 'I', 'd'] || (column is [.., var before, 'I', 'D'] && !char.IsUpper(before)));
 
     /// <summary>
     /// Whether the column's name suggests that it holds codes instead of measurements. If so, a text value among the numbers is
@@ -48,7 +48,13 @@ internal static partial class Identifiers
     public static bool TellWhose(string column, IReadOnlyCollection<CategoryCount> values)
     {
         string letters = LettersOf(column);
-        if (Personal().Match(letters) is { Success: true } personal)
+        (Match personal, Match whose) = (Personal().Match(letters), Whose().Match(letters));
+        if ((personal.Groups["contact"].Success || whose.Groups["noun"].Value == letters) && AreGroups(letters, values))
+        {
+            return false;
+        }
+
+        if (personal.Success)
         {
             // In a contact column (such as phone or email), short values or just two levels usually indicate only whether
             // contact details exist. In a name column, the values are personal names even if there are only two levels.
@@ -57,7 +63,8 @@ internal static partial class Identifiers
                 : values.Any(value => Wording.YesOrNo(value.Value) is null);
         }
 
-        return Whose().Match(letters) is { Success: true } whose && (values.Count > ValuesMax || values.All(value => value.Value.Length > 2 && value.Value.Any(char.IsAsciiDigit))
+        return whose.Success
+            && (values.Count > ValuesMax || values.All(value => value.Value.Length > 2 && value.Value.Any(char.IsAsciiDigit))
             || (whose.Groups["patient"].Success && values.Any(value => value.Value.ContainsAny(' ', ','))));
     }
 
@@ -67,6 +74,22 @@ internal static partial class Identifiers
     /// </summary>
     public static bool AreNumbers(IReadOnlyCollection<CategoryCount> values, long rows) =>
         rows < values.Count * RowsOfEachMax && values.All(value => value.Count < RowsOfOneMax && value.Value.Any(char.IsAsciiDigit));
+
+    /// <summary>
+    /// Whether a few frequent levels describe kinds of people, as "day case" and "tier1" do. A few people can also have many
+    /// rows each, so levels that are written like serial numbers, addresses or full names do not count.
+    /// </summary>
+    private static bool AreGroups(string noun, IReadOnlyCollection<CategoryCount> values) =>
+        values.Count <= GroupsMax && values.Sum(value => value.Count) >= values.Count * RowsOfOneMax
+        && !values.Any(value => SerialOrAddress().IsMatch(value.Value))
+        && (!values.Any(value => FullName().IsMatch(value.Value))
+            || values.Any(value => value.Value.Contains(noun, StringComparison.OrdinalIgnoreCase)));
+
+    [GeneratedRegex("@|[0-9]{3}|0[0-9]")]
+    private static partial Regex SerialOrAddress();
+
+    [GeneratedRegex(@"^\p{Lu}.*[ ,]\p{Lu}\p{L}")]
+    private static partial Regex FullName();
 
     private static bool IsIdentifierWord(string word) => Words.Contains(word) || word.EndsWith("nr", StringComparison.Ordinal)
         || word.EndsWith("nummer", StringComparison.Ordinal) || word.EndsWith("number", StringComparison.Ordinal);
@@ -81,7 +104,9 @@ internal static partial class Identifiers
 
     // Column names such as "visit" or "stay" count as identifiers only with a suffix such as "id", because otherwise they may
     // be durations.
-    [GeneratedRegex("^(((?<patient>patient|pat|paciente|paziente|pacjent)|subject|proband|participant|person|customer|kunde|client|klient|employee|mitarbeiter|student|user|cliente)(en|in|innen|n|r)?(id|identifier|nr|no|num|number|nummer|code|key|uuid)?"
+    [GeneratedRegex("^((?<noun>((?<patient>patient|pat|paciente|paziente|pacjent)|subject|proband|participant|person"
+        + "|customer|kunde|client|klient|employee|mitarbeiter|student|user|cliente)(en|in|innen|n|r)?)"
+        + "(id|identifier|nr|no|num|number|nummer|code|key|uuid)?"
         + "|(member|mitglied|mitglieds|insured|versicherten|personal|dossier|case|fall|encounter|visit|stay|hadm)(id|identifier|nr|no|num|number|nummer|code|key|uuid))$")]
     private static partial Regex Whose();
 

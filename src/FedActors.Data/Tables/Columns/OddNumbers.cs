@@ -12,14 +12,14 @@ internal static class OddNumbers
     /// Returns a warning that lists the suspected missing-value codes and names the setting that marks them as missing. Returns
     /// null if none are found.
     /// </summary>
-    public static string? Note(IEnumerable<ColumnScan> columns)
+    public static ReaderDecision? Find(IEnumerable<ColumnScan> columns)
     {
         (string Name, float Number, string Text)[] found = [.. columns.Where(column => !column.IsCategory && !column.Reading.AreCodes).SelectMany(column => Of(column.Sample).Select(number => (column.Name, number, TextOf(number, column))))];
         string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
         string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
-        return found.Length == 0 ? null : "suspicious values occur repeatedly and lie far from the rest of their column: "
-            + $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}. If they represent missing values, set "
-            + $"data.csv.missing = [{string.Join(", ", numbers.Select(number => $"\"{number}\""))}]";
+        return found.Length == 0 ? null : new("suspicious values occur repeatedly and lie far from the rest of their column",
+            $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}",
+            $"If they represent missing values, set data.csv.missing = [{Cells.List(numbers)}]") { AffectsPrediction = true };
     }
 
     /// <summary>Formats a number for a message. A date is formatted as it appears in the file, such as 9999-12-31.</summary>

@@ -26,7 +26,12 @@ internal static class UnitText
         KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
             .CountBy(word => UnitOf(word.First.Text, openDecimal) is var found && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
         (string unit, int count) = units.Where(unit => unit.Key.Length > 0).OrderByDescending(unit => unit.Value).FirstOrDefault(KeyValuePair.Create("", 0));
-        return count >= DifferentMin && (units.Sum(other => other.Value) - count) * OthersShare <= count ? unit : null;
+
+        // The stages 1a, 2a and 3a beside 1, 2 and 3 are levels of their own.
+        bool isSuffix = unit.Length == 1 && count < OthersShare && words.Any(word => word.Kind == WordKind.Number)
+            && !words.Any(word => word.Kind == WordKind.Word && word.First.Text.ContainsAny(' ', '.', ','));
+        return !isSuffix && count >= DifferentMin
+            && (units.Sum(other => other.Value) - count) * OthersShare <= count ? unit : null;
     }
 
     public static ReadOnlySpan<char> Without(ReadOnlySpan<char> cell, string? unit) =>
@@ -35,7 +40,7 @@ internal static class UnitText
         : cell.StartsWith(unit, StringComparison.Ordinal) ? cell[unit.Length..].TrimStart() : cell;
 
     /// <summary>Returns the unit next to the number, or the empty string if there is none.</summary>
-    private static string UnitOf(ReadOnlySpan<char> text, char openDecimal)
+    public static string UnitOf(ReadOnlySpan<char> text, char openDecimal)
     {
         int end = text.IndexOfAnyExcept(OfNumbers), start = text.IndexOfAny("0123456789+-\u2212(");
         bool isBefore = end == 0 && start > 0 && Currencies.Contains(text[..start].TrimEnd());

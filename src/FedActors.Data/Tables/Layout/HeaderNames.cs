@@ -8,6 +8,9 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
 {
     private const int UnitsMin = 2, UnitRowsMin = 3, NumberedColumnsMax = 8;
 
+    /// <inheritdoc cref="TableLayout.IsTyped"/>
+    public bool IsTyped { get; init; }
+
     /// <param name="place">The index of the first header line among the sampled rows.</param>
     /// <param name="hasRowNames">Whether the rows start with a row name that has no header field.</param>
     public TableLayout Of(int place, bool hasRowNames)
@@ -48,8 +51,8 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
         return new TableLayout
         {
             Delimiter = delimiter, HeaderLine = header.Line, LinesBefore = units?.Line ?? header.Line, HasUnits = units is not null,
-            Names = names, Unnamed = unnamed, HasRowNames = hasRowNames,
-            Header = header.Cells.Length == names.Length && names.Length > 1 && !isNumbered ? header.Cells : null,
+            Names = names, Unnamed = unnamed, HasRowNames = hasRowNames, IsTyped = IsTyped,
+            Header = header.Cells.Length == names.Length && names.Length > 1 && !isNumbered && !IsTyped ? header.Cells : null,
         };
     }
 
@@ -111,6 +114,6 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
             units += others.Length > 0 && others.All(other => LayoutFinder.Number(other) is not null || Cells.Usual.IsMissingNumber(other)) ? 1 : 0;
         }
 
-        return units > 0 && units + dashes >= UnitsMin;
+        return !IsTyped && units > 0 && units + dashes >= UnitsMin;
     }
 }

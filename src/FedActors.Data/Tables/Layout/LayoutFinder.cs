@@ -25,7 +25,9 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
 
         return rows.Count == 0
             ? throw new MalformedInputException(source, "the file is empty; expected a header line followed by rows.")
-            : new LayoutFinder(source, options with { HasHeader = file.Kind == TableFileKind.Parquet ? true : options.HasHeader }, delimiter, rows).Run();
+            : file.Kind == TableFileKind.Parquet || options.StoredTypes is not null
+                ? new HeaderNames(source, options, delimiter, rows) { IsTyped = true }.Of(0, hasRowNames: false)
+            : new LayoutFinder(source, options, delimiter, rows).Run();
     }
 
     private TableLayout Run()

@@ -11,6 +11,9 @@ internal sealed record TableLayout
     /// <summary>The number of lines before the first data row.</summary>
     public required long LinesBefore { get; init; }
 
+    /// <summary>Whether the source is a database or Parquet, in which every row below the names is data.</summary>
+    public bool IsTyped { get; init; }
+
     /// <summary>Whether the last line before the data holds the columns' units.</summary>
     public bool HasUnits { get; init; }
 

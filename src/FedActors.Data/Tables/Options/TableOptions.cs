@@ -35,6 +35,18 @@ internal sealed record TableOptions
     /// </summary>
     public IReadOnlyList<string> Analysed { get; init; } = [];
 
+    /// <summary>The columns that a study uses as categories. This property is not a configuration setting.</summary>
+    public IReadOnlyList<string> Factors { get; init; } = [];
+
+    /// <summary>The columns in <c>data.columns</c>, which are never skipped.</summary>
+    public IReadOnlyList<string> Named { get; init; } = [];
+
+    /// <summary>The type of each column of a query's result; null for a file.</summary>
+    public IReadOnlyList<StoredType>? StoredTypes { get; init; }
+
+    /// <summary>The number of non-empty rows at the end that are not data; null to detect them.</summary>
+    public int? FooterRows { get; init; }
+
     /// <summary>
     /// The declared levels of categorical columns and of the label, keyed by column name. Other columns use the levels found in
     /// the table.
@@ -113,6 +125,10 @@ internal sealed record TableOptions
         }
 
         string key = Wording.Key(word);
-        return Spellings.FirstOrDefault(spelling => Wording.Key(spelling.From) == key && counts(spelling))?.To ?? word;
+        Spelling? first = Spellings.FirstOrDefault(spelling => Wording.Key(spelling.From) == key && counts(spelling));
+
+        // An exact entry wins, so that levels such as the genotypes AA and Aa can get different names.
+        return first is null ? word
+            : (Spellings.FirstOrDefault(spelling => spelling.From == word && spelling.Column == first.Column) ?? first).To;
     }
 }

@@ -16,9 +16,9 @@ internal static partial class RowIndex
 
     /// <summary>Marks the row-index columns as skipped, unless the settings refer to them by name.</summary>
     /// <param name="stored">The columns that the file itself declares as its index.</param>
-    public static IReadOnlyList<ColumnProfile> Mark(IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string>? stored, TableOptions options)
+    public static IReadOnlyList<ColumnProfile> Mark(
+        IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string>? stored)
     {
-        HashSet<string> wanted = [.. options.Categorical.Concat(options.Numeric).Concat(options.Categories.Keys).Append(options.Label ?? "").Select(Wording.Key)];
         int leading = 0;
         while (leading < columns.Count && (scan.Layout.Unnamed.Contains(leading) || (!IsCoordinate(columns, leading) && LooksLikeIndex(columns[leading], scan.Columns[leading]))))
         {
@@ -26,7 +26,8 @@ internal static partial class RowIndex
         }
 
         return [.. columns.Select((column, place) =>
-            (place < leading || stored?.Contains(column.Name) == true || GeneratedIndex.IsName(column.Name)) && column.Present > 0 && !wanted.Contains(Wording.Key(column.Name))
+            (place < leading || stored?.Contains(column.Name) == true || GeneratedIndex.IsName(column.Name)) && column.Present > 0
+            && scan.Roles[place] is { IsNamed: false, IsNumber: false }
                 ? column with { PassedOver = column.PassedOver ?? Reason, Doubt = null } : column)];
     }
 

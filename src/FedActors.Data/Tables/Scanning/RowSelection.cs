@@ -35,21 +35,22 @@ internal sealed class RowSelection
     public ColumnClassifier JudgeOf(int place, TableOptions options)
     {
         (NumberSigns numbers, DateSigns dates) = Whole.Signs[place];
-        return new(options, Whole.Layout.Delimiter, (numbers & Marks) != 0 ? numbers : _numbers, (dates & ~DateSigns.Open) != 0 ? dates : _dates);
+        return new(options, Whole.Layout.Delimiter, (numbers & Marks) != 0 ? numbers : _numbers,
+            (dates & ~DateSigns.Open) != 0 ? dates : _dates) { IsOfSubset = true };
     }
 
     /// <summary>
     /// Starts a column scan with the format detected from all rows. The selected rows alone may lack the evidence for that
     /// format: for example, a tick mark that identifies a yes/no column, or a leading zero that identifies a column of codes.
     /// </summary>
-    public ColumnScan NewColumn(int place, bool isCategory, Cells cells, TableOptions options)
+    public ColumnScan NewColumn(int place, ColumnRole role, Cells cells, TableOptions options)
     {
         // Labels and features are parsed by different rules, so classify a column again if it changes from a feature to the
         // label or vice versa.
         string name = Whole.Layout.Names[place];
         bool changesRole = IsLabel(name, options) != IsLabel(name, Whole.Options) || (IsLabel(name, options) && options.IsRegression != Whole.Options.IsRegression);
         ColumnReading reading = changesRole ? new() : Whole.Readings[place];
-        var column = new ColumnScan(name, isCategory || reading.AreTicks, cells, options);
+        var column = new ColumnScan(name, role, cells, options);
         column.Restart(reading);
         return column;
     }
@@ -61,9 +62,10 @@ internal sealed class RowSelection
     public TableProfile Complete(TableProfile profile, TableOptions options) => profile with
     {
         Columns = [.. profile.Columns.Select(column => (Own: column, All: Whole.Profile.Find(column.Name))).Where(pair => pair.All is not null)
-            .Select(pair => IsLabel(pair.Own.Name, options) ? pair.Own : pair.Own with { PassedOver = pair.Own.PassedOver ?? pair.All!.PassedOver })],
-        Notes = Whole.Profile.Notes,
-        Surprises = Whole.Profile.Surprises,
+            .Select(pair => IsLabel(pair.Own.Name, options) || options.Named.Contains(pair.Own.Name) ? pair.Own
+                : pair.Own with { PassedOver = pair.Own.PassedOver ?? pair.All!.PassedOver })],
+        Format = Whole.Profile.Format,
+        Decisions = Whole.Profile.Decisions,
     };
 
     private static bool IsLabel(string name, TableOptions options) => options.Label is { } label && Wording.Key(label) == Wording.Key(name);

@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables.Scanning;
 /// <summary>Builds notes for the user about unexpected findings in a table file.</summary>
 internal static class TableNotes
 {
-    public static IReadOnlyList<string> Of(TableFile file, TableLayout layout, TableScan scan, IReadOnlyList<ColumnProfile> profiles, TableOptions options)
+    public static IReadOnlyList<string> Of(TableFile file, TableLayout layout, TableScan scan, TableOptions options)
     {
         var notes = new List<string>();
         void Say(bool holds, string note)
@@ -31,33 +31,7 @@ internal static class TableNotes
         Say(scan.EmptyRows > 0, $"{scan.EmptyRows} empty row{(scan.EmptyRows == 1 ? " is" : "s are")} skipped");
         NumberSigns signs = scan.Columns.Aggregate(NumberSigns.None, (all, column) => all | (column?.NumberSigns ?? 0));
         Say((signs & NumberSigns.CommaIsDecimal) != 0, "numbers have decimal commas");
-        ColumnScan[] columns = [.. scan.Columns.OfType<ColumnScan>()];
-        void SayOf(Func<ColumnScan, string?> find, string note, string more = "")
-        {
-            string[] found = [.. columns.Select(column => find(column) is not { } text ? null : text.Length == 0 ? column.Name : $"{column.Name} ({text})").OfType<string>()];
-            Say(found.Length > 0, $"{note}: {string.Join(", ", found.Take(5))}{(found.Length > 5 ? ", ..." : "")}{more}");
-        }
-
-        SayOf(column => column.Codes.AreCodes && column.Reading.AreCodes ? column.Codes.First.Text : null,
-            "codes that begin with 0 are read as categories, not numbers",
-            ". If a column is a measurement, list it in data.csv.numeric");
-        SayOf(column => column.Reading.AreDates ? column.Words!.Values.First(word => word.Kind == WordKind.Date).First.Text : null,
-            "8-digit numbers that are all valid dates are read as dates",
-            "; list a column in data.csv.numeric to read it as numbers");
-        HashSet<string> passedOver = [.. profiles.Where(column => column.PassedOver is not null || column.IsConstant).Select(column => column.Name)];
-        SayOf(column => column.Words is null && !passedOver.Contains(column.Name) && Identifiers.NamesCodes(column.Name) && column.Sample.Count > 0 && column.Sample.All(value => float.IsNaN(value) || float.IsInteger(value)) ? "" : null,
-            "the names of these columns suggest codes, but their values are read as numbers",
-                ". List them in data.csv.categorical if they are not measurements");
-        SayOf(column => column.Limit.Line > 0 && column.Reading.IsNumeric ? column.Limit.Text : null,
-            "a value with < or > is read as the number without that sign");
-        SayOf(column => column.Reading.Unit, "units are removed from numbers");
-        SayOf(column => column.Reading.AreTicks ? "" : null, "in these columns, a check mark (such as x) or \"yes\" is read as "
-            + "yes, and an empty cell as no",
-            ". To treat empty cells as missing, add \"\" to data.csv.missing");
-        SayOf(column => column.Dashes > 0 && column.Numbers.Least > 0 ? $"{column.Dashes}" : null, "a dash counts as missing", ". If it means 0, set data.csv.spellings = { \"-\" = 0 }");
-        SayOf(column => Dashes.BesideYesNo(column, options) is { Count: > 0 } dashes ? $"{dashes.Sum(word => word.Count)}" : null,
-            "a dash in a yes/no column counts as missing", ". If it means no, set data.csv.spellings = { COLUMN { \"-\" = no } }");
-        notes.AddRange(columns.Where(column => options is { Label: { } label, IsRegression: false } && Wording.Key(label) == Wording.Key(column.Name))
+        notes.AddRange(scan.Columns.OfType<ColumnScan>().Where(column => column.Role is { IsLabel: true, IsCategory: true })
             .Select(label => Dashes.AmongClasses(label, options)).OfType<string>());
         Say((signs & NumberSigns.Brackets) != 0, "numbers in brackets are negative: (12) is -12");
         Say((signs & NumberSigns.Percent) != 0, "percentages are read as fractions: 12 % is 0.12");
@@ -70,19 +44,14 @@ internal static class TableNotes
     public static string OfIndex(ColumnProfile index) =>
         $"the first column has no name and is skipped as a row index ({index.PassedOver})";
 
-    /// <summary>Returns the notes that apply to every use of the table, including prediction.</summary>
-    public static IReadOnlyList<string> Surprises(TableScan scan)
-    {
-        return [.. new[] { scan.End is { } end ? Of(end) : null, OddNumbers.Note(scan.Columns.OfType<ColumnScan>()) }.OfType<string>()];
-    }
-
-    private static string Of(TableEnd end)
-    {
-        bool isOne = end.Texts.Count == 1;
-        string what = end.SumUp ? isOne ? "is a total" : "are totals" : isOne ? "is a remark" :
-            "are remarks or totals";
-        return $"the last row{(isOne ? "" : "s")} ({Cells.List(end.Texts)}) {what} and {(isOne ? "is" : "are")} skipped";
-    }
+    public static IReadOnlyList<ReaderDecision> Decisions(
+        TableScan scan, IEnumerable<ColumnProfile> profiles, TableOptions options) =>
+    [
+        .. ReaderDecision.Combine(scan.Columns.Zip(profiles)
+            .SelectMany(each => each.First is { } column ? new ColumnDecisions(column, each.Second, options).Run() : [])),
+        .. scan.FooterDecisions,
+        .. new[] { OddNumbers.Find(scan.Columns.OfType<ColumnScan>()) }.OfType<ReaderDecision>(),
+    ];
 
     private static string NameOf(char delimiter) => delimiter switch
     {

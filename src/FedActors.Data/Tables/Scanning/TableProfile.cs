@@ -12,10 +12,16 @@ internal sealed record TableProfile
     public required IReadOnlyList<ColumnProfile> Columns { get; init; }
 
     /// <summary>Notes for the user about how the file was read, such as an unusual delimiter or skipped rows.</summary>
-    public IReadOnlyList<string> Notes { get; init; } = [];
+    public IReadOnlyList<string> Format { get; init; } = [];
+
+    /// <summary>The reader's choices about rows and cells.</summary>
+    public IReadOnlyList<ReaderDecision> Decisions { get; init; } = [];
+
+    /// <summary>The format and the decisions, as commands and the site's log show them.</summary>
+    public IReadOnlyList<string> Notes => [.. Format, .. Decisions.Select(decision => $"{decision}")];
 
     /// <summary>The notes that concern skipped rows and suspicious values. These notes also apply to prediction.</summary>
-    public IReadOnlyList<string> Surprises { get; init; } = [];
+    public IReadOnlyList<string> Surprises => [.. Decisions.Where(each => each.AffectsPrediction).Select(each => $"{each}")];
 
     /// <summary>
     /// The configured missing-value markers, as in <see cref="TableOptions.MissingWords"/>; empty if there are none.

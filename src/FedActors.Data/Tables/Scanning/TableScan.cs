@@ -6,7 +6,7 @@ namespace FedActors.Data.Tables.Scanning;
 /// </summary>
 internal sealed class TableScan
 {
-    private const int SampleRowsMax = 10_000, SampleRowsMin = 200, SampleCellsMax = 4_000_000, PassesMax = 4, EndRowsMax = 10;
+    private const int SampleRowsMax = 10_000, SampleRowsMin = 200, SampleCellsMax = 4_000_000, PassesMax = 6;
 
     private readonly TableFile _file;
     private readonly TableOptions _options;
@@ -14,6 +14,8 @@ internal sealed class TableScan
     private readonly RowSelection? _selection;
     private readonly Cells _cells;
     private readonly float[] _unkept;
+    private readonly List<(long Line, MalformedInputException Error)> _misshapen = [];
+    private bool _mayHaveFooter;
     private TableLayout _layout;
     private ColumnScan?[] _columns;
 
@@ -22,6 +24,7 @@ internal sealed class TableScan
         (_file, _options, _kept, _selection) = (file, options, kept, selection);
         _layout = layout with { IsSelected = selection is null ? null : selection.Contains };
         _cells = new Cells(options.MissingWords);
+        Roles = ColumnRole.Of(layout.Names, options);
         (_columns, _unkept) = (NewColumns(), new float[layout.Names.Count + 1]);
     }
 
@@ -39,8 +42,11 @@ internal sealed class TableScan
     /// <summary>The number of times that the header is repeated among the rows.</summary>
     public long NamesAgain { get; private set; }
 
-    /// <summary>The totals and remarks that were skipped at the end of the file; null if there are none.</summary>
-    public TableEnd? End { get; private set; }
+    /// <summary>The decisions about the rows at the end of the file.</summary>
+    public IReadOnlyList<ReaderDecision> FooterDecisions { get; private set; } = [];
+
+    /// <summary>What is stated about each column, in file order.</summary>
+    public IReadOnlyList<ColumnRole> Roles { get; }
 
     /// <summary>The table's layout in the file, excluding the skipped rows at the end.</summary>
     public TableLayout Layout => _layout;
@@ -51,17 +57,31 @@ internal sealed class TableScan
     /// <summary>The column scans; null for ignored columns.</summary>
     public IReadOnlyList<ColumnScan?> Columns => _columns;
 
-    /// <summary>Scans the file, repeating the scan until every column's format has been determined.</summary>
+    /// <summary>Scans the file and profiles its columns.</summary>
     public IReadOnlyList<ColumnProfile> Run()
+    {
+        ColumnClassifier judge = Settle();
+        if (_selection is null && FooterLine() is { } line)
+        {
+            // The footer has distorted the statistics, so scan again without it.
+            (_layout, _columns) = (_layout with { TotalsLine = line }, NewColumns());
+            judge = Settle();
+        }
+
+        return _misshapen is [var first, ..] ? throw first.Error : [.. _columns.Select((column, i) => column is null ? Unread(i)
+            : new ColumnFindings(_options, _selection?.JudgeOf(i, _options) ?? judge, column).Profile())];
+    }
+
+    /// <summary>Repeats the scan until every column's format has been determined.</summary>
+    private ColumnClassifier Settle()
     {
         bool isClear;
         ColumnClassifier judge;
         int passes = 0;
         do
         {
-            long end = _layout.TotalsLine;
             Pass();
-            passes = _layout.TotalsLine == end ? passes + 1 : 1;
+            passes++;
             judge = new ColumnClassifier(
                 _options, _layout.Delimiter, _columns.Aggregate(NumberSigns.None, (all, column) => all | (column?.NumberSigns ?? 0)),
                 _columns.Aggregate(DateSigns.None, (all, column) => all | (column?.DateSigns ?? 0)));
@@ -74,30 +94,24 @@ internal sealed class TableScan
                 }
 
                 ColumnReading reading = (_selection?.JudgeOf(place, _options) ?? judge).Read(column);
-                bool isOther = reading != column.Reading with { IsNumeric = reading.IsNumeric };
-                column.IsDone = !column.WantsWords && !isOther;
+                column.IsDone = !column.WantsWords && reading == column.Reading;
                 isClear &= column.IsDone;
                 if (!column.IsDone)
                 {
                     column.Restart(reading);
                 }
-                else
-                {
-                    column.Settle(reading);
-                }
             }
         }
         while (!isClear && passes < PassesMax);
-        return [.. _columns.Select((column, i) => column is null ? Unread(i) : new ColumnFindings(_options, _selection?.JudgeOf(i, _options) ?? judge, column).Profile())];
+        return judge;
     }
 
     /// <summary>Advances to the next data row, skipping empty rows. Returns false at the end of the table.</summary>
     /// <param name="emptyRows">Incremented for each empty row.</param>
-    /// <param name="totals">
-    /// Receives rows that have the wrong number of fields; null if the end of the table is already known.
-    /// </param>
-    public static bool ReadRow(CellRows rows, TableLayout layout, ref long emptyRows, TotalsFinder? totals = null)
+    /// <param name="shape">If given, a row with the wrong number of fields is returned too, and flagged here.</param>
+    public static bool ReadRow(CellRows rows, TableLayout layout, ref long emptyRows, RowShape? shape = null)
     {
+        shape?.WidthError = null;
         while (rows.Read() && rows.Line < layout.TotalsLine)
         {
             if (rows.Line <= layout.LinesBefore || layout.IsSelected?.Invoke(rows.Line) == false)
@@ -107,11 +121,12 @@ internal sealed class TableScan
 
             if (layout.Header is { } names && rows.Count == names.Count && rows[0].SequenceEqual(names[0]) && IsHeader(rows, names))
             {
-                totals?.NamesAgain += 1;
+                shape?.RepeatedHeaders += 1;
                 continue;
             }
 
-            if (rows.Count == layout.Names.Count && rows[0] is { IsEmpty: false } first && !CellRows.BeginsWithStroke(first))
+            if (rows.Count == layout.Names.Count
+                && (layout.IsTyped || (rows[0] is { IsEmpty: false } first && !CellRows.BeginsWithStroke(first))))
             {
                 return true;
             }
@@ -122,15 +137,9 @@ internal sealed class TableScan
                 continue;
             }
 
-            if (WidthFlaw(rows, layout) is not { } flaw)
-            {
-                return true;
-            }
-
-            if (totals?.Takes(rows, flaw) != true)
-            {
-                throw totals?.Refusal ?? flaw;
-            }
+            MalformedInputException? error = WidthFlaw(rows, layout);
+            shape?.WidthError = error;
+            return error is null || shape is not null ? true : throw error;
         }
 
         return false;
@@ -168,20 +177,9 @@ internal sealed class TableScan
 
     private ColumnScan?[] NewColumns()
     {
-        string? label = _options.Label is { } named && !_options.IsRegression ? Wording.Key(named) : null;
-        HashSet<string> ignored = [.. _options.Ignored.Concat(_options.Owners()).Select(Wording.Key)], categories = [.. _options.Categorical.Concat(_options.Categories.Keys).Select(Wording.Key)];
-        bool areNamed = ignored.Count + categories.Count > 0 || label is not null;
-        return [.. _layout.Names.Select((name, place) =>
-        {
-            string spelled = areNamed ? Wording.Key(name) : "";
-            if (areNamed && ignored.Contains(spelled))
-            {
-                return null;
-            }
-
-            bool isCategory = areNamed && (spelled == label || categories.Contains(spelled));
-            return _selection?.NewColumn(place, isCategory, _cells, _options) ?? new ColumnScan(name, isCategory, _cells, _options);
-        })];
+        HashSet<string> ignored = [.. _options.Ignored.Concat(_options.Owners()).Select(Wording.Key)];
+        return [.. _layout.Names.Select((name, place) => ignored.Count > 0 && ignored.Contains(Wording.Key(name)) ? null
+            : _selection?.NewColumn(place, Roles[place], _cells, _options) ?? new(name, Roles[place], _cells, _options))];
     }
 
     private void Pass()
@@ -190,68 +188,66 @@ internal sealed class TableScan
         var sample = new RowSample(Math.Clamp(SampleCellsMax / _columns.Length, SampleRowsMin, SampleRowsMax));
         var scan = new RowScan(_columns, _cells);
         Action<int[]> thin = scan.Thin;
-        long count = 0, empty = 0, emptyBefore = 0;
-        bool isCategory = _columns[0] is { IsCategory: true }, isApart = false;
-
-        // Do not look for a footer when scanning a subset of the rows, because the end of the table is already known.
-        TotalsFinder? totals = _selection is null ? new() : null;
+        var shape = new RowShape();
+        long count = 0, empty = 0, sinceMisshapen = 0;
         Lines.Clear();
-        for (; ReadRow(rows, _layout, ref empty, totals); count++)
+        _misshapen.Clear();
+        while (ReadRow(rows, _layout, ref empty, shape))
         {
+            if (_misshapen.Count > 0 && ++sinceMisshapen >= (_options.FooterRows ?? FooterFinder.RowsMax))
+            {
+                throw _misshapen[0].Error;
+            }
+
+            if (shape.WidthError is { } error)
+            {
+                _misshapen.Add((rows.Line, error));
+                continue;
+            }
+
             bool isSampled = sample.Takes(count, thin);
             Span<float> values = _kept is null ? _unkept : _kept[count];
             scan.Add(rows, isSampled, values);
-            totals?.Look(rows, isCategory);
+            _mayHaveFooter = FooterFinder.MayBeginFooter(rows);
             Lines.Add(rows.Line);
             values[^1] = BitConverter.Int32BitsToSingle((int)rows.Line);
-            (isApart, emptyBefore) = (empty != emptyBefore, empty);
+            count++;
         }
 
-        (Rows, EmptyRows, NamesAgain) = (count, empty, totals?.NamesAgain ?? 0);
-        if (totals is null)
+        (Rows, EmptyRows, NamesAgain) = (count, empty, shape.RepeatedHeaders);
+        if (_selection is not null && count != _selection.Lines.Length)
         {
-            if (count != _selection!.Lines.Length)
-            {
-                throw new MalformedInputException(rows.Source,
-                    "the file changed while it was being read. Try again when the file is completely written.");
-            }
-
-            return;
+            throw new MalformedInputException(rows.Source,
+                "the file changed while it was being read. Try again when the file is completely written.");
         }
 
         if (count == 0)
         {
-            throw totals.Refusal ?? new MalformedInputException(rows.Source, "the file has a header but no rows; at least one "
-                + "row is required.");
-        }
-
-        Span<float> last = _kept is null ? _unkept : _kept[count - 1];
-        bool areKnown = _columns.All(column => column is not { WantsWords: true });
-        if ((totals.Find(count, areKnown ? new FooterDetector(_columns, _cells, count) : null) ?? TotalsFinder.FindSums(_columns, last) ?? (areKnown ? Remark(last, isApart) : null)) is { } found)
-        {
-            // The footer rows have distorted the statistics, so scan again without them.
-            (_layout, End) = (_layout with { TotalsLine = found.Line }, End is null ? found : found with { Texts = [.. found.Texts, .. End.Texts], SumUp = found.SumUp && End.SumUp });
-            _columns = NewColumns();
-            Pass();
+            throw _misshapen is [var first, ..] ? first.Error : new MalformedInputException(rows.Source, "the file has a header "
+                + $"but no rows{(_options.FooterRows > 0 ? " above data.csv.footer-rows" : "")}; at least one row is required.");
         }
     }
 
-    /// <summary>
-    /// Returns the last row if it is a footer that happens to have as many fields as the table; otherwise null.
-    /// </summary>
-    private TableEnd? Remark(ReadOnlySpan<float> last, bool isApart)
+    /// <summary>Returns the line on which the stated or proven footer begins, or null if every row is data.</summary>
+    private long? FooterLine()
     {
-        long line = BitConverter.SingleToInt32Bits(last[^1]);
-        string[] texts = new string[_columns.Length];
-        for (int i = 0; i < texts.Length; i++)
+        long FromEnd(int count) =>
+            Lines.TakeLast(count).Concat(_misshapen.Select(row => row.Line)).Order().TakeLast(count).First();
+        if (_options.FooterRows is { } stated)
         {
-            float value = last[i];
-            texts[i] = _columns[i] is not { } column || float.IsNaN(value) ? ""
-                : column.Words is { } words ? words.Values.FirstOrDefault(word => word.First.Line == line || (word.Code == value && value != CachedRows.Lost))?.First.Text ?? ""
-                : value.ToString(NumberFormatInfo.InvariantInfo);
+            return stated == 0 ? null : FromEnd(stated);
         }
 
-        return texts.Length > 1 && !(End?.Texts.Count > EndRowsMax) && new FooterDetector(_columns, _cells, Rows - 1).IsRemark(texts, isApart, own: 1)
-            ? new TableEnd(line, [string.Join(' ', texts).Trim()], SumUp: false) : null;
+        float[] last = _kept is null ? _unkept : _kept[Rows - 1].ToArray();
+        if (_layout.IsTyped || !(_mayHaveFooter || _misshapen.Count > 0 || _columns.Zip(last)
+            .Any(each => each.First is { } column && FooterFinder.MayEndInFooter(column, each.Second, Lines[^1], Rows))))
+        {
+            return null;
+        }
+
+        using CellRows rows = _file.OpenRows(_layout.Delimiter);
+        ColumnAbove[] above = [.. Readings.Select((own, i) => new ColumnAbove(_layout.Names[i], own, Roles[i].Levels, _cells))];
+        (long? line, FooterDecisions) = new FooterFinder(above, _cells).Run(rows, _layout, FromEnd(FooterFinder.RowsMax));
+        return line;
     }
 }
