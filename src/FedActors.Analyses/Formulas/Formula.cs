@@ -71,6 +71,7 @@ internal sealed class Formula
         return new AnalysisNeeds(summary, NamesOf(LeftColumns.Concat(Right.Columns)))
         {
             Categorical = NamesOf(factors.SelectMany(factor => factor.Columns).Concat(eventLevel is null ? [] : Outcome.Columns)),
+            EventColumns = NamesOf(eventLevel is null ? [] : Outcome.Columns),
             UsesAllColumns = Right.Descendants.Any(node => node.Kind == NodeKind.Dot),
             Outcome = Outcome.Columns.First().Text,
         };

@@ -55,6 +55,9 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// <summary>The column that the analysis predicts, or null if there is none.</summary>
     public string? Outcome { get; init; }
 
+    /// <summary>The columns in <see cref="Categorical"/> that are only compared with the level that marks an event.</summary>
+    internal IReadOnlyList<string> EventColumns { get; init; } = [];
+
     /// <summary>The permissions that each site must grant.</summary>
     public SitePermissions Permissions { get; init; }
 

@@ -7,7 +7,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         .Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))
         .Where(column => !(key is { NamesSites: true } && StudyNeeds.IsSite(key.Name) && StudyNeeds.IsSite(column.Name)))];
 
-    /// <summary>The candidate feature columns that are unusable, with the reason for each. Set by <see cref="Run"/>.</summary>
+    /// <summary>The candidate columns that are unusable, with the reason for each. Set by <see cref="Run"/>.</summary>
     public IReadOnlyList<(string Name, string Reason)> Skipped { get; private set; } = [];
 
     /// <summary>Returns the selected columns in table order, each with a flag for whether a value is required.</summary>
@@ -31,7 +31,9 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
                 $"\".\" in the formula would use a column that looks like an identifier. The site's log names it. {Fix}");
         }
 
-        Skipped = !needs.UsesFeatures ? []
+        Skipped = !needs.UsesFeatures
+            ? [.. rest.Where(column => needs.FollowsOtherAnalyses && !IsTaken(column))
+                .Select(each => (each.Name, each.PassedOver!))]
             : [.. _offered.Where(column => !DataRequest.Names([.. named, key?.Name ?? ""], column.Name))
             .Select(column => (column.Name, Reason: WhyNoFeature(column)!)).Where(column => column.Reason is not null)];
         bool IsTaken(ColumnProfile column) => needs.UsesAllColumns || (needs.FollowsOtherAnalyses && column.PassedOver is null)
@@ -48,7 +50,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
     private string? WhyNoFeature(ColumnProfile column) =>
         StudyNeeds.IsSite(column.Name) ? "that name is reserved for the column that identifies each row's site. To use the "
             + "column, rename it with data.csv.spellings"
-        : StudyNeeds.For(plan.Levels, column.Name) is not null
+        : StudyNeeds.For(plan.Levels, column.Name) is not null || table.Options.Named.Contains(column.Name)
             || (column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories)) ? null : column.PassedOver;
 
     /// <summary>

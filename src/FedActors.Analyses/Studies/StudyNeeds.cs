@@ -19,6 +19,7 @@ internal static class StudyNeeds
             OptionalColumns = [.. Distinct(all.SelectMany(needs => needs.OptionalColumns).Concat(categorical))
                 .Where(name => !DataRequest.Names(required, name))],
             Categorical = categorical,
+            EventColumns = Distinct(all.SelectMany(needs => needs.EventColumns)),
             UsesAllColumns = all.Any(needs => needs.UsesAllColumns),
             UsesFeatures = all.Any(needs => needs.UsesFeatures),
             FollowsOtherAnalyses = all.Any(needs => needs.FollowsOtherAnalyses)
@@ -52,6 +53,14 @@ internal static class StudyNeeds
     /// </summary>
     public static T? For<T>(IReadOnlyDictionary<string, T>? byColumn, string column)
         where T : class => byColumn?.FirstOrDefault(entry => Wording.Key(entry.Key) == Wording.Key(column)).Value;
+
+    /// <summary>
+    /// Returns the columns whose levels are read as written. The outcome is not among them, because an outcome of "unknown"
+    /// must not count as the absence of the event.
+    /// </summary>
+    public static string[] Factors(StudyPlan plan, AnalysisNeeds needs) =>
+        [.. needs.Categorical.Concat(plan.References?.Keys ?? []).Concat(plan.Levels?.Keys ?? [])
+            .ExceptBy(needs.EventColumns.Append(needs.Outcome ?? "").Select(Wording.Key), Wording.Key)];
 
     public static bool IsSite(string column) => Wording.Key(column) == Study.SiteColumn;
 

@@ -53,18 +53,20 @@ internal static class StudyCheck
             : [.. RequestSummary.Of(part.Request).Where(line => line.Heading is not ("Asked by" or "Caution"))];
         string[] problems = part.Refusal is { } refusal ? [$"the node would decline the run: {refusal.ForSite}."] : [];
         bool waits = node.WithDataSet(description.Data.Set)?.Rules.Approval == ApprovalMode.Manual;
+        IReadOnlyList<string> notes = part.Data?.StudyNotes ?? [];
         JsonAnswer.Print(
             parsed,
             () => new JsonObject
             {
                 ["summary"] = RequestText.Headings(summary), ["rows"] = part.Request?.Rows,
-                ["analysedRows"] = part.Data?.Study?.Table.Rows,
+                ["analysedRows"] = part.Data?.Study?.Table.Rows, ["notes"] = JsonAnswer.List(notes, text => text),
                 ["masked"] = description.Protection.IsMasked, ["manualApproval"] = waits,
                 ["warnings"] = JsonAnswer.List(warnings, text => text), ["problems"] = JsonAnswer.List(problems, text => text),
             },
             [
                 .. summary.SelectMany(line => RequestText.Labelled(line.Heading, RequestSummary.Lines(line.Heading, line.Text))),
                 "",
+                .. notes.Select(note => SafeText.Line($"note: {note}")),
                 .. warnings.Select(warning => SafeText.Line($"warning: {warning}")),
                 .. problems.Select(problem => SafeText.Line($"problem: {problem}")),
                 problems.Length > 0 ? "The check failed."

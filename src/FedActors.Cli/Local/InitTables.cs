@@ -55,7 +55,8 @@ internal static class InitTables
     {
         DataRequest request = run.Data.RequestForSites;
         using SiteRows rows = needs is null ? SiteRows.Open(data, request)
-            : SiteRows.OpenForStudy(data, request, needs.Columns, needs.UsesFeatures);
+            : SiteRows.OpenForStudy(
+                data.WithFactors(StudyNeeds.Factors(run.Study!, needs)), request, needs.Columns, needs.UsesFeatures);
         if (request.Regression is null && rows.Table.Options is { IsRegression: false, Label: { } label }
             && DataShowCommand.IsMeasured(rows.Table.Profile.Find(label)))
         {

@@ -67,23 +67,19 @@ internal static class StudyLevels
     public static bool AreNumbers(IReadOnlyList<string>? levels) => levels?.All(level => NumberOf(level) is not null) == true;
 
     /// <summary>
-    /// Finds two levels that differ only in leading or trailing punctuation, or that are similar and never occur at the same
-    /// site.
+    /// Finds two levels that differ only in leading or trailing punctuation, that are the same number, or that are similar
+    /// and never occur at the same site.
     /// </summary>
     private static (string, string)? Twins(IReadOnlyList<string> levels, (string Site, SiteColumn Column)[] found)
     {
-        static string Bare(string level) => CategoryKey.Of(level.Trim('.', ',', ';', ':', '\'', '"'));
-        if (AreNumbers(levels))
-        {
-            return null;
-        }
-
+        static string Bare(string level) => NumberOf(level.Replace(',', '.')) is { } number ? $"{number:R}"
+            : CategoryKey.Of(level.Trim('.', ',', ';', ':', '\'', '"'));
         if (levels.GroupBy(Bare).FirstOrDefault(alike => alike.Count() > 1) is { } same)
         {
             return (same.First(), same.Last());
         }
 
-        ClassTwins? twins = levels.Count > ComparedMax ? null
+        ClassTwins? twins = levels.Count > ComparedMax || AreNumbers(levels) ? null
             : ClassTwins.Of(found.Select(each => (each.Site, each.Column.Words ?? [])));
         return twins is { Usual.Word: var one, Other.Word: var other } && Wording.AreAlike(one, other) ? (one, other) : null;
     }

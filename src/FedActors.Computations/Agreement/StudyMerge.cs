@@ -25,6 +25,12 @@ internal sealed class StudyMerge
             _features = new FeatureMerge(plan, _sites, _notes);
             (_needs, _sites) = (_features.WithLabel(needs), _features.Common());
         }
+        else if (needs.FollowsOtherAnalyses)
+        {
+            // A description of all columns names those that it leaves out.
+            RequireEverywhere();
+            _sites = new FeatureMerge(plan, _sites, _notes).Common();
+        }
     }
 
     /// <param name="sites">Each site's <see cref="StudyDescription"/>; at least one.</param>

@@ -18,8 +18,8 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         {
             // Keep the key column available to analyses, because a single process does not need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
-            SiteRows rows = SiteRows.OpenLocalForStudy(options.Data with { Csv = csv }, directory, needs.Columns,
-                needs.UsesFeatures);
+            DataOptions data = (options.Data with { Csv = csv }).WithFactors(StudyNeeds.Factors(options.Study!, needs));
+            SiteRows rows = SiteRows.OpenLocalForStudy(data, directory, needs.Columns, needs.UsesFeatures);
             TableProfile profile = rows.Table.Profile;
             notes.Add($"{Path.GetFileName(profile.Source)}: {profile.Rows} row{(profile.Rows == 1 ? "" : "s")}");
             notes.AddRange(profile.Notes.Concat(rows.Notes).Select(note => $"  {note}"));

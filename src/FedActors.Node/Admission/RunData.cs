@@ -11,6 +11,9 @@ internal sealed class RunData : IDisposable
     /// <summary>The rows that a run of analyses uses; null for a training run.</summary>
     public SiteStudy? Study { get; set; }
 
+    /// <summary>How the table of a study was read. These notes must not leave the site.</summary>
+    public IReadOnlyList<string> StudyNotes { get; init; } = [];
+
     /// <summary>Whether the node reads the data itself and can therefore describe them.</summary>
     public bool IsDescribed => this is not { Rows: null, Pictures: null, Study: null };
 

@@ -54,7 +54,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
                 + "= 1.", Problem);
         }
 
-        using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, request, Needs.Columns, Needs.UsesFeatures);
+        DataOptions data = options.Federation.Data.WithFactors(StudyNeeds.Factors(_plan, Needs));
+        using SiteRows rows = SiteRows.OpenForStudy(data, request, Needs.Columns, Needs.UsesFeatures);
         StudyTable table = StudyTable.Read(rows, _plan, Needs);
         string[] columns = [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
@@ -63,7 +64,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         {
             Rows = RowHistory.Digest(table.Fingerprints),
         };
-        return new RunData { Study = new SiteStudy(table, entry) };
+        IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
+        return new RunData { Study = new SiteStudy(table, entry), StudyNotes = [.. rows.Table.Profile.Notes, .. skipped] };
     }
 
     /// <summary>Adds the site-specific details of the analyses to an approval request.</summary>

@@ -33,6 +33,11 @@ internal static class StudyStep
             HasManyRounds = trainsTrees,
         };
         NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
+        foreach (string note in part.Data.StudyNotes)
+        {
+            node.Log.Event(LogLevel.Information, "data", note);
+        }
+
         node.Log.Event(LogLevel.Information, "computing",
             $"run {part.Run}: {Figures.Count(part.Data.Study.Table.Rows, "local row")}; results are summed "
             + $"{(site.IsMasked ? "with" : "without")} secure aggregation across "

@@ -49,6 +49,16 @@ public sealed class SiteStudyTests
     }
 
     [Fact]
+    public void Check_reports_the_decisions_of_the_reader()
+    {
+        using var site = new TestSite();
+
+        CliOutcome outcome = Check(site, Study, "--set", "data.csv.spellings.icu=Day");
+
+        Assert.Contains("note: values that differ only in case or separators are one level: ward", outcome.Output);
+    }
+
+    [Fact]
     public void Results_that_stayed_are_listed_by_run_and_a_later_one_replaces_its_namesake()
     {
         using var site = new TestSite();

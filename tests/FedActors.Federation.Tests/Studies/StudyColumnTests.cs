@@ -32,6 +32,13 @@ public sealed class StudyColumnTests
     [InlineData("x", "analysis.reference.x = C", "b,b,a,a", "c,a,a,c", "c a b")]
     [InlineData("x", "analysis.levels.x = [low, high, none]", "high,low,low,high", "none,none,none,none", "low high none")]
     [InlineData("factor(x)", "", "10,2,2.0,1", "2,10,10,2", "1 2 10")]
+    [InlineData("factor(x)", "", "1,2,>2,2", "1,2,2,1", "1 2 >2")]
+    [InlineData("factor(x)", "", "0,1,X,1", "0,1,1,0", "0 1 X")]
+    [InlineData("factor(x)", "", "1,unknown,2,1", "none,none,none,none", "1 2 none unknown")]
+    [InlineData("factor(x)", "", "1.1,1.10,2,2", "1.1,1.10,2,2", "1.1 1.10 2")]
+    [InlineData("x", "analysis.reference.x = none", "1,2,none,2", "1,2,2,1", "none 1 2")]
+    [InlineData("x", "analysis.levels.x = [EU, NA]", "EU,NA,NA,EU", "NA,NA,NA,NA", "EU NA")]
+    [InlineData("x", "data.csv.spellings.x { AA = two, Aa = one, aa = zero }", "AA,Aa,aa,AA", "aa,Aa,aa,AA", "one two zero")]
     [InlineData("x", "", "ja,nein,ja,ja", "1,0,0,1", "nein ja")]
     [InlineData("x", "", "N,O,S,N", "S,N,N,S", "N O S")]
     [InlineData("x", "", "drug,none,drug,none", "none,none,none,none", "drug none")]
@@ -101,6 +108,23 @@ public sealed class StudyColumnTests
 
         Assert.Contains("\"note\" is omitted", Assert.Single(trial.Run().Study.Notes!));
     }
+
+    [Theory]
+    [InlineData("analysis.kind = describe", "analysis")]
+    [InlineData("model.kind = trees, data.label = y", "data")]
+    public void A_column_that_resembles_an_identifier_is_reported_as_skipped_unless_it_is_named(string settings, string section)
+    {
+        string[] tables = [Table("y,age,contract", 60, row => $"{row % 2},{40 + (row % 9)},{1000 + (row * 37)}")];
+        Study named = new StudyTrial($"{settings}, {section}.columns = [age, contract]", tables).Study;
+
+        Assert.Contains("\"contract\" is skipped", Assert.Single(new StudyTrial(settings, tables).Run().Study.Notes!));
+        Assert.Contains("contract", named.Columns.Select(column => column.Name));
+    }
+
+    [Fact]
+    public void An_unknown_status_is_missing_and_not_a_censoring() => Assert.Equal(20, new StudyTrial(
+        "analysis { kind = kaplan-meier, formula = \"Surv(t, status) ~ 1\", event = 2 }",
+        [Table("t,status", 30, row => $"{5 + row},{(row % 3 == 0 ? "unknown" : row % 3)}")]).Tables[0].Rows);
 
     [Fact]
     public void An_unknown_column_is_named_with_the_nearest_offered_one()

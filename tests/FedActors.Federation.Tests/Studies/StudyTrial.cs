@@ -37,6 +37,7 @@ internal sealed class StudyTrial
                 Source = DataSource.Csv, Request = DataRequest.None,
                 Csv = (atSite?.Invoke(site, options.Data.Csv) ?? options.Data.Csv) with { File = directory[$"{site}.csv"] },
             };
+            data = data.WithFactors(StudyNeeds.Factors(_plan, needs));
             using SiteRows rows = SiteRows.OpenForStudy(data, options.Data.RequestForSites, needs.Columns, needs.UsesFeatures);
             return StudyTable.Read(rows, _plan, needs);
         })];
