@@ -32,6 +32,10 @@ internal sealed record Participants(long Analysed, long? Incomplete)
 {
     public IReadOnlyList<SiteParticipants> Sites { get; init; } = [];
 
+    /// <summary>Whether the result rests on fewer complete rows than the run selected.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HoldsBack => Sites.Any(site => site.HoldsBack);
+
     /// <summary>The number of missing values in each required column. Columns without missing values are not listed.</summary>
     public IReadOnlyDictionary<string, long?> Missing { get; init; } = new Dictionary<string, long?>();
 

@@ -60,7 +60,7 @@ internal static class ResultsCommand
         string last = written.Length > 0 ? $"Written: {string.Join(", ", written)}"
             : $"To save the report{(study.Result.IsOfTraining ? "" : " and the fitted models")}: "
                 + $"{CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
-        IEnumerable<string> lines = [$"run {study.Facts.Run}", .. StudyText.Lines(study.Result), "", last];
+        IEnumerable<string> lines = [.. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), "", last];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
     }
 }

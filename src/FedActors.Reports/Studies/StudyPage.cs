@@ -71,6 +71,7 @@ internal static class StudyPage
 
             """);
         page.Heading(1, facts.Run);
+        page.Warnings(StudyWarnings.FewerRows(result.Participants) is { } fewer ? [fewer] : []);
         page.Warnings(result.Partial is { } partial ? [partial.Notice()] : []);
         if (!string.IsNullOrEmpty(facts.Purpose))
         {

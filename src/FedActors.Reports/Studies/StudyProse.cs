@@ -13,6 +13,7 @@ internal static class StudyProse
             $"We analysed {StudyNumbers.Count(result.Participants.Analysed)} rows from "
                 + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,
+            StudyWarnings.FewerRows(result.Participants),
             result.Participants.Incomplete == 0 || result.IsOfTraining ? null
                 : result.Study.Label is not null ? "Rows without a label were excluded."
                 : "Rows with a missing value in a column that any analysis requires were excluded (complete-case analysis).",

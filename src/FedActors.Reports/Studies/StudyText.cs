@@ -8,8 +8,9 @@ internal static class StudyText
 {
     private const int Width = 110, SitesShownMax = 40;
 
-    public static IEnumerable<string> Lines(StudyResult result) =>
-        [.. Paragraph(result.Partial?.Notice()), .. result.IsOfTraining ? [] : Lines(result.Participants, result.Study),
+    public static IEnumerable<string> Lines(StudyResult result, params string[] heading) =>
+        [.. Paragraph(StudyWarnings.FewerRows(result.Participants)), .. heading, .. Paragraph(result.Partial?.Notice()),
+            .. result.IsOfTraining ? [] : Lines(result.Participants, result.Study),
             .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
 
     public static IEnumerable<string> Lines(AnalysisResult analysis)

@@ -3,12 +3,17 @@ namespace FedActors.Reports.Studies;
 /// <summary>Warnings about a study's rows and columns that apply to every analysis.</summary>
 internal static class StudyWarnings
 {
+    /// <summary>The sentence that opens a result for which sites hold back rows; otherwise null.</summary>
+    public static string? FewerRows(Participants participants) => !participants.HoldsBack ? null
+        : "This result uses fewer rows than the run selected: a few were held back to protect individuals.";
+
     public static IEnumerable<string> Of(Study study, Participants participants) =>
     [
         .. participants.Sites.Where(site => site.HoldsBack).Select(site =>
-            $"{site.Site} withholds a few complete rows to protect them: this run's data differs from an earlier run's by fewer "
-            + "rows than the site's disclosure threshold (node.policy.cell-min), so comparing the two results could reveal "
-            + "those rows."),
+            $"{site.Site} withholds a few complete rows to protect them: this result, alone or compared with earlier ones, "
+            + "could otherwise reveal fewer rows than the site's disclosure threshold (node.policy.cell-min)."),
+        .. participants.Sites.Where(site => site is { Analysed: 0, Incomplete: 0 or null, HoldsBack: false }).Select(site =>
+            $"{site.Site} contributes no row. If that is unexpected, check how the site spells the values in data.where."),
         .. (participants.WithRareLevels ?? []).Select(column =>
             $"Column \"{column}\" has levels that no site may disclose, because no site has at least {study.CellMin} rows with "
             + "that level (node.policy.cell-min). These levels are treated as missing values. To use them, list all levels in "

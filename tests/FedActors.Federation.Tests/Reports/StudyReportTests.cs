@@ -116,6 +116,19 @@ public sealed class StudyReportTests
         "Rows at 2 sites number withheld Excluded as incomplete number withheld",
         Words(Page(Result(Odds) with { Participants = new(740, null) })));
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Held_back_rows_are_stated_in_the_first_line_the_json_and_the_methods(bool holdsBack)
+    {
+        StudyResult result =
+            Result(Odds) with { Participants = new(95, 0) { Sites = [new("a", 95, 0) { HoldsBack = holdsBack }] } };
+
+        Assert.All([StudyText.Lines(result).First(), StudyProse.Methods(result, OnCluster), Page(result).Split("<h2")[0]],
+            text => Assert.Equal(holdsBack, text.Contains("fewer rows than the run selected", StringComparison.Ordinal)));
+        Assert.Equal(holdsBack, (bool?)StudyJson.ToObject(result)["participants"]!["holdsBack"] ?? false);
+    }
+
     [Fact]
     public void Users_text_stays_text_and_numbers_keep_all_digits()
     {
