@@ -34,13 +34,17 @@ internal static class DataSetSettings
 
     private static readonly SettingSection<DataSetRules> Policy = new SettingSection<DataSetRules>()
         .Set("enabled", Flag, o => o.Policy is not null, (o, v) => o with { Policy = v ? o.Policy ?? new SitePolicy() : null },
-            "Whether the policy is enforced. The settings cell-min, approval and permissions apply even if this is false. By "
-            + "default, the policy is enabled if it contains any setting other than those three.")
+            "Whether the policy is enforced. The settings cell-min, cell-min-scope, approval and permissions apply even if this "
+            + "is false. By default, the policy is enabled if it contains any other setting.")
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
             "The disclosure threshold. A category level, class name, count, mean, quantile or test metric that is based on "
             + "fewer than this many rows never leaves this site unmasked. A row filter is refused if the rows it selects "
             + "differ from those of an earlier filter by fewer than this many. The threshold applies even if the policy is "
             + "disabled; set it to 1 to turn it off. See docs/SITES.md.")
+        .Set("cell-min-scope", OneOf<ThresholdScope>(), o => o.CellMinScope,
+            "Where masked analyses and trees count rows for cell-min. \"site\": a subgroup or an exclusion needs enough rows at "
+            + "this site. \"all-sites\": it needs enough rows over all sites, which trusts the seed node's count. See "
+            + "docs/DATA-PROTECTION.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
@@ -59,9 +63,9 @@ internal static class DataSetSettings
         .Then((section, o) => HasAllowList(section) ? o with { Policy = o.Policy ?? new SitePolicy() } : o)
         .Section("policy", Policy, o => o, (_, v) => v,
             "The runs and tasks that this node accepts. The policy is checked before any information about the data leaves the "
-            + "site. A policy with any setting other than cell-min, approval and permissions allows only what it lists. A run "
-            + "or task that breaks a rule is declined, and only the rule's name is reported to the seed node. Without a "
-            + "policy, the node accepts every run.")
+            + "site. A policy with any setting other than cell-min, cell-min-scope, approval and permissions allows only what "
+            + "it lists. A run or task that breaks a rule is declined, and only the rule's name is reported to the seed node. "
+            + "Without a policy, the node accepts every run.")
         .Then((section, o) => o.Policy is null || IsBounded(o.Policy, o.ExampleBudget) ? o : throw section.Error("policy.privacy.required",
             $"found \"{Kebab(o.Policy.PrivacyRequired)}\" without a limit, so any amount of noise would satisfy the rule; also "
             + "set one of epsilon-max, total-epsilon-max and noise-min, for example epsilon-max = 8."));
@@ -104,12 +108,12 @@ internal static class DataSetSettings
     }
 
     /// <summary>
-    /// Whether the policy section enables the allow list. A section that sets only cell-min, approval or permissions does not,
+    /// Whether the policy section enables the allow list. A section that sets only rules that always apply does not,
     /// because the list would be empty.
     /// </summary>
     private static bool HasAllowList(ConfigSection section) =>
         section.HasValue("policy") && KeysOf(section, "policy") is var keys
-            && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "approval" or "permissions")));
+            && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "cell-min-scope" or "approval" or "permissions")));
 
     private static string[] KeysOf(ConfigSection section, string name)
     {

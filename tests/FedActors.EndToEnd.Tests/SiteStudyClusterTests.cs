@@ -63,8 +63,6 @@ public sealed class SiteStudyClusterTests
             StringComparison.Ordinal);
 
         study.Start(Large, 0, 1, 2, 3);
-        Assert.Contains("differ by fewer than 5 from those of an earlier run", study.End(), StringComparison.Ordinal);
-        study.Start(Large, 0, 1, 2, 3);
         JsonElement result = study.Result();
         Assert.Equal((4 * PatientTables.Rows) - 5, Analysed(result));
         Assert.True(result.GetProperty("participants").GetProperty("sites")[0].GetProperty("holdsBack").GetBoolean());

@@ -30,7 +30,7 @@ public sealed class HistoryTests : IDisposable
             $$"""{"run":"r{{run}}","selected":"s","columns":["c"],"isMasked":true,"isBySite":false,"rows":"x","sites":["a"]}"""));
         var history = new StudyHistory(_state.Path, RowHistory.In(_state.Path, CellMin), CellMin);
 
-        Assert.Equal(("x", 2), (history.RowsOf("r0"), history.Count));
+        Assert.Equal(("x", 2), (history.LastOf("r0")?.Rows, history.Count));
     }
 
     [Fact]
@@ -102,7 +102,8 @@ public sealed class HistoryTests : IDisposable
                     Rows = RowHistory.Digest(claim.Rows), Sites = Rarely() ? ["a", "b", "c", "d"] : ["a", "b", "c"],
                 };
                 decisions.Add(
-                    $"{history.EarlierSites(study)?.Count} {history.WithOtherSites(study)?.Run} {history.RowsOf(study.Run)}");
+                    $"{history.EarlierSites(study)?.Count} {history.WithOtherSites(study)?.Run} "
+                    + history.LastOf(study.Run)?.Rows);
                 history.Begin(study);
                 claim.Record();
                 decisions.Add($"{study.Rows} {history.TrySum(study with { Total = 100 + claim.Rows.Length }, claim.Rows, null)}");

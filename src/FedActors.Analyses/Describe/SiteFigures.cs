@@ -49,7 +49,8 @@ internal sealed class SiteFigures
     /// Whether this site may be the only one with rows in the group. If so, the site sends final statistics, and no quartile
     /// search is needed.
     /// </summary>
-    public bool IsOwn(int group) => _plan.Study.Sites.Count == 1 || (group != _plan.All && _sizes[group] == _data.Rows);
+    public bool IsOwn(int group) =>
+        _plan.Study.Sites.Count == 1 || (!_data.CountsOverAllSites && group != _plan.All && _sizes[group] == _data.Rows);
 
     /// <summary>
     /// Whether the site may take part in the quartile search, which counts the values below arbitrary cut points. Without

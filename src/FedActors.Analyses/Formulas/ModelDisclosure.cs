@@ -17,7 +17,7 @@ internal static class ModelDisclosure
 
     public static void RequireRows(ISiteData data)
     {
-        if (data.Rows > 0 && data.Rows < data.CellMin)
+        if (!data.CountsOverAllSites && Threshold.IsFew(data.Rows, data.CellMin))
         {
             throw new DisclosureException($"the site has fewer complete rows than node.policy.cell-min = {data.CellMin}");
         }
@@ -26,7 +26,7 @@ internal static class ModelDisclosure
     /// <param name="levels">The levels that have rows at this site.</param>
     public static void CheckSite(ModelFrame frame, ISiteData data, int[][] levels, SumWriter sum)
     {
-        if (data.CellMin > 1 && data.Rows > 0 && WhyAttributable(frame, data, levels) is { } reason)
+        if (data is { CellMin: > 1, Rows: > 0, CountsOverAllSites: false } && WhyAttributable(frame, data, levels) is { } reason)
         {
             TermCells? rare = TermCells.Of(frame)
                 .Find(term => term.HasFew(term.Count(data), data.CellMin) || term.IsNearlyConstant(data));

@@ -99,7 +99,7 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
                 + "per-site results");
         }
 
-        bool isAlone = plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
+        bool isAlone = !data.CountsOverAllSites && plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
         string? reason = data.Permits(SitePermissions.EventTimes) ? null
             : intervals.Any(interval => interval > IntervalsWithoutPermission)
             ? $"the grid has more than {IntervalsWithoutPermission} intervals"

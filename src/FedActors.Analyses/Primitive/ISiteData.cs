@@ -24,6 +24,9 @@ public interface ISiteData
     /// </summary>
     ReadOnlySpan<double> this[string column] { get; }
 
+    /// <summary>Whether the site lets the seed node apply the threshold to totals, however few rows the site adds.</summary>
+    internal bool CountsOverAllSites => false;
+
     /// <summary>The threads that may be used to compute an answer.</summary>
     internal IRangeRunner Threads => InlineRangeRunner.Instance;
 

@@ -13,6 +13,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
 
     public bool IsMasked { get; init; }
 
+    public bool CountsOverAllSites { get; init; }
+
     public SitePermissions Permissions { get; init; }
 
     public IRangeRunner Threads { get; init; } = InlineRangeRunner.Instance;
@@ -33,6 +35,7 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
         return new SiteData(chosen.Length, subset)
         {
             Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep, Threads = Threads,
+            CountsOverAllSites = CountsOverAllSites,
         };
     }
 

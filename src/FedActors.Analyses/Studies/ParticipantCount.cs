@@ -4,11 +4,19 @@ namespace FedActors.Analyses.Studies;
 /// The first round of a study, which counts the analysed and the excluded rows. With secure aggregation, the totals are exact
 /// and the seed node applies the disclosure threshold. Each site checks its own per-site counts.
 /// </summary>
+/// <remarks>
+/// If a site needs the total to choose its rows, the round is repeated with that total until no site holds back more rows. Nodes
+/// of earlier releases answer each repetition as they answered the first.
+/// </remarks>
 internal static class ParticipantCount
 {
     // The value that a site sends in place of a withheld count. Its magnitude is large enough that the sum stays negative after
     // the other sites in the same region have added their counts.
     private const long Withheld = -(1L << 40);
+
+    // Under masks no site withholds its incomplete rows, so this field is free to carry the request for the total, as -1. A new
+    // field would change the layout for earlier releases, whose seed nodes ignore a negative value.
+    private const string NeedsTotalField = "incomplete withheld";
 
     public static SumLayout Layout(Study study) => new SumLayout()
         .Fixed(StudyComputations.SitesField)
@@ -19,7 +27,7 @@ internal static class ParticipantCount
         .Fixed("analysed by site", study.Sites.Count).Fixed("incomplete by site", study.Sites.Count)
         .Fixed("holds back", study.Sites.Count);
 
-    public static void Answer(CodedRows rows, SumWriter sum)
+    public static void Answer(CodedRows rows, bool needsTotal, SumWriter sum)
     {
         SiteData data = rows.Data;
         bool isShown = data.Permits(SitePermissions.FiguresBySite);
@@ -37,19 +45,37 @@ internal static class ParticipantCount
             (sum.Integers("missing")[i], sum.Integers("missing withheld")[i]) = (missing ?? 0, missing is null ? 1 : 0);
             sum.Integers("unlisted")[i] = rows.IsUnlisted[i] ? 1 : 0;
         }
+
+        sum.Integers(NeedsTotalField)[0] -= needsTotal && data.IsMasked ? 1 : 0;
     }
 
-    /// <exception cref="MalformedInputException">No row is complete, or a site has a value that the study does not list.</exception>
-    public static Participants Read(Study study, SumReader total)
+    /// <summary>Returns the state after a count: either another count, or the start of the analyses.</summary>
+    /// <exception cref="MalformedInputException">Too few rows are complete, or a site has an unlisted value.</exception>
+    public static StudyState Advance(Study study, StudyState state, SumReader total, Func<JsonElement[]> start)
     {
+        // Sites only ever remove rows, so an unchanged total means that every site has accepted it.
+        Participants counts = Read(study, total);
+        if (total.Integers(NeedsTotalField)[0] < 0 && counts.Analysed < (state.Counted?.Analysed ?? long.MaxValue))
+        {
+            return state with { Counted = counts };
+        }
+
+        // A site may have withheld its count because it is close to an earlier one. The other sites' counts would restore it.
+        bool hides = state.Counted is not null && counts.Sites.Any(site => site.Analysed is null);
+        SiteParticipants Published(SiteParticipants site) =>
+            hides ? site with { Analysed = site.Analysed == 0 ? 0 : null, Incomplete = null } : site;
+        return new(1, counts with { Sites = [.. counts.Sites.Select(Published)] }, start());
+    }
+
+    private static Participants Read(Study study, SumReader total)
+    {
+        long analysed = total.Integers("analysed")[0];
         ILookup<bool, StudyColumn> unlisted = study.Columns.Zip(total.Integers("unlisted")).Where(each => each.Second > 0)
             .ToLookup(each => CodedRows.ToleratesUnlisted(study, each.First), each => each.First);
-        RequireListed(study, unlisted[false].FirstOrDefault());
         long?[] Totals(string name) =>
             [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
         long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count < 0 ? (long?)null : count)];
 
-        long analysed = total.Integers("analysed")[0];
         long? incomplete = Shown(Totals("incomplete")[0], study.CellMin);
         long?[] missing = ShownBeside(Totals("missing"), incomplete, study.CellMin);
         long?[] analysedBySite = ShownBeside(BySite("analysed"), analysed, study.CellMin);
@@ -65,10 +91,25 @@ internal static class ParticipantCount
                 .ToDictionary(each => each.First.Name, each => each.Second),
             WithRareLevels = unlisted.Contains(true) ? [.. unlisted[true].Select(column => column.Name)] : null,
         };
-        return analysed > 0 ? participants
-            : throw new MalformedInputException("study", "no row has a value in every column that the analyses "
-            + $"need. Missing values: {string.Join(", ", participants.Missing.OrderByDescending(each => each.Value).Take(8).Select(each =>
-                $"\"{each.Key}\" ({each.Value?.ToString(provider: null) ?? "withheld"})"))}. Leave out the columns that are mostly empty.");
+        RequireRows(participants, study.CellMin);
+        RequireListed(study, unlisted[false].FirstOrDefault());
+        return participants;
+    }
+
+    /// <summary>Under a threshold, the message is the same for no rows and for a few.</summary>
+    private static void RequireRows(Participants counts, int cellMin)
+    {
+        if (counts.Analysed >= cellMin)
+        {
+            return;
+        }
+
+        string missing = string.Join(", ", counts.Missing.OrderByDescending(each => each.Value).Take(8)
+            .Select(each => $"\"{each.Key}\" ({each.Value?.ToString(provider: null) ?? "withheld"})"));
+        throw new MalformedInputException("study",
+            (cellMin > 1 ? $"over all sites, fewer than {cellMin} selected rows (node.policy.cell-min) have" : "no row has")
+            + " a value in every column that the analyses need. " + (missing.Length == 0 ? "Correct or widen data.where."
+                : $"Missing values: {missing}. Leave out the columns that are mostly empty."));
     }
 
     /// <summary>

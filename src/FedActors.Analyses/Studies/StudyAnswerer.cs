@@ -18,9 +18,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             {
                 StudyQuery asked = JsonSerializer.Deserialize(query.Span, StudyMessages.Default.StudyQuery)
                     ?? throw new JsonException();
-                Prepared study = _prepared = _prepared?.Text == asked.Study.GetRawText() ? _prepared! : Prepare(asked.Study);
                 bool isCount = asked.Analyses.Count == 0;
-                site.Admit?.Invoke(study.Study, isCount ? null : asked.Analysed ?? throw new JsonException(), asked.Incomplete);
+                Prepared study = _prepared = isCount || asked.Analysed is not null ? Admit(asked) : throw new JsonException();
                 (SumLayout layout, SumWriter sum) = isCount ? Count(study) : Compute(study, asked.Analyses, cancellation);
                 sum.Integers(StudyComputations.SitesField)[0] = 1;
                 long[] answer = sum.Encode(study.Rows.Data);
@@ -38,11 +37,25 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         }
     }
 
+    private Prepared Admit(StudyQuery asked)
+    {
+        Prepared study = _prepared?.Text == asked.Study.GetRawText() ? _prepared! : Prepare(asked.Study);
+        AdmittedRows before = study.Admitted, now = site.Admit?.Invoke(study.Study, asked) ?? before;
+        if (now.Table == before.Table && now.HidesOwnFigures == before.HidesOwnFigures)
+        {
+            return study with { Admitted = now };
+        }
+
+        StudySite rules =
+            now.HidesOwnFigures ? site with { Permissions = site.Permissions & ~SitePermissions.FiguresBySite } : site;
+        return study with { Admitted = now, Rows = new CodedRows(now.Table, study.Study, rules) };
+    }
+
     private static (SumLayout, SumWriter) Count(Prepared study)
     {
         SumLayout layout = ParticipantCount.Layout(study.Study);
         var sum = new SumWriter(layout);
-        ParticipantCount.Answer(study.Rows, sum);
+        ParticipantCount.Answer(study.Rows, study.Admitted.NeedsTotal, sum);
         return (layout, sum);
     }
 
@@ -84,7 +97,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 + "different label columns"
             : null;
         var rows = new CodedRows(table, flaw is null ? study : throw new QueryRefusedException(flaw), site);
-        if (rows.Data.Rows > 0 && rows.Data.Rows < site.CellMin)
+        if (!site.CountsOverAllSites && Threshold.IsFew(rows.Data.Rows, site.CellMin))
         {
             throw new QueryRefusedException($"the site has fewer complete rows than node.policy.cell-min = {site.CellMin}. "
                 + "Leave out the columns in which it has missing values, or run without this site");
@@ -93,7 +106,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         StudyPlan own = plan.TrainsTrees ? plan.With("test-share", $"{table.TestShare}") : plan;
         Computation[] computations =
             [.. own.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];
-        return new Prepared(json.GetRawText(), study, rows, computations);
+        return new Prepared(json.GetRawText(), study, new AdmittedRows(table), rows, computations);
     }
 
     private T Guard<T>(int analysis, Func<T> call)
@@ -110,5 +123,5 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         }
     }
 
-    private sealed record Prepared(string Text, Study Study, CodedRows Rows, Computation[] Computations);
+    private sealed record Prepared(string Text, Study Study, AdmittedRows Admitted, CodedRows Rows, Computation[] Computations);
 }

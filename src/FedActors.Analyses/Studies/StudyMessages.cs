@@ -1,18 +1,22 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>The state that the seed node stores between rounds.</summary>
-/// <param name="Participants">The participant counts, or null before the first round.</param>
-/// <param name="Analyses">The state of each analysis of the plan; empty before the first round.</param>
+/// <param name="Participants">The participant counts, or null until they are final.</param>
+/// <param name="Analyses">The state of each analysis of the plan; empty until the counts are final.</param>
 internal sealed record StudyState(int Rounds, Participants? Participants, IReadOnlyList<JsonElement> Analyses)
 {
     /// <summary>In a checkpoint, the contents of the study's <see cref="PageStore"/>; null if it is empty.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public byte[][]? Pages { get; init; }
+
+    /// <summary>The provisional counts, while sites decide whether to hold back rows; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Participants? Counted { get; init; }
 }
 
 /// <summary>The query that a round sends to the sites.</summary>
 /// <param name="Analyses">
-/// The query of each analysis, or null for an analysis that has finished. The list is empty in the round that counts the
+/// The query of each analysis, or null for an analysis that has finished. The list is empty in the rounds that count the
 /// participants.
 /// </param>
 /// <param name="Analysed">The total number of complete rows across all sites, or null until they have been counted.</param>

@@ -9,6 +9,9 @@ internal sealed record StudySite(string Name)
 
     public bool IsMasked { get; init; }
 
+    /// <inheritdoc cref="ISiteData.CountsOverAllSites"/>
+    public bool CountsOverAllSites { get; init; }
+
     public SitePermissions Permissions { get; init; }
 
     public IRangeRunner Threads { get; init; } = InlineRangeRunner.Instance;
@@ -17,10 +20,10 @@ internal sealed record StudySite(string Name)
     public Action<AnalysisResult>? Keep { get; init; }
 
     /// <summary>
-    /// Called with each query's study and, once known, the total numbers of analysed and incomplete rows. The callback may
-    /// throw <see cref="QueryRefusedException"/>.
+    /// Returns the rows on which the site answers a query, or throws <see cref="QueryRefusedException"/>. If null, the site
+    /// uses all rows.
     /// </summary>
-    public Action<Study, long?, long?>? Admit { get; init; }
+    public Func<Study, StudyQuery, AdmittedRows>? Admit { get; init; }
 
     /// <summary>Called with each answer before it is masked, for the site log.</summary>
     public Action<SumLayout, long[]>? Answered { get; init; }
@@ -30,3 +33,8 @@ internal sealed record StudySite(string Name)
     /// </summary>
     public Func<Exception, string> Explain { get; init; } = error => error.GetType().Name;
 }
+
+/// <summary>The rows on which a site answers a query.</summary>
+/// <param name="NeedsTotal">Whether the site must learn the row count over all sites before these rows are final.</param>
+/// <param name="HidesOwnFigures">Whether figures under the site's name would reveal a few rows.</param>
+internal sealed record AdmittedRows(StudyTable Table, bool NeedsTotal = false, bool HidesOwnFigures = false);

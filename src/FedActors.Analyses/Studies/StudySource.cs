@@ -39,7 +39,7 @@ internal sealed class StudySource : IQuerySource
         Step step = StepOf(state);
         SumReader sums = Complete(step.Layout, total);
         StudyState next = step.State.Participants is null
-            ? new(1, ParticipantCount.Read(_study, sums), Each(i => _computations[i].Start()))
+            ? ParticipantCount.Advance(_study, step.State, sums, () => Each(i => _computations[i].Start()))
             : step.State with { Rounds = step.State.Rounds + 1, Analyses = Advance(step, sums) };
 
         // An exception fails the run only if it is thrown from Update, so call Ask and Finish here to detect their errors
@@ -127,7 +127,7 @@ internal sealed class StudySource : IQuerySource
 
         StudyState now = Read(state);
         JsonElement?[] queries = now.Participants is null ? [] : Each(i => _computations[i].Ask(now.Analyses[i]));
-        SumLayout layout = now.Participants is null ? ParticipantCount.Layout(_study) : LayoutOf(queries);
+        SumLayout layout = LayoutOf(queries);
         int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
         Query? query = now.Participants is null ? QueryOf(now, queries, layout, "counting the participants")
             : asking.Length == 0 ? null
@@ -169,6 +169,11 @@ internal sealed class StudySource : IQuerySource
 
     private SumLayout LayoutOf(JsonElement?[] queries)
     {
+        if (queries is [])
+        {
+            return ParticipantCount.Layout(_study);
+        }
+
         SumLayout?[] parts = Each(i => queries[i] is { } query ? _computations[i].Layout(query) : null);
         try
         {
@@ -182,7 +187,8 @@ internal sealed class StudySource : IQuerySource
 
     private Query QueryOf(StudyState now, JsonElement?[] queries, SumLayout layout, string purpose)
     {
-        var query = new StudyQuery(_studyJson, queries, now.Participants?.Analysed, now.Participants?.Incomplete);
+        Participants? counts = now.Participants ?? now.Counted;
+        var query = new StudyQuery(_studyJson, queries, counts?.Analysed, counts?.Incomplete);
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
         return new(body, layout.Length) { Purpose = purpose };
     }

@@ -85,6 +85,8 @@ internal sealed class InitPlan
         + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "
         + "rows.\n# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all "
         + "rules.\n# node.policy.approval = manual\n"
+        + "# Masked analyses count those rows over all sites, which trusts the seed node. \"site\" counts them here.\n"
+        + "node.policy.cell-min-scope = all-sites\n"
         + HoconText.Lines(NodeSettings);
 
     /// <summary>Returns a site's data settings and policy as its node will read them.</summary>

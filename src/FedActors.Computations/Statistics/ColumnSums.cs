@@ -14,7 +14,8 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
     /// The row count that the site reports. If only a few rows lack a usable label, they are not counted, because subtracting
     /// the reported number of training rows would reveal how many there are.
     /// </summary>
-    public long Rows { get; } = profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && Threshold.IsFew(few, cellMin) ? few : 0);
+    public long Rows { get; } =
+        profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && Threshold.IsFew(few, cellMin) ? few : 0);
 
     /// <summary>Writes this site's contribution to a round.</summary>
     /// <param name="round">The round number, 1 or 2.</param>

@@ -17,6 +17,9 @@ internal sealed record DataSetRules
     /// </summary>
     public int CellMin { get; init; } = CellMinDefault;
 
+    /// <summary>Where the rows of a masked study are counted for <see cref="CellMin"/>.</summary>
+    public ThresholdScope CellMinScope { get; init; }
+
     public ApprovalMode Approval { get; init; }
 
     /// <summary>The additional permissions granted to analyses. They also apply without a policy.</summary>
@@ -35,6 +38,8 @@ internal sealed record DataSetRules
 }
 
 internal enum ApprovalMode { Automatic, Manual }
+
+internal enum ThresholdScope { Site, AllSites }
 
 /// <summary>A site's lifetime budget for example-level privacy, across all tasks.</summary>
 /// <param name="Delta">The delta at which epsilon is computed, in (0, 1). It is set by the site, not by the task.</param>

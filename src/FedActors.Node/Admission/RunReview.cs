@@ -138,6 +138,16 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     {
         (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
         ulong[] selected = data.Study?.Table.Fingerprints ?? data.Rows!.Fingerprints;
+        data.Study = data.Study is null ? null : data.Study with { Filter = filter };
+        if (data.Study is { } pooled && _study!.MayCountOverAllSites && site.Ledgers.Studies(options).TrustsTotals(pooled.Entry))
+        {
+            // StudyGuard decides once the total is known. No total hides a few rows whose sums are disclosed by site.
+            data.Study = pooled with { Entry = pooled.Entry with { CountsOverAllSites = true } };
+            data.Keep(pooled.Entry.IsBySite && Threshold.IsFew(selected.Length, cellMin) ? [] : selected);
+            claim = null;
+            return null;
+        }
+
         if (data.Study is not null && filter is null && Threshold.IsFew(selected.Length, cellMin))
         {
             claim = null;
@@ -154,7 +164,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
                 : $"but this selection differs from that of an earlier or active run by fewer than {cellMin} rows";
             return new RunRefusal(DeclineCause.Policy, FilterRefused,
                 $"the run selects {Figures.Count(selected.Length, "row")}, {why} "
-                + "(node.policy.cell-min), so the results would reveal individual rows");
+                + "(node.policy.cell-min), so the results would reveal individual rows" + (data.Study?.Entry.IsMasked != true
+                    ? "" : ". With node.policy.cell-min-scope = all-sites, the rows of all sites count"));
         }
 
         if (usable.Length < selected.Length)

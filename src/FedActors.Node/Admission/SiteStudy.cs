@@ -3,7 +3,13 @@ namespace FedActors.Node.Admission;
 /// <summary>The rows that a run of analyses uses at this site, and the run's entry in the study history.</summary>
 internal sealed record SiteStudy(StudyTable Table, AnsweredStudy Entry)
 {
+    /// <summary>The canonical text of the run's filter; null for all rows.</summary>
+    public string? Filter { get; init; }
+
     /// <summary>Restricts the study to the complete rows with these fingerprints.</summary>
     public SiteStudy Only(ulong[] fingerprints) => fingerprints.Length == Table.Rows ? this
-        : new(Table.Only(fingerprints.ToHashSet()), Entry with { Rows = RowHistory.Digest(fingerprints) });
+        : this with
+        {
+            Table = Table.Only(fingerprints.ToHashSet()), Entry = Entry with { Rows = RowHistory.Digest(fingerprints) },
+        };
 }

@@ -8,6 +8,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     private readonly StudyPlan _plan = description.Study!;
     private readonly MethodCatalogue _methods = options.Federation.Methods;
 
+    public bool MayCountOverAllSites => description.Protection.IsMasked && options.Rules.CellMinScope == ThresholdScope.AllSites;
+
     private AnalysisNeeds Needs => field ??= StudyNeeds.Of(_plan, _methods);
 
     /// <summary>
@@ -54,12 +56,26 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
                 + "= 1.", Problem);
         }
 
+        try
+        {
+            return Read(request, selectsNone: false);
+        }
+        catch (DataRequestException error) when (error.Problem == DataProblem.NoRow && MayCountOverAllSites)
+        {
+            // The site adds zeros, because the other sites' masks need it.
+            return Read(request with { Where = null }, selectsNone: true);
+        }
+    }
+
+    private RunData Read(DataRequest request, bool selectsNone)
+    {
         using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, request, Needs.Columns, Needs.UsesFeatures);
         StudyTable table = StudyTable.Read(rows, _plan, Needs);
+        table = selectsNone ? table.Subset([]) : table;
         string[] columns = [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
         var entry = new AnsweredStudy(
-            description.Run, RowHistory.Digest(rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)
+            description.Run, RowHistory.Digest(selectsNone ? [] : rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)
         {
             Rows = RowHistory.Digest(table.Fingerprints),
         };

@@ -2,14 +2,21 @@ namespace FedActors.Node.Exit;
 
 /// <summary>
 /// Validates each query of a study against the accepted run description and the site's earlier answers. The study is recorded
-/// in the site's history before the first counts are sent, and again before the first sums are sent.
+/// in the site's history before the first counts are sent, and again before the first sums are sent. In between, the
+/// site learns the row count over all sites and settles which rows it uses.
 /// </summary>
 /// <param name="sites">The sites that the seed node announced for the run.</param>
-internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, StudyHistory history, ILogger log)
+internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, SiteLedgers ledgers, ILogger log)
 {
     private readonly Lock _gate = new();
     private readonly SiteStudy _study = part.Data!.Study!;
-    private AnsweredStudy? _admitted;
+    private readonly StudyHistory _history = ledgers.Studies(part.Options);
+    private readonly RowHistory _rows = ledgers.Rows(part.Options);
+    private (bool IsCount, long? Analysed, AdmittedRows Rows)? _admitted;
+    private SiteStudy? _reduced;
+
+    /// <inheritdoc cref="ISiteData.CountsOverAllSites"/>
+    public bool CountsOverAllSites => _study.Entry is { CountsOverAllSites: true, IsBySite: false };
 
     /// <summary>
     /// The region through which this site takes part in the parent study; null if the site takes part directly.
@@ -30,9 +37,9 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     public QuerySite Approved => new(Entry.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(
         string.Join('\n', [Entry.Rows, .. Entry.Columns, .. MayChangeSites ? sites : []]))));
 
-    /// <param name="analysed">The number of analysed rows across all sites; null for the query that counts them.</param>
+    /// <summary>Returns the rows on which the site answers the query.</summary>
     /// <exception cref="QueryRefusedException">The site refuses to answer.</exception>
-    public void Admit(Study study, long? analysed, long? incomplete)
+    public AdmittedRows Admit(Study study, StudyQuery query)
     {
         if (!study.Sites.SequenceEqual(Region?.Sites ?? sites) || !part.Description!.Admits(sites))
         {
@@ -40,28 +47,68 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
         }
 
         using Lock.Scope turn = _gate.EnterScope();
-        AnsweredStudy entry = Entry with { Total = analysed };
-        if (entry == _admitted)
+        bool isCount = query.Analyses.Count == 0;
+        if (_admitted is { } last && (last.IsCount, last.Analysed) == (isCount, query.Analysed))
         {
-            return;
+            return last.Rows;
         }
 
+        SiteStudy used = query.Analysed is null ? _study : RecordedRows();
+        AnsweredStudy entry = used.Entry with { Sites = Summed, Total = query.Analysed, Incomplete = query.Incomplete };
         RequireSameSites(entry);
-        if (analysed is null)
+        if (query.Analysed is null)
         {
-            history.Begin(entry);
+            _history.Begin(entry);
         }
-        else
+        else if (!isCount)
         {
-            RequireSameRows(entry, incomplete);
+            RequireSafeSums(entry, used);
+        }
+        else if (_history.LastOf(entry.Run)!.Counted != query.Analysed)
+        {
+            // After a failover or a restart the same total can arrive again. It still includes the rows that were held back.
+            used = Settle(entry, used);
         }
 
-        _admitted = entry;
+        ulong[] own = used.Table.Fingerprints;
+        var rows = new AdmittedRows(used.Table,
+            NeedsTotal: isCount && (query.Analysed is not null || _history.NeedsTotal(entry, own)),
+            HidesOwnFigures: CountsOverAllSites && own.Length > 0 && !_rows.IsSafeAlone(own, used.Filter));
+        _admitted = (isCount, query.Analysed, rows);
+        return rows;
+    }
+
+    /// <summary>Returns the rows of the run's latest answer, which may have been given before the node restarted.</summary>
+    private SiteStudy RecordedRows()
+    {
+        string digest = _history.LastOf(Entry.Run)?.Rows ?? "";
+        return digest == _study.Entry.Rows ? _study
+            : digest == _reduced?.Entry.Rows ? _reduced
+            : _rows.Sets().GetValueOrDefault(digest) is { } set && _study.Table.Fingerprints.Count(set.Contains) == set.Count
+            ? _reduced = _study.Only(set.Sorted.Value)
+            : throw new QueryRefusedException(
+                "the site's rows have changed since the run began, or its node.state directory was lost, so new answers would "
+                + "be inconsistent with earlier ones. Start the study again under another name");
+    }
+
+    private SiteStudy Settle(AnsweredStudy entry, SiteStudy counted)
+    {
+        string danger = $"comparing this run with earlier runs could reveal fewer than {part.Rules.CellMin} rows "
+            + "(node.policy.cell-min)";
+        SiteStudy kept = _history.Settle(entry, counted.Table.Fingerprints, counted.Filter) ? RecordedRows()
+            : throw new QueryRefusedException($"{danger}. Change data.where or the columns");
+        if (counted.Table.Rows - kept.Table.Rows is > 0 and var held)
+        {
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(held, "row")} excluded from this run: {danger}",
+                ("run", part.Run));
+        }
+
+        return kept;
     }
 
     private void RequireSameSites(AnsweredStudy entry)
     {
-        if (history.WithOtherSites(entry) is not { } earlier)
+        if (_history.WithOtherSites(entry) is not { } earlier)
         {
             return;
         }
@@ -79,16 +126,9 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
             + "disclosure (node.policy.permissions)", ("run", part.Run));
     }
 
-    private void RequireSameRows(AnsweredStudy entry, long? incomplete)
+    private void RequireSafeSums(AnsweredStudy entry, SiteStudy used)
     {
-        if (history.RowsOf(entry.Run) != entry.Rows)
-        {
-            throw new QueryRefusedException(
-                "the site's rows have changed since the run began, or its node.state directory was lost, so new answers would "
-                + "be inconsistent with earlier ones. Start the study again under another name");
-        }
-
-        if (!history.TrySum(entry, _study.Table.Fingerprints, incomplete))
+        if (!_history.TrySum(entry, used.Table.Fingerprints, used.Filter))
         {
             throw new QueryRefusedException(
                 $"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier run "

@@ -9,7 +9,7 @@ internal static class StudyStep
     {
         NodeOptions options = part.Options;
         DataSetRules rules = options.Rules;
-        var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers.Studies(options), node.Log) { Region = brief.Region };
+        var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers, node.Log) { Region = brief.Region };
         var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", guard.Approved.IsMasked);
         bool trainsTrees = part.Description!.Study!.TrainsTrees;
         var site = new StudySite(brief.Region?.Name ?? node.Kit.Identity.Name)
@@ -17,7 +17,7 @@ internal static class StudyStep
             CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
             Keep = result => node.Site.Keep(part.Run, result, node.Log),
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
-            Admit = guard.Admit,
+            Admit = guard.Admit, CountsOverAllSites = guard.CountsOverAllSites,
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
             Answered = (layout, answer) =>
             {

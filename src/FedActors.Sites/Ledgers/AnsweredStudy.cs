@@ -14,6 +14,16 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     /// <summary>The number of analysed rows across all sites; null while the site has disclosed only counts.</summary>
     public long? Total { get; init; }
 
+    /// <summary>The number of incomplete rows across all sites; null if it is withheld or unknown.</summary>
+    public long? Incomplete { get; init; }
+
+    /// <summary>The provisional total for which the site chose <see cref="Rows"/>; null in other records.</summary>
+    public long? Counted { get; init; }
+
+    /// <summary>Whether the site compares this study with all earlier ones by their totals, whatever their filters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CountsOverAllSites { get; init; }
+
     /// <summary>
     /// Whether the site refused the study because the study's total row count was too close to that of an earlier study.
     /// </summary>

@@ -9,6 +9,9 @@ internal sealed class RowHistory(string directory, int cellMin)
 {
     private const string Extension = ".rows";
 
+    // Marks rows that were safe only within a total over all sites. Other runs are compared with them, but cannot repeat them.
+    private const string PooledExtension = ".pooled";
+
     private readonly Lock _gate = new();
     private readonly List<RowClaim> _claims = [];
 
@@ -67,24 +70,26 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// <summary>Returns an order-independent digest of a set of rows.</summary>
     public static string Digest(ulong[] fingerprints) => DigestOf([.. fingerprints.Order()]);
 
-    /// <summary>
-    /// Whether these rows and the rows of the earlier answer with the given digest differ by fewer rows than the disclosure
-    /// threshold.
-    /// </summary>
-    public bool DiffersByFew(ulong[] fingerprints, string digest) =>
-        Near(fingerprints, Answers()).FirstOrDefault(answer => answer.Rows == digest) is { } earlier
-        && Threshold.IsFew(CountLeft([.. fingerprints.Order()], earlier.Read(), []), cellMin);
+    /// <summary>Whether this site's own figures for exactly these rows may be disclosed.</summary>
+    public bool IsSafeAlone(ulong[] rows, string? filter) =>
+        rows.Length >= cellMin && Usable(rows, filter)?.Length == rows.Length;
+
+    /// <summary>Returns the recorded and the reserved row sets by their digests.</summary>
+    public Dictionary<string, RowSet> Sets() => Answers().DistinctBy(answer => answer.Rows)
+        .ToDictionary(answer => answer.Rows, answer => new RowSet(answer.Rows, answer.Count, new(answer.Read)));
 
     /// <summary>Whether column statistics have been disclosed for the rows with the given digest.</summary>
     public bool HasFigures(string digest) => File.Exists(FiguresPath(digest));
 
     /// <summary>Durably records that a run uses these rows.</summary>
-    public void Add(ulong[] fingerprints, string? filter)
+    /// <param name="isPooled">Whether the rows are safe only within a total over all sites.</param>
+    public void Add(ulong[] fingerprints, string? filter, bool isPooled = false)
     {
         ulong[] rows = [.. fingerprints.Order()];
-        string path = Path.Combine(directory, $"{rows.Length}-{DigestOf(rows)}-{DigestOf(filter)}{Extension}");
+        string path = Path.Combine(
+            directory, $"{rows.Length}-{DigestOf(rows)}-{DigestOf(filter)}{(isPooled ? PooledExtension : Extension)}");
         using Lock.Scope turn = _gate.EnterScope();
-        if (rows.Length >= cellMin && !File.Exists(path))
+        if ((isPooled || rows.Length >= cellMin) && !File.Exists(path))
         {
             Directory.CreateDirectory(directory);
             DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(rows.AsSpan())));
@@ -111,7 +116,8 @@ internal sealed class RowHistory(string directory, int cellMin)
             for (int i = 0; i < columns.Length; i++)
             {
                 long present = columns[i].Present;
-                bool IsNear(ColumnFigures left) => left.Present >= cellMin && Threshold.IsFew(Math.Abs(left.Present - present), cellMin);
+                bool IsNear(ColumnFigures left) =>
+                    left.Present >= cellMin && Threshold.IsFew(Math.Abs(left.Present - present), cellMin);
                 if (columns[i].Quantiles.Count > 0 && before[columns[i].Name].FirstOrDefault(IsNear) is { } left && isNested.Value)
                 {
                     columns[i] = columns[i] with { Present = left.Present, Mean = left.Mean, Squares = left.Squares, Quantiles = left.Quantiles };
@@ -148,7 +154,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         }
     }
 
-    private bool HasDrifted(ulong[] rows, ulong[] before) => Threshold.IsFew(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
+    private bool HasDrifted(ulong[] rows, ulong[] before) =>
+        Threshold.IsFew(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
 
     private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) => answers.Where(answer => Math.Abs(answer.Count - rows.Length) < cellMin);
 
@@ -161,8 +168,12 @@ internal sealed class RowHistory(string directory, int cellMin)
         // Compare the sizes first, which rules out almost all pairs without reading their files. Each differing row changes the
         // size difference by at most 2.
         bool IsClose(long size) => Math.Abs(size) < 2L * cellMin;
-        bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) => Threshold.IsFew(CountLeft(whole, part, otherPart), cellMin);
-        Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows)];
+        bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) =>
+            Threshold.IsFew(CountLeft(whole, part, otherPart), cellMin);
+
+        // Subtracting a row set from itself leaves only the third answer, which has been checked before.
+        string own = DigestOf(rows);
+        Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows).Where(answer => answer.Rows != own)];
         return Near(rows, distinct).Any(answer => LeavesFew(rows, answer.Read(), []))
             || distinct.Any(one => distinct.Where(other => other != one).Any(other =>
                 (IsClose((long)rows.Length - one.Count - other.Count) && LeavesFew(rows, one.Read(), other.Read()))
@@ -181,7 +192,8 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     private static int CountMissing(ulong[] rows, ulong[] sorted) => rows.Count(row => Array.BinarySearch(sorted, row) < 0);
 
-    private static bool IsAmong(ulong[] rows, Answer[] answers) => DigestOf(rows) is var digest && answers.Any(answer => answer.Rows == digest);
+    private static bool IsAmong(ulong[] rows, Answer[] answers) =>
+        DigestOf(rows) is var digest && answers.Any(answer => answer.Rows == digest && !answer.IsPooled);
 
     private static string DigestOf(ulong[] rows) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(rows.AsSpan())), 0, 16);
 
@@ -193,18 +205,20 @@ internal sealed class RowHistory(string directory, int cellMin)
         {
             IEnumerable<Answer> claimed = _claims.Where(claim => claim.Rows.Length >= cellMin)
                 .Select(claim => new Answer(() => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter)));
-            return [.. Recorded(), .. claimed];
+            return [.. Recorded(Extension), .. Recorded(PooledExtension).Select(each => each with { IsPooled = true }),
+                .. claimed];
         }
     }
 
-    private Answer[] Recorded() => !Directory.Exists(directory) ? [] : [.. Directory.GetFiles(directory, $"*{Extension}").Order(StringComparer.Ordinal).Select(path =>
+    private Answer[] Recorded(string extension) => !Directory.Exists(directory) ? []
+        : [.. Directory.GetFiles(directory, $"*{extension}").Order(StringComparer.Ordinal).Select(path =>
         Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
         && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
             ? new Answer(() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(path).AsSpan()).ToArray(), count, rows, filter)
             : throw new MalformedInputException(path, "this file, which records the rows that a run has used, is damaged. "
                 + "Restore it from a backup, or delete it to discard the record."))];
 
-    private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter);
+    private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter, bool IsPooled = false);
 
     /// <summary>The sorted rows that are reserved for an active run.</summary>
     internal sealed class RowClaim(RowHistory history, ulong[] rows, string? filter) : IDisposable

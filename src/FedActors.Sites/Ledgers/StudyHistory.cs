@@ -1,14 +1,15 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Records the studies (runs of analyses) that the site has answered for a data set. A study is refused if subtracting an
-/// earlier study's result would reveal a few rows, or the masked contribution of one or two sites. All runs on the data set
-/// share one thread-safe instance.
+/// Records the studies (runs of analyses) that the site has answered for a data set. A study must not reveal, once
+/// earlier results are subtracted, a few rows or the masked contribution of one or two sites. All runs on the data set share one
+/// thread-safe instance.
 /// </summary>
 /// <remarks>
 /// Studies with different columns have different sets of complete rows. <see cref="RowHistory"/> would withhold rows whenever
 /// those sets differ only slightly at this site. That is unnecessary if the seed node sees only sums over all sites and those
-/// sums differ by enough rows, so such studies are compared by their total row counts instead.
+/// sums differ by enough rows, so <see cref="Settle"/> compares such studies once their totals are known. It makes all
+/// comparisons for a study that <see cref="AnsweredStudy.CountsOverAllSites"/>, which therefore needs no <see cref="Claim"/>.
 /// </remarks>
 /// <param name="repeatsMax">
 /// The number of runs for which the same record is kept in memory. Two suffice, because each check asks for any match or for the
@@ -21,7 +22,10 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
 
     private readonly Lock _gate = new();
     private readonly string _path = Path.Combine(state, "answered-studies.jsonl");
-    private readonly Dictionary<string, string> _rowsByRun = [];
+    private readonly Dictionary<string, AnsweredStudy> _lastByRun = [];
+
+    // The studies that have settled their rows but sent no sums yet. Concurrent studies must keep their distance from them.
+    private readonly Dictionary<string, AnsweredStudy> _settled = [];
 
     /// <summary>The number of records that each check reads.</summary>
     public int Count => _gate.Read(() => All.Count);
@@ -31,13 +35,16 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         field ??= JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()
             .Aggregate(new List<AnsweredStudy>(), Remember);
 
+    /// <summary>Whether totals may decide. They may not if <see cref="TrySum"/> has refused the same study before.</summary>
+    public bool TrustsTotals(AnsweredStudy study) => _gate.Read(() => !All.Any(earlier =>
+        earlier.WasTooClose && earlier.Selected == study.Selected && earlier.Columns.SequenceEqual(study.Columns)));
+
     /// <summary>Reserves the complete rows that a study may use, or returns null if its filter must be refused.</summary>
     public RowHistory.RowClaim? Claim(AnsweredStudy study, ulong[] complete, string? filter)
     {
         using Lock.Scope turn = _gate.EnterScope();
         AnsweredStudy whole = study with { Rows = RowHistory.Digest(complete) };
-        bool trustsTotals = !All.Any(earlier =>
-            earlier.WasTooClose && earlier.Selected == study.Selected && earlier.Columns.SequenceEqual(study.Columns));
+        bool trustsTotals = TrustsTotals(study);
         bool Ignores(string answered) => IsIgnored(whole, answered, trustsTotals);
 
         // If rows are withheld, the remaining rows must still differ enough from the rows of every earlier sum.
@@ -65,10 +72,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
             : comparable.LastOrDefault(earlier => study.ExposedBeside(earlier).Count is > 0 and < HiddenSitesMin);
     }
 
-    /// <summary>
-    /// Returns the digest of the rows that a run last used, or null if the site has answered no query of that run.
-    /// </summary>
-    public string? RowsOf(string run) => _gate.Read(() => All.Count == 0 ? null : _rowsByRun.GetValueOrDefault(run));
+    /// <summary>Returns a run's latest record, or null if the site has answered no query of that run.</summary>
+    public AnsweredStudy? LastOf(string run) => _gate.Read(() => All.Count == 0 ? null : _lastByRun.GetValueOrDefault(run));
 
     /// <summary>Durably records that the study's row counts are about to be disclosed.</summary>
     public void Begin(AnsweredStudy study)
@@ -77,26 +82,93 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         Append(study);
     }
 
+    /// <summary>Whether the site must know the total over all sites to decide if these rows are safe.</summary>
+    public bool NeedsTotal(AnsweredStudy study, ulong[] fingerprints) => study.CountsOverAllSites
+        || (study.IsMasked && cellMin > 1 && _gate.Read(() =>
+            DifferencesOf(study).RevealFew(Summed(study with { Total = null }, RowSet.Of(fingerprints)))));
+
+    /// <summary>
+    /// Chooses and durably records the rows that are safe, given the study's provisional <see cref="AnsweredStudy.Total"/>.
+    /// </summary>
+    /// <returns>False if holding back rows cannot make the study safe.</returns>
+    public bool Settle(AnsweredStudy study, ulong[] fingerprints, string? filter)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        var counted = RowSet.Of(fingerprints);
+        _settled.Remove(study.Run);
+        if ((IsExempt(study) ? counted : DifferencesOf(study).HoldBack(Summed(study, counted))) is not { } kept)
+        {
+            return false;
+        }
+
+        _settled[study.Run] = study with { Rows = kept.Digest, Total = study.Total - counted.Count + kept.Count };
+        Append(study with { Rows = kept.Digest, Total = null, Counted = study.Total });
+        Store(kept.Sorted.Value, filter);
+        return true;
+    }
+
     /// <summary>
     /// Durably records that sums over the study's rows are about to be disclosed, unless they would reveal a few rows.
     /// </summary>
-    /// <param name="fingerprints">The fingerprints of the study's rows.</param>
-    /// <param name="incomplete">
-    /// The number of incomplete rows across all sites; null if it is below the disclosure threshold.
-    /// </param>
     /// <returns>
-    /// False if the sums would reveal a few rows. In that case, some rows are withheld the next time the study reserves rows.
+    /// False if the sums would reveal a few rows, which can happen if the seed node has not let the site <see cref="Settle"/>
+    /// them. In that case, some rows are withheld the next time the study reserves rows.
     /// </returns>
-    public bool TrySum(AnsweredStudy study, ulong[] fingerprints, long? incomplete)
+    public bool TrySum(AnsweredStudy study, ulong[] fingerprints, string? filter)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        bool isRepeat = All.Any(earlier => earlier.Rows == study.Rows && earlier.Total == study.Total && Covers(earlier, study));
-        bool isNearStudy = All.Any(earlier => IsTooClose(study, earlier) && rows.DiffersByFew(fingerprints, earlier.Rows));
-        bool isNearTraining =
-            !(incomplete >= cellMin) && WasTrainedOn(study.Selected) && rows.DiffersByFew(fingerprints, study.Selected);
-        bool isTooClose = !isRepeat && (isNearStudy || isNearTraining);
-        Append(isTooClose ? study with { Total = null, WasTooClose = true } : study);
-        return !isTooClose;
+        bool isSettled = _settled.Remove(study.Run, out AnsweredStudy? settled) && settled.Repeats(study);
+        bool isSafe = isSettled || IsExempt(study) || !DifferencesOf(study).RevealFew(Summed(study, RowSet.Of(fingerprints)));
+        if (isSafe && !isSettled && study.CountsOverAllSites)
+        {
+            Store(fingerprints, filter);
+        }
+
+        Append(isSafe ? study : study with { Total = null, WasTooClose = true });
+        return isSafe;
+    }
+
+    private void Store(ulong[] fingerprints, string? filter)
+    {
+        if (cellMin > 1)
+        {
+            rows.Add(fingerprints, filter, isPooled: !rows.IsSafeAlone(fingerprints, filter));
+        }
+    }
+
+    private bool IsExempt(AnsweredStudy study) =>
+        cellMin == 1 || All.Any(earlier => earlier.Rows == study.Rows && earlier.Total == study.Total && Covers(earlier, study));
+
+    private static SummedRows Summed(AnsweredStudy study, RowSet own) => new(own, study.Total - own.Count, study.IsBySite);
+
+    /// <summary>Collects the earlier studies and training runs whose sums can be subtracted from this study's.</summary>
+    private Differences DifferencesOf(AnsweredStudy study)
+    {
+        Dictionary<string, RowSet> sets = rows.Sets();
+        AnsweredStudy[] summed = [.. All.Concat(_settled.Values.Where(each => each.Run != study.Run))
+            .Where(each => each.Total is not null && sets.ContainsKey(each.Rows))];
+        IEnumerable<SummedRows> studies = summed.Where(each => each.Selected != study.Selected || each.SharesColumn(study))
+            .Select(each => Summed(each, sets[each.Rows]) with
+            {
+                HasOtherSelection = each.Selected != study.Selected, HasOtherSites = !each.Sites.SequenceEqual(study.Sites),
+            });
+
+        // Training reports no total, but it uses the incomplete rows too, which a study of the same selection has counted.
+        SummedRows Trained(RowSet set)
+        {
+            AnsweredStudy? same = summed.Append(study).LastOrDefault(each => each.Selected == set.Digest);
+            long? others = same?.Total + same?.Incomplete - set.Count;
+
+            // Rows that this site holds back are in neither count, and must not pass for a difference at other sites.
+            long? complete = same?.Total - sets.GetValueOrDefault(same?.Rows ?? "")?.Count;
+            return new(set, complete > others ? complete : others, IsBySite: true)
+            {
+                HasOtherSelection = set.Digest != study.Selected,
+            };
+        }
+
+        return new([.. studies.Concat(sets.Values.Where(set => WasTrainedOn(set.Digest)).Select(Trained)).Distinct()], cellMin,
+            study.CountsOverAllSites);
     }
 
     /// <summary>
@@ -104,10 +176,6 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     /// </summary>
     private static bool Covers(AnsweredStudy earlier, AnsweredStudy study) => earlier.Sites.SequenceEqual(study.Sites)
         && !study.Columns.Except(earlier.Columns).Any() && (earlier.IsBySite || !study.IsBySite);
-
-    private bool IsTooClose(AnsweredStudy study, AnsweredStudy earlier) =>
-        earlier.Total is { } total && earlier.Selected == study.Selected && earlier.SharesColumn(study)
-        && ((earlier.IsBySite && study.IsBySite) || Math.Abs(total - study.Total!.Value) < cellMin);
 
     /// <summary>
     /// Whether <see cref="RowHistory"/> should skip the earlier answer with the given digest when it checks the study.
@@ -152,7 +220,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         }
 
         all.Add(study);
-        _rowsByRun[study.Run] = study.Rows;
+        _lastByRun[study.Run] = study;
         return all;
     }
 }

@@ -26,7 +26,7 @@ public sealed class StudyHistoryTests : IDisposable
     }
 
     [Fact]
-    public void A_column_with_one_missing_value_in_all_is_refused_once_and_then_hidden_among_held_back_rows()
+    public void Without_a_second_count_one_missing_value_in_all_is_refused_once_and_then_hidden_among_held_back_rows()
     {
         Answer("age", others: 300);
         Assert.Null(Answer("age pressure", others: 300));
@@ -120,7 +120,7 @@ public sealed class StudyHistoryTests : IDisposable
         entry = entry with { Rows = RowHistory.Digest(claim.Rows) };
         history.Begin(entry);
         claim.Record();
-        return history.TrySum(entry with { Total = others + claim.Rows.Length }, claim.Rows, incomplete) ? claim.Rows.Length
-            : null;
+        entry = entry with { Total = others + claim.Rows.Length, Incomplete = incomplete };
+        return history.TrySum(entry, claim.Rows, filter: null) ? claim.Rows.Length : null;
     }
 }

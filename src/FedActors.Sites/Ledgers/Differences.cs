@@ -1,0 +1,122 @@
+namespace FedActors.Sites.Ledgers;
+
+/// <summary>
+/// Finds the differences between a study and up to two earlier runs that would reveal a few of this site's rows. The site knows
+/// which of its own rows do not cancel. For the other sites, the difference between the runs' row counts is a lower bound.
+/// </summary>
+/// <param name="countsOverAllSites">If false, other sites' rows count only between runs that select the same rows here.</param>
+internal sealed class Differences(IReadOnlyList<SummedRows> earlier, int cellMin, bool countsOverAllSites)
+{
+    public bool RevealFew(SummedRows study) => RowsToDrop(study) is not null;
+
+    /// <summary>Returns the rows that remain once no difference reveals a few, or null if there is no such subset.</summary>
+    public RowSet? HoldBack(SummedRows study)
+    {
+        while (RowsToDrop(study) is { } dropped)
+        {
+            if (dropped is [])
+            {
+                return null;
+            }
+
+            study = study with { Own = RowSet.Of(study.Own.Sorted.Value.Except(dropped)) };
+        }
+
+        return study.Own;
+    }
+
+    private ulong[]? RowsToDrop(SummedRows study) =>
+        Combinations(study).Select(each => RowsToDrop(each.Added, each.Subtracted)).FirstOrDefault(rows => rows is not null);
+
+    /// <summary>Lists the combinations whose sizes at this site nearly cancel. The study is the first added run.</summary>
+    private IEnumerable<(SummedRows[] Added, SummedRows[] Subtracted)> Combinations(SummedRows study)
+    {
+        // Each row that does not cancel changes the size by at most 2.
+        bool IsClose(SummedRows whole, SummedRows part, SummedRows rest) =>
+            Math.Abs((long)whole.Own.Count - part.Own.Count - rest.Own.Count) < 2L * cellMin
+            && !Cancel(whole, part) && !Cancel(whole, rest);
+        if (study.Own.Count < cellMin)
+        {
+            yield return ([study], []);
+        }
+
+        foreach (SummedRows one in earlier.Where(one =>
+            Math.Abs(one.Own.Count - study.Own.Count) < cellMin && one.Own.Digest != study.Own.Digest))
+        {
+            yield return ([study], [one]);
+        }
+
+        foreach ((SummedRows one, SummedRows other) in
+            earlier.SelectMany(one => earlier.Where(other => !ReferenceEquals(one, other)), (one, other) => (one, other)))
+        {
+            if (IsClose(study, one, other))
+            {
+                yield return ([study], [one, other]);
+            }
+
+            if (IsClose(one, study, other))
+            {
+                yield return ([study, other], [one]);
+            }
+        }
+    }
+
+    /// <summary>If two of three runs cancel, the third remains, and it is checked on its own.</summary>
+    private static bool Cancel(SummedRows one, SummedRows other) =>
+        one.Own.Digest == other.Own.Digest && one.Others - other.Others is null or 0;
+
+    /// <returns>Null if the difference is safe; otherwise the study's rows whose removal would empty or enlarge it.</returns>
+    private ulong[]? RowsToDrop(SummedRows[] added, SummedRows[] subtracted)
+    {
+        long elsewhere = RowsElsewhereMin(added, subtracted);
+        if (elsewhere + 1 >= cellMin)
+        {
+            return null;
+        }
+
+        RowSet own = added[0].Own;
+        int Weight(ulong row) => CountWith(added, row) - CountWith(subtracted, row);
+        ulong[] left = [.. added.Concat(subtracted).SelectMany(run => run.Own.Sorted.Value)
+            .Where(row => Weight(row) != 0).Distinct().Take(2 * cellMin)];
+        int extra = left.Count(row => Weight(row) == 1 && own.Contains(row));
+
+        // An edited row has two fingerprints. Under the local rule, RowHistory has already accounted for that.
+        int here = countsOverAllSites && (added, subtracted) is ([_], [{ HasOtherSelection: true }])
+            ? Math.Max(extra, left.Length - extra) : left.Length;
+        if (here == 0 || !Threshold.IsFew(here + elsewhere, cellMin))
+        {
+            return null;
+        }
+
+        ulong[] cancelling = [.. own.Sorted.Value.Where(row => Weight(row) == 0).Take(cellMin - here - (int)elsewhere)];
+        return extra == left.Length || cancelling is [] ? [.. left.Where(own.Contains)] : cancelling;
+    }
+
+    private static int CountWith(SummedRows[] runs, ulong row)
+    {
+        int count = 0;
+        foreach (SummedRows run in runs)
+        {
+            count += run.Own.Contains(row) ? 1 : 0;
+        }
+
+        return count;
+    }
+
+    /// <summary>Returns how many of the other sites' rows are certain to remain in the difference.</summary>
+    private long RowsElsewhereMin(SummedRows[] added, SummedRows[] subtracted)
+    {
+        SummedRows[] runs = [.. added, .. subtracted];
+        bool isLocal = runs.All(run => run.IsBySite) || runs.Any(run => run.Others is null)
+            || (!countsOverAllSites && (subtracted is [] || runs.Any(run => run.HasOtherSelection)));
+
+        // A filter can remove whole sites. If their sums are known separately, their rows hide nothing.
+        bool maySeparateSites = runs is [{ Own.Count: > 0 } study, { Own.Count: > 0, HasOtherSelection: true } other]
+            && (study.IsBySite || other.IsBySite || other.HasOtherSites);
+        long net = isLocal || maySeparateSites ? 0
+            : added.Sum(run => run.Others!.Value) - subtracted.Sum(run => run.Others!.Value);
+
+        // A row that is in both runs of one side counts twice.
+        return (net > 0 ? added : subtracted).Length == 2 ? (Math.Abs(net) + 1) / 2 : Math.Abs(net);
+    }
+}

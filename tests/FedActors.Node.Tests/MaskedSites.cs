@@ -1,0 +1,115 @@
+using System.Text.Json;
+using Contracts;
+using FedActors.Analyses.Primitive;
+using FedActors.Analyses.Studies;
+using FedActors.Analyses.StudyResults;
+using FedActors.Computations.Agreement;
+using FedActors.Configuration.Options;
+using FedActors.Core.Queries;
+using FedActors.Node.Exit;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FedActors.Node.Tests;
+
+/// <summary>
+/// The sites a, b and c with 100 rows each, which review and answer masked studies as nodes do. The column <c>place</c> numbers
+/// all rows from 0 to 299. Row 150 lacks <c>albumin</c>, and one row at each site lacks <c>weight</c>.
+/// </summary>
+internal sealed class MaskedSites : IDisposable
+{
+    public const string Glm = """analysis { kind = glm, family = gaussian, formula = "days ~ age + arm" }""";
+
+    private static readonly string[] Names = ["a", "b", "c"];
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly SiteLog _record = new(Stream.Null);
+    private int _runs;
+
+    public MaskedSites(string scope = "all-sites")
+    {
+        var random = new Random(1);
+        string Row(int row) => $"{row},{random.Next(40, 90)},{random.Next(1, 900)},{random.Next(2)},"
+            + $"{(row % 20 < 10 ? "drug" : "control")},{(row == 150 ? "" : random.Next(30, 50))},"
+            + $"{(row % 100 == 7 ? "" : random.Next(50, 99))}";
+        foreach ((int i, string site) in Names.Index())
+        {
+            File.WriteAllLines(_directory[$"{site}.csv"],
+                ["place,age,days,died,arm,albumin,weight", .. Enumerable.Range(100 * i, 100).Select(Row)]);
+            File.WriteAllText(_directory[$"{site}.conf"], $$"""
+                node { seeds = ["https://localhost:1"], state = {{site}}, policy.cell-min-scope = {{scope}} }
+                data { source = csv, csv { file = {{site}}.csv, label = died } }
+                """);
+        }
+    }
+
+    /// <summary>Whether each answer is lost once, after which all nodes and the seed node restart.</summary>
+    public bool Restarts { get; init; }
+
+    public void Dispose()
+    {
+        _record.Dispose();
+        _directory.Dispose();
+    }
+
+    /// <summary>Returns whether site c would train on these rows.</summary>
+    public bool Trains(string? where)
+    {
+        SiteContext site = Open("c");
+        using SiteRun part = Review(site, RunDescription.Of(site.Options.Federation) with { Data = new() { Where = where } });
+        part.PrepareUpdate();
+        return part.IsAccepted;
+    }
+
+    public StudyResult Ask(string? where = null, string analysis = Glm)
+    {
+        FederationOptions run = FederationReader.ReadText(
+            $"name = run-{_runs++}, run.sites = [a, b, c]\n{analysis}\n{(where is null ? "" : $"data.where = \"{where}\"")}",
+            "run.conf").ForStudyOf(Names.Length);
+        (SiteRun Part, StudyAnswerer Answerer)[] Start() => [.. Names.Select(name => Join(name, run))];
+        (SiteRun Part, StudyAnswerer Answerer)[] sites = Start();
+        long[] Sum(Query query) => sites.Select(site =>
+        {
+            long[] answer = site.Answerer.Answer(query.Body, CancellationToken.None);
+            site.Part.PrepareUpdate();
+            return answer;
+        }).Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => a + b)]);
+
+        Study study = StudyMerge.Run(run.Study!, StudyNeeds.Of(run.Study!, run.Methods),
+            [.. Names.Zip(sites, (name, site) => (name, StudyDescription.Of(site.Part.Data!.Study!.Table, 5)))]);
+        StudySource Lead() => new(run.Study!, run.Methods, study with { IsMasked = true });
+        StudySource source = Lead();
+        byte[] state = source.Start();
+        while (source.Ask(state) is { } query)
+        {
+            long[] total = Sum(query);
+            if (Restarts)
+            {
+                (sites, source) = (Start(), Lead());
+                Assert.Equal(total, Sum(source.Ask(state)!));
+            }
+
+            state = source.Update(state, total);
+        }
+
+        return JsonSerializer.Deserialize(source.Finish(state), ResultJson.Default.StudyResult)!;
+    }
+
+    private static SiteRun Review(SiteContext site, RunDescription run) =>
+        new RunReview(site, "", NullLogger.Instance).Examine(run.Run, run);
+
+    private SiteContext Open(string name) =>
+        new(NodeProgram.Read(_directory[$"{name}.conf"], []), "", _record, new(NullLogger.Instance), HasTrainer: false);
+
+    private (SiteRun, StudyAnswerer) Join(string name, FederationOptions run)
+    {
+        SiteContext site = Open(name);
+        SiteRun part = Review(site, RunDescription.Of(run));
+        StudyGuard guard = part.IsAccepted ? new(part, Names, site.Ledgers, NullLogger.Instance)
+            : throw new QueryRefusedException(part.Refusal!.ForSite);
+        return (part, new StudyAnswerer(run.Study!, run.Methods, part.Data!.Study!.Table, new StudySite(name)
+        {
+            CellMin = 5, IsMasked = true, Permissions = StudyPolicy.PermissionsOf(part.Rules), Admit = guard.Admit,
+            CountsOverAllSites = guard.CountsOverAllSites, Explain = error => $"{error}",
+        }));
+    }
+}
