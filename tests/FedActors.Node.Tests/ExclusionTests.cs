@@ -8,6 +8,7 @@ namespace FedActors.Node.Tests;
 public sealed class ExclusionTests
 {
     private const string Exclusion = "place >= 30 and place < 298", Subgroup = "place >= 60 and place < 203";
+    private const string Trees = "model { kind = trees, trees.count = 2 }, data.label = died";
     private const string Table = "analysis { kind = describe, columns = [age, days], by = arm }";
 
     [Theory]
@@ -16,7 +17,7 @@ public sealed class ExclusionTests
     [InlineData(Table)]
     [InlineData("""analysis { kind = cox, formula = "Surv(days, died) ~ age + arm" }""")]
     [InlineData("""analysis { kind = kaplan-meier, formula = "Surv(days, died) ~ arm" }""")]
-    [InlineData("model { kind = trees, trees.count = 2 }, data.label = died")]
+    [InlineData(Trees)]
     public void Few_or_no_rows_at_one_site_are_answered_exactly_and_not_shown(string analysis)
     {
         using var sites = new MaskedSites();
@@ -78,6 +79,7 @@ public sealed class ExclusionTests
     [Theory]
     [InlineData(MaskedSites.Glm)]
     [InlineData(Table)]
+    [InlineData(Trees)]
     public void No_rows_and_few_rows_in_all_get_the_same_error(string analysis)
     {
         using var sites = new MaskedSites();

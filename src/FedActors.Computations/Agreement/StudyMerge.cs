@@ -36,6 +36,13 @@ internal sealed class StudyMerge
     {
         RequireEverywhere();
         var merge = new SchemaMerge([.. _sites.Select(each => (each.Site, each.Table with { Columns = [.. each.Table.Columns.Select(ForMerge)] }))]);
+        if (_features is not null && merge.CellMin > 1
+            && _sites.All(each => each.Table.Columns.All(column => column is { IsEmpty: true, HasOther: false })))
+        {
+            throw new MalformedInputException("study", "no site has enough selected rows to describe its features "
+                + "(node.policy.cell-min). Correct or widen data.where.");
+        }
+
         var notes = new List<string>();
 
         // If a formula contains ".", keep the table's column order. Otherwise list the columns in the order in which the
