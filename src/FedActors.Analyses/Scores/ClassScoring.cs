@@ -1,4 +1,4 @@
-using static FedActors.Core.Policy.Threshold;
+using static FedActors.Core.Metrics.Threshold;
 
 namespace FedActors.Analyses.Scores;
 

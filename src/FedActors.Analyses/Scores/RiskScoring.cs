@@ -1,5 +1,5 @@
 using FedActors.Analyses.Numerics;
-using static FedActors.Core.Policy.Threshold;
+using static FedActors.Core.Metrics.Threshold;
 
 namespace FedActors.Analyses.Scores;
 

@@ -1,4 +1,4 @@
-namespace FedActors.Core.Policy;
+namespace FedActors.Core.Metrics;
 
 /// <summary>The disclosure threshold, <c>node.policy.cell-min</c>.</summary>
 internal static class Threshold
