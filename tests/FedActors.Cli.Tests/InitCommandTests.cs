@@ -72,7 +72,8 @@ public sealed class InitCommandTests : IDisposable
         Assert.Contains("site b: the table", up.Errors, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(_directory["study/logs"], "*.log"));
         Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes,
-            node => Assert.Equal(ApprovalMode.Manual, node.Rules.Approval));
+            node => Assert.Equal((ApprovalMode.Manual, ThresholdScope.AllSites),
+                (node.Rules.Approval, node.Rules.CellMinScope)));
     }
 
     [Fact]
