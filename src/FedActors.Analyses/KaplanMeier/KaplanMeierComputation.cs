@@ -1,6 +1,5 @@
 using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Numerics;
-using FedActors.Analyses.Suppression;
 using FedActors.Analyses.Survival;
 
 namespace FedActors.Analyses.KaplanMeier;
@@ -100,11 +99,11 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
                 + "per-site results");
         }
 
-        bool isAlone = plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
+        bool isAlone = !data.CountsOverAllSites && plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
         string? reason = data.Permits(SitePermissions.EventTimes) ? null
             : intervals.Any(interval => interval > IntervalsWithoutPermission)
             ? $"the grid has more than {IntervalsWithoutPermission} intervals"
-            : (data.IsMasked && !isAlone) || !counts.Any(count => CellSuppression.IsFew(count, data.CellMin)) ? null
+            : (data.IsMasked && !isAlone) || !counts.Any(count => Threshold.IsFew(count, data.CellMin)) ? null
             : $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and "
                 + (data.IsMasked ? "all the site's rows are in one group, so that group's totals could reveal them despite "
                     + "secure aggregation" : "secure aggregation is off");

@@ -1,4 +1,4 @@
-using static FedActors.Analyses.Suppression.CellSuppression;
+using static FedActors.Core.Metrics.Threshold;
 
 namespace FedActors.Analyses.Scores;
 
