@@ -55,11 +55,11 @@ internal static class TorchProgram
             return;
         }
 
-        string dependencies = File.ReadAllText(Path.Combine(from, $"{Name}.deps.json"));
+        // A packed tool has no list of the trainer's dependencies. Without one, .NET uses the assemblies in the folder.
         Directory.CreateDirectory(Path.Combine(home, "torchsharp"));
-        foreach (string file in Directory.GetFiles(from, "*.dll")
-            .Where(file => dependencies.Contains($"{Path.GetFileName(file)}\"", StringComparison.Ordinal))
-            .Concat(Directory.GetFiles(Path.Combine(from, "torchsharp"))).Concat(Directory.GetFiles(from, $"{Name}.*.json")))
+        File.Delete(Path.Combine(home, $"{Name}.deps.json"));
+        foreach (string file in Directory.GetFiles(from, "*.dll").Concat(Directory.GetFiles(Path.Combine(from, "torchsharp")))
+            .Append(Path.Combine(from, $"{Name}.runtimeconfig.json")))
         {
             // Replace each file instead of overwriting it, because a running trainer may have it mapped.
             string target = Path.Combine(home, Path.GetRelativePath(from, file));
