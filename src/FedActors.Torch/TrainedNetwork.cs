@@ -32,7 +32,8 @@ public sealed class TrainedNetwork : IDisposable
             _network = new NetworkProbe(tensors, SentExamples.Sample(start)).Fit(_network, start, Console.Error.WriteLine);
         }
 
-        tensors.Load(file.Read(ModelShape.Of([.. tensors.Shapes.Select(tensor => (tensor.Name, tensor.Shape.ToArray()))])).Values);
+        tensors.Load(
+            file.Read(ModelShape.Of([.. tensors.Shapes.Select(tensor => (tensor.Name, tensor.Shape.ToArray()))])).Values);
         Module.eval();
     }
 
@@ -53,7 +54,8 @@ public sealed class TrainedNetwork : IDisposable
         where TModule : nn.Module<Tensor, Tensor> => new(path, NetworkSource.Of(() => typeof(TModule)), settings);
 
     /// <summary>Loads the trained weights into the TorchScript file that the run started with.</summary>
-    public static TrainedNetwork LoadScript(string path, string script) => new(path, NetworkSource.Parse(["torchscript", script]));
+    public static TrainedNetwork LoadScript(string path, string script) =>
+        new(path, NetworkSource.Parse(["torchscript", script]));
 
     /// <summary>Returns the network's outputs for a batch that is already encoded and scaled.</summary>
     public Tensor Run(Tensor input)
@@ -71,7 +73,8 @@ public sealed class TrainedNetwork : IDisposable
             _schema ?? throw new InvalidOperationException("The model file does not describe its inputs. Pass tensors to Run."),
             Evaluate, _network.MixesRows);
         return [.. scores.Open(path, new TableOptions(), []).Run().Select(row => new NetworkPrediction(
-            row.Kept is [var name] ? name : $"line {row.Line}", row.Class < 0 ? null : Classes[row.Class], row.Scores, row.Problem))];
+            row.Kept is [var name] ? name : $"line {row.Line}", row.Class < 0 ? null : Classes[row.Class], row.Scores,
+            row.Problem))];
     }
 
     /// <summary>Frees the module's tensors.</summary>
@@ -82,7 +85,8 @@ public sealed class TrainedNetwork : IDisposable
     {
         Seed = 0,
         Centres = 1,
-        Classes = card.Architecture?.Kind == "lstm" ? file.Stored.Tensors.Single(each => each.Name == "fc.bias").Dimensions[0] : 0,
+        Classes = card.Architecture?.Kind == "lstm"
+            ? file.Stored.Tensors.Single(each => each.Name == "fc.bias").Dimensions[0] : 0,
     };
 
     private float[] Evaluate(ExampleSet set)

@@ -72,7 +72,8 @@ public sealed class InstallationTests : IDisposable
     /// <summary>Part of the test above, because packing and installing a second time would be slow.</summary>
     private async Task FollowTheAkkaTutorialAsync(string packages)
     {
-        string output = await FollowAsync(Tutorial.Commands(File.ReadAllText($"{Checkout.Root}/docs/tutorials/akka-dotnet.md")), packages);
+        string output =
+            await FollowAsync(Tutorial.Commands(File.ReadAllText($"{Checkout.Root}/docs/tutorials/akka-dotnet.md")), packages);
 
         Assert.Equal(2, output.Split('\n').Count(line => line.EndsWith(" has 12 free beds", StringComparison.Ordinal)));
         Assert.Contains("round 5 committed ", output, StringComparison.Ordinal);
@@ -96,7 +97,8 @@ public sealed class InstallationTests : IDisposable
         {
             bool isUpright = i % 2 == 0;
             string file = $"{_directory}/tutorial/{(i == 240 ? "new" : $"images/{"abc"[i % 3]}/{(isUpright ? "upright" : "level")}/{i}")}.png";
-            byte[] stripes = [.. Enumerable.Range(0, 8 * 8 * 3).Select(at => (byte)(random.Next(100) + (at / (isUpright ? 3 : 24) % 2 * 150)))];
+            byte[] stripes = [.. Enumerable.Range(0, 8 * 8 * 3)
+                .Select(at => (byte)(random.Next(100) + (at / (isUpright ? 3 : 24) % 2 * 150)))];
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
             File.WriteAllBytes(file, PngWriter.EncodeRgb8(stripes, 8, 8, new PngWriteOptions()));
         }

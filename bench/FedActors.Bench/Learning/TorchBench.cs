@@ -4,7 +4,9 @@ using FedActors.Core.Clients;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>Measures DP-SGD and the cost of the trainer process for the convolutional network of McMahan et al., on one thread.</summary>
+/// <summary>
+/// Measures DP-SGD and the cost of the trainer process for the convolutional network of McMahan et al., on one thread.
+/// </summary>
 internal static class TorchBench
 {
     private const int Examples = 1280;

@@ -36,7 +36,8 @@ internal static class TorchLifeBench
         double before = ProcessFacts.Megabytes(trainer.Process, "VmRSS");
         trainer.Seconds(tasks - (tasks / 10), OneStep);
         report.Ours($"trainer's memory after {tasks} tasks over after {tasks / 10}",
-            ProcessFacts.Megabytes(trainer.Process, "VmRSS") / before, "times", atMost: 1.05, note: string.Create(CultureInfo.InvariantCulture, $"{before:0} MB before"));
+            ProcessFacts.Megabytes(trainer.Process, "VmRSS") / before, "times", atMost: 1.05,
+            note: string.Create(CultureInfo.InvariantCulture, $"{before:0} MB before"));
         using var other = new TorchTrainer(600);
         Task load = Task.Run(() => other.Train(new LocalTraining()));
         bool same = trainer.Train(OneStep, round: 0).AsSpan().SequenceEqual(first);

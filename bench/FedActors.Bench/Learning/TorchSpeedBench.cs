@@ -24,7 +24,8 @@ internal static class TorchSpeedBench
     {
         var random = new Random(1);
         ExampleSet set = ExampleSet.Classification(
-            [.. Enumerable.Range(0, examples * features).Select(_ => kind == "lstm" ? random.Next(classes) : random.NextSingle())],
+            [.. Enumerable.Range(0, examples * features)
+                .Select(_ => kind == "lstm" ? random.Next(classes) : random.NextSingle())],
             features, [.. Enumerable.Range(0, examples).Select(_ => random.Next(classes))], classes);
         foreach (int threads in report.IsQuick ? (int[])[1] : [1, 2])
         {
@@ -35,7 +36,8 @@ internal static class TorchSpeedBench
             for (int turn = 0; turn < (report.IsQuick ? 1 : 3); turn++)
             {
                 ours.AddRange(Enumerable.Range(0, Passes).Select(_ => SecondsOf(trainer, threads)));
-                if (RunPeer($"{kind} {features} {classes} {examples} {Batch} {threads} {Passes}") is [var version, .. var seconds, var peak])
+                if (RunPeer($"{kind} {features} {classes} {examples} {Batch} {threads} {Passes}") is [var version, .. var seconds,
+                    var peak])
                 {
                     (peer, megabytes) = ($"PyTorch {version}", double.Parse(peak));
                     peers.AddRange(seconds.Select(double.Parse));
@@ -62,7 +64,8 @@ internal static class TorchSpeedBench
         return threads == 1 ? processor : Stopwatch.GetElapsedTime(start).TotalSeconds;
     }
 
-    private static string[]? RunPeer(string arguments) => PythonPeer.Run("import sys; sys.path.append(sys.argv.pop()); import torch_speed",
+    private static string[]? RunPeer(string arguments) =>
+        PythonPeer.Run("import sys; sys.path.append(sys.argv.pop()); import torch_speed",
         [.. arguments.Split(' '), Path.Combine(AppContext.BaseDirectory, "Python")])?.Split(' ');
 
     private static double? Median(List<double> values) =>

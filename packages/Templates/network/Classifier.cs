@@ -38,7 +38,9 @@ public sealed class Classifier : nn.Module<Tensor, Tensor>, ICustomLoss, ICustom
     public IEnumerable<Metric> Metrics(Tensor output, Tensor target) =>
         [new Metric("confidence", output.softmax(1).max(1).values.sum().ToDouble(), Count: target.shape[0])];
 
-    /// <summary>Called only if data.source = none, as in own-data.conf. Replace the dark and bright noise with your data.</summary>
+    /// <summary>
+    /// Called only if data.source = none, as in own-data.conf. Replace the dark and bright noise with your data.
+    /// </summary>
     public SiteData LoadData(int site)
     {
         return new SiteData(Train: Draw(200), Test: Draw(50));

@@ -9,13 +9,16 @@ internal static class InstallTrainerCommand
     public static Command Build()
     {
         Option<string?> device = Options.Text("--device", "DEVICE", "cpu, cuda or mps. Default: cpu, which takes 0.5 GB.");
-        Option<string?> source = Options.Text("--packages", "DIR", "Take the packages from this folder instead of fetching them.");
+        Option<string?> source =
+            Options.Text("--packages", "DIR", "Take the packages from this folder instead of fetching them.");
         Option<string?> to = Options.Text("--to", "DIR", "The installation folder. Default: "
             + $"{LibtorchFolders.Variable}, or else fedactors/trainer in the user's data directory.");
-        Option<string?> download = Options.Text("--download", "DIR", "Only save the packages in this folder, for an offline site.");
+        Option<string?> download =
+            Options.Text("--download", "DIR", "Only save the packages in this folder, for an offline site.");
         Option<string?> platform = Options.Text("--platform", "RID", "With --download: the site's platform, such as win-x64.");
         device.AcceptOnlyFromAmong("cpu", "cuda", "mps");
-        return new DocumentedCommand("install-trainer", "Install libtorch, which trains cnn, resnet18, lstm and your own networks.",
+        return new DocumentedCommand(
+            "install-trainer", "Install libtorch, which trains cnn, resnet18, lstm and your own networks.",
             "fedactors install-trainer", "fedactors install-trainer --download usb --platform win-x64",
             "fedactors install-trainer --packages usb")
         {
@@ -25,7 +28,8 @@ internal static class InstallTrainerCommand
             string? folder = parsed.GetValue(download);
             if ((folder is null ? parsed.GetValue(platform) : parsed.GetValue(source) ?? parsed.GetValue(to)) is not null)
             {
-                throw new UsageException(folder is null ? "--platform needs --download, because an installation is for this machine."
+                throw new UsageException(
+                    folder is null ? "--platform needs --download, because an installation is for this machine."
                     : "--download installs nothing. Remove --packages and --to.");
             }
 
@@ -33,7 +37,8 @@ internal static class InstallTrainerCommand
             var packages = new LibtorchPackages(parsed.GetValue(platform) ?? LibtorchFolders.Platform, chosen);
             if (folder is null)
             {
-                Install(packages, chosen, parsed.GetValue(source), Path.GetFullPath(parsed.GetValue(to) ?? LibtorchFolders.Default));
+                Install(
+                    packages, chosen, parsed.GetValue(source), Path.GetFullPath(parsed.GetValue(to) ?? LibtorchFolders.Default));
             }
             else
             {

@@ -33,7 +33,8 @@ internal static class NetworkPredictions
         using var network = NetworkScorer.Open(path, schema, run, line => Console.Error.WriteLine(Screen.Printable(line)));
         IPredictor predictor = !isText ? network.Scores.Open(answers.Data, said, kept)
             : new TextPredictor(run.Data.Text, ModelSource.Require("--data", answers.Data), network.Scores.Score);
-        (string[] shown, string each) = isText ? (["text"], "line") : schema.Picture is null ? (kept, "row") : (["file"], "image");
+        (string[] shown, string each) = isText ? (["text"], "line") : schema.Picture is null
+            ? (kept, "row") : (["file"], "image");
         return answers.Write(predictor, card with { Schema = schema }, shown, each);
     }
 

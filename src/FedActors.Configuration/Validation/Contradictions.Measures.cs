@@ -37,7 +37,8 @@ internal static partial class Contradictions
         Refuse(root, options.DrawsUpdates, Name,
             $"{found} updates are synthetic (model.kind = none or training.synthetic = true), so nothing is measured; remove "
             + "this setting.");
-        string? otherKind = options.Model.IsOfSiteCode && options.Data.Source == DataSource.None ? null : OfOtherKind(by, options.Data);
+        string? otherKind = options.Model.IsOfSiteCode && options.Data.Source == DataSource.None
+            ? null : OfOtherKind(by, options.Data);
         Refuse(root, otherKind is not null, Name, $"{found} {otherKind}");
         Refuse(root, !options.Strategy.Create(options.Run.Local).HasGlobalModel, Name,
             $"{found} with strategy.name = {options.Strategy.Name} there is no global model to evaluate, because some layers "

@@ -59,7 +59,8 @@ internal sealed record Schema
             : order.ExceptBy(names.Select(Wording.Key), Wording.Key).FirstOrDefault() is { } unknown
                 ? $"\"{unknown}\" is not a feature of this run; the features are {Cells.List(names)}. Correct the name. To "
                     + "use a constant or skipped column, declare the columns in data.schema."
-            : omitted.Length > 0 ? $"it omits {Cells.List(omitted)}. List every feature, or add the others to data.ignored." : null;
+            : omitted.Length > 0
+                ? $"it omits {Cells.List(omitted)}. List every feature, or add the others to data.ignored." : null;
         return flaw is not null ? throw new MalformedInputException("data.column-order", flaw)
             : this with { Columns = [.. Columns.OrderBy(column => keys.IndexOf(Wording.Key(column.Name)))] };
     }

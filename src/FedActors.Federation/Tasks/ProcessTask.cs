@@ -73,9 +73,11 @@ internal static class ProcessTask
             {
                 Evaluator = centres.Pooled(first.Dimension),
                 ClassNames = examples?.ClassNames,
-                Card = FederatedTaskFactory.CardOf(options) with { Schema = examples?.Schema ?? ImageSchemaOf(options, examples) },
+                Card =
+                    FederatedTaskFactory.CardOf(options) with { Schema = examples?.Schema ?? ImageSchemaOf(options, examples) },
                 Picture = examples?.Picture(),
-                DataLines = [.. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains"],
+                DataLines =
+                    [.. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains"],
                 Processes = processes,
                 Part = part,
                 Rest = rest,
@@ -105,9 +107,11 @@ internal static class ProcessTask
 
     /// <summary>Describes images whose classes have no folder names, so that the model file is enough for predictions.</summary>
     private static Schema? ImageSchemaOf(FederationOptions options, SiteExamples? examples) =>
-        options.Model.IsBuiltInNetwork && options.Site is null && examples?.Train[0] is { Picture: { } picture, ClassCount: var count }
+        options.Model.IsBuiltInNetwork && options.Site is null
+            && examples?.Train[0] is { Picture: { } picture, ClassCount: var count }
             ? LabelledImages.SchemaOf(picture, examples.ClassNames
-                ?? [.. (options.Data.Idx.Classes is [_, ..] chosen ? chosen : Enumerable.Range(0, count)).Select(label => $"{label}")])
+                ?? [.. (options.Data.Idx.Classes is [_, ..] chosen ? chosen : Enumerable.Range(0, count))
+                    .Select(label => $"{label}")])
             : null;
 
     /// <summary>A saved network may have pretrained weights, which depend on the order of its inputs.</summary>
@@ -168,7 +172,8 @@ internal static class ProcessTask
 
     // A node runs its script in a single process, so that the script's variables persist between rounds.
     private static int ProcessesMaxOf(FederationOptions options) =>
-        options is { Site: not null, Model.IsOfScript: true } ? 1 : Math.Clamp(options.ThreadCount / options.Trainer.Threads, 1, options.Data.Centres);
+        options is { Site: not null, Model.IsOfScript: true }
+            ? 1 : Math.Clamp(options.ThreadCount / options.Trainer.Threads, 1, options.Data.Centres);
 
     /// <summary>Returns the run's script settings, with the site's own settings taking precedence.</summary>
     private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(
@@ -215,7 +220,8 @@ internal static class ProcessTask
             environment["FEDACTORS_ADAPTER"] = AdaptedClients.Describe(options);
         }
 
-        foreach (string variable in ThreadVariables.Where(name => options.Trainer.Threads > 1 || Environment.GetEnvironmentVariable(name) is null))
+        foreach (string variable in ThreadVariables.Where(
+            name => options.Trainer.Threads > 1 || Environment.GetEnvironmentVariable(name) is null))
         {
             environment[variable] = $"{options.Trainer.Threads}";
         }

@@ -24,7 +24,8 @@ internal static class TableLoader
         // unchanged if the sites agreed on it or the initial model was trained with it.
         bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
         Schema schema = given is null
-            ? (SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName()).InOrder(options.Data.ColumnOrder)
+            ? (SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName())
+                .InOrder(options.Data.ColumnOrder)
             : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
         (int[] test, int[] train) = options.Data.Split == SplitKind.Shuffled

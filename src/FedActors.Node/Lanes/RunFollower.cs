@@ -290,7 +290,8 @@ internal sealed class RunFollower(
         }
 
         // Generated data, partitioned data and the data of a host program's trainer are the same in every run.
-        bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer) || node.Options.Federation.Model.IsOfSiteCode;
+        bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer)
+            || node.Options.Federation.Model.IsOfSiteCode;
         NodeOptions own = dependsOnRun ? LocalSchema.ForTraining(brief, part, _log) : node.Options;
         var run = new HostedRun(brief.Run)
         {

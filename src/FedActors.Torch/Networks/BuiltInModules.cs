@@ -36,7 +36,8 @@ internal static class BuiltInModules
             if (layer is NetworkLayer.Pool(var by))
             {
                 // Pooling before ReLU gives the same result with less work.
-                steps.Insert(steps is [.., (_, TorchSharp.Modules.ReLU)] ? steps.Count - 1 : steps.Count, ($"pool{index}", nn.MaxPool2d(by)));
+                steps.Insert(steps is [.., (_, TorchSharp.Modules.ReLU)] ? steps.Count - 1 : steps.Count,
+                    ($"pool{index}", nn.MaxPool2d(by)));
                 continue;
             }
 
@@ -57,7 +58,8 @@ internal static class BuiltInModules
 
             (string name, int[] sizes) = weights.Dequeue();
             steps.Add((name, convolution is null ? nn.Linear(sizes[1], sizes[0])
-                : ChannelsLast.Convert(nn.Conv2d(sizes[1], sizes[0], sizes[2], padding: convolution.IsPadded ? sizes[2] / 2 : 0))));
+                : ChannelsLast.Convert(
+                    nn.Conv2d(sizes[1], sizes[0], sizes[2], padding: convolution.IsPadded ? sizes[2] / 2 : 0))));
         }
     }
 
@@ -66,7 +68,8 @@ internal static class BuiltInModules
         int before = ResidualNetwork.FirstChannels;
         List<(string, Step)> steps =
         [
-            ("conv1", ResidualBlock.Convolution(network.Picture.Channels, before, 3)), ("bn1", ResidualBlock.Norm(before)), ("relu", nn.ReLU(inplace: true)),
+            ("conv1", ResidualBlock.Convolution(network.Picture.Channels, before, 3)), ("bn1", ResidualBlock.Norm(before)),
+            ("relu", nn.ReLU(inplace: true)),
         ];
         for (int part = 0; part < ResidualNetwork.Parts; part++)
         {

@@ -8,7 +8,9 @@ namespace FedActors.Torch.Networks;
 /// <param name="Forward">The forward function for a batch on the device.</param>
 internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, Device Device)
 {
-    /// <summary>The number of rows that pass through the network at once, if splitting a batch cannot change the result.</summary>
+    /// <summary>
+    /// The number of rows that pass through the network at once, if splitting a batch cannot change the result.
+    /// </summary>
     public int ChunkRows { get; init; } = 256;
 
     /// <summary>Whether the network is built in, and therefore known to treat each example on its own.</summary>

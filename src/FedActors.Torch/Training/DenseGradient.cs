@@ -35,5 +35,6 @@ internal sealed class DenseGradient(Tensor input, Tensor slope, bool hasWeight, 
         bias?.add_(_counted.sum(dim: 0));
     }
 
-    private static Span<float> Row(Tensor rows, int row) => HostMemory.ValuesOf(rows).Slice(row * (int)rows.shape[1], (int)rows.shape[1]);
+    private static Span<float> Row(Tensor rows, int row) =>
+        HostMemory.ValuesOf(rows).Slice(row * (int)rows.shape[1], (int)rows.shape[1]);
 }

@@ -86,7 +86,8 @@ internal sealed unsafe class PrivateTraining : IDisposable
         using DisposeScope scope = NewDisposeScope();
         (Tensor features, Tensor answers) = _examples.Load(rows);
         Tensor losses = Losses.Of(_network.Run(features), answers);
-        _clipped.AddTo(Losses.Weighted(losses, answers, _task.ClassWeights), _steps.ClipNorm, 1 / _steps.ExpectedBatch, _gradient);
+        _clipped.AddTo(
+            Losses.Weighted(losses, answers, _task.ClassWeights), _steps.ClipNorm, 1 / _steps.ExpectedBatch, _gradient);
     }
 
     /// <summary>The secret that the node generated for this task.</summary>

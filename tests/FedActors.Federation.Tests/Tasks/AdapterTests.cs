@@ -95,7 +95,8 @@ public sealed class AdapterTests : IDisposable
     [Theory]
     [InlineData("flare.send(flare.FLModel(params={'0': [1.0, 2.0]}))", "sent 0 with the shape [2]; the initial model has [1]")]
     [InlineData("flare.send(flare.FLModel(params={'w': [1.0]}))", "sent tensors that the initial model does not have")]
-    [InlineData("flare.send(flare.FLModel(params=got.params, meta={'NUM_STEPS_CURRENT_ROUND': 0.5}))", "Set trainer.weight-scale")]
+    [InlineData(
+        "flare.send(flare.FLModel(params=got.params, meta={'NUM_STEPS_CURRENT_ROUND': 0.5}))", "Set trainer.weight-scale")]
     [InlineData("pass", "app.py ended without answering its task")]
     [InlineData("import absent_module", "needs the module absent_module (app.py, line 3)")]
     public void A_task_whose_result_cannot_be_averaged_is_declined_with_the_reason(string answer, string reason)

@@ -26,7 +26,8 @@ public sealed class CustomTrainingTests
         // The gradient of the absolute error is minus the mean x, which is 1.8 over both sites. The optimizer doubles the rate.
         const float Slope = 2 * 0.1f * 1.8f;
         Assert.Equal((4 - Slope) * 1.8, Outcome.Of(options, task: task).Log.Rows[^1].EvaluatedLoss!.Value, 1e-5);
-        Assert.Equal(0.25, task.Evaluator!.Evaluate(new[] { 1f }).Metrics!.Single(metric => metric.Name == "covered").Value, 1e-6);
+        Assert.Equal(
+            0.25, task.Evaluator!.Evaluate(new[] { 1f }).Metrics!.Single(metric => metric.Name == "covered").Value, 1e-6);
 
         var ignored = new TrainingTask(1, new RoundNumber(0), new ClientId(0), new LocalTraining { Momentum = 0.9 });
         Assert.Contains("the run sets training.momentum, but the network implements ICustomOptimizer",

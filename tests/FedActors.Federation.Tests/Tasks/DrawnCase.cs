@@ -24,11 +24,13 @@ internal sealed class DrawnCase
         int drawn = number - BuiltIn.Length, first = drawn / 2 % 10;
         Number = number;
         Kind = drawn < 0 ? BuiltIn[number] : drawn % 2 == 0 ? "torchscript" : "module";
-        Blocks = drawn < 0 ? [] : [Any("numbers", "embedding"), Names[first], Names[first + 10], .. random.GetItems(Names, Any(0, 1, 2))];
+        Blocks = drawn < 0
+            ? [] : [Any("numbers", "embedding"), Names[first], Names[first + 10], .. random.GetItems(Names, Any(0, 1, 2))];
         random.Shuffle(Blocks.AsSpan(Math.Min(1, Blocks.Length)));
         (Width, Features, Classes) = drawn < 0 ? (0, Kind == "lstm" ? 12 : 64, 5) : (Any(4, 6, 8), 12, Any(0, 2, 3, 5));
         (Rows, Batch) = drawn < 0 ? (Kind == "resnet18" ? (20, 4) : (300, 300))
-            : Any((21, 10), (33, 32), (40, 7), (257, 257), (257, 256), (300, 64), (600, 513), (20, Blocks.Contains("batch-norm") ? 4 : 1));
+            : Any((21, 10), (33, 32), (40, 7), (257, 257), (257, 256), (300, 64), (600, 513),
+                (20, Blocks.Contains("batch-norm") ? 4 : 1));
         (Adam, Momentum, Rate) = drawn < 0 ? (false, 0.9, 0.001) : Any((false, 0, 0.05), (false, 0.9, 0.02), (true, 0.0, 0.003));
         (Decay, Proximal) = (Any(0, 0.05), Any(0, 0, 0.5));
     }

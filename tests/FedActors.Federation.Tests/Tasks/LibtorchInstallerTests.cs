@@ -61,7 +61,8 @@ public sealed class LibtorchInstallerTests : IDisposable
     }
 
     [Fact]
-    public void A_platform_without_packages_is_told_the_alternative() => Assert.Contains("not on linux-arm64. Use model.kind = python",
+    public void A_platform_without_packages_is_told_the_alternative() =>
+        Assert.Contains("not on linux-arm64. Use model.kind = python",
         Assert.Throws<LibtorchUnavailableException>(() => new LibtorchPackages("linux-arm64", TrainingDevice.Cpu)).Message);
 
     private static LibtorchPackages.Package Part(string name) => Cuda.Library with { Id = $"{Cuda.Library.Id}-part1-{name}" };

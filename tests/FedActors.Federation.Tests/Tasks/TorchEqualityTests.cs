@@ -35,12 +35,14 @@ public sealed class TorchEqualityTests(TorchEqualityTests.References references)
         float[] expected = new WeightsFile($"{folder}/trained.safetensors").Read(task.Shape).Values.ToArray();
         Schema schema = task.Card.Schema!;
         float[] results = new WeightsFile($"{folder}/results.safetensors")
-            .Read(ModelShape.Of([("accuracy", [1]), ("loss", [1]), ("scores", [drawn.Rows, schema.OutputCount])])).Values.ToArray();
+            .Read(ModelShape.Of([("accuracy", [1]), ("loss", [1]), ("scores", [drawn.Rows, schema.OutputCount])]))
+            .Values.ToArray();
 
         float[] model = Train(task, drawn);
         Evaluation measured = task.FitOf(new ClientId(0))!.Evaluate(model);
         float[] scores = [.. new NetworkScorer(processes, new ModelVector(task.Shape, model), schema).Scores
-            .Open($"{folder}/rows.csv", new TableOptions(), []).Run().SelectMany(row => row.Scores).Select(score => (float)score)];
+            .Open($"{folder}/rows.csv", new TableOptions(), []).Run().SelectMany(row => row.Scores)
+            .Select(score => (float)score)];
 
         double distance = Distance(expected, model);
         TestContext.Current.TestOutputHelper!.WriteLine($"{drawn}: largest difference {distance:E1}");
