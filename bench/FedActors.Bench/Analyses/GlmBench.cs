@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.Globalization;
-using System.Runtime.InteropServices;
 using FedActors.Analyses.Glm;
 using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
@@ -91,29 +88,6 @@ internal static class GlmBench
         return ((Environment.CpuUsage.TotalTime - begin).TotalSeconds, fit);
     }
 
-    private static double[]? RunPeer(SiteData[] sites)
-    {
-        string path = Path.GetTempFileName();
-        try
-        {
-            using (FileStream file = File.Create(path))
-            {
-                foreach ((string name, SiteData site) in Names.SelectMany(name => sites.Select(site => (name, site))))
-                {
-                    file.Write(MemoryMarshal.AsBytes(site[name]));
-                }
-            }
-
-            return PythonPeer.RunWith(ScriptFederation.Python, Peer, [path, $"{Names.Length}"])?.Split(' ')
-                .Select(number => double.Parse(number, CultureInfo.InvariantCulture)).ToArray();
-        }
-        catch (Win32Exception)
-        {
-            return null;
-        }
-        finally
-        {
-            File.Delete(path);
-        }
-    }
+    private static double[]? RunPeer(SiteData[] sites) =>
+        PeerFit.Run(Names, sites, path => PythonPeer.RunWith(ScriptFederation.Python, Peer, [path, $"{Names.Length}"]));
 }

@@ -13,9 +13,13 @@ internal static class PythonPeer
         : File.Exists(SystemPython) ? RunWith(SystemPython, script, arguments) : null;
 
     /// <summary>Runs a script with the given Python executable.</summary>
-    public static string? RunWith(string python, string script, IReadOnlyList<string> arguments)
+    public static string? RunWith(string python, string script, IReadOnlyList<string> arguments) =>
+        RunProgram(python, ["-c", script, .. arguments]);
+
+    /// <summary>Runs any interpreter on one thread, and returns its output, or null if it fails.</summary>
+    public static string? RunProgram(string program, IReadOnlyList<string> arguments)
     {
-        var start = new ProcessStartInfo(python, ["-c", script, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["OMP_NUM_THREADS"] = "1";
         using Process process = Process.Start(start)!;
 

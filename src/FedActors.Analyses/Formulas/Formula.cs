@@ -87,13 +87,15 @@ internal sealed class Formula
 
         IEnumerable<Expression> factors = Right.Descendants.Concat(Outcome.Descendants).Where(Variable.IsFactor)
             .Where(factor => Variable.CoreOf(factor).Kind == NodeKind.Column).Concat(Strata);
+        Expression[] events = eventLevel is null || Variable.NeedsPermission(Outcome) ? [] : [.. Outcome.Columns];
         return new AnalysisNeeds(summary, RequiredColumns)
         {
             OptionalColumns = [.. OptionalColumns],
             Expressions = [.. Computed.Select(Variable.CoreOf)],
             Permissions = Computed.Count > 0 ? SitePermissions.Expressions : SitePermissions.None,
             Clusters = Cluster is null ? [] : [Cluster],
-            Categorical = NamesOf(factors.SelectMany(factor => factor.Columns).Concat(eventLevel is null || Variable.NeedsPermission(Outcome) ? [] : Outcome.Columns)),
+            Categorical = NamesOf(factors.SelectMany(factor => factor.Columns).Concat(events)),
+            EventColumns = NamesOf(events),
             UsesAllColumns = Right.Descendants.Any(node => node.Kind == NodeKind.Dot),
             Outcome = Outcome.Columns.First().Text,
         };

@@ -61,7 +61,7 @@ internal sealed class TermCells
     public bool HasFew(ReadOnlySpan<long> counts, int cellMin)
     {
         long[] cells = [.. counts];
-        if (_axes is [{ Levels: null, IgnoresZero: false }] && cells[0] + cells[Other] is > 0 and var notOne && notOne < cellMin)
+        if (_axes is [{ Levels: null, IgnoresZero: false }] && Threshold.IsFew(cells[0] + cells[Other], cellMin))
         {
             return true;
         }
@@ -82,7 +82,7 @@ internal sealed class TermCells
             }
         }
 
-        return cells.AsSpan().ContainsAnyInRange(1, cellMin - 1);
+        return cells.Any(count => Threshold.IsFew(count, cellMin));
     }
 
     /// <summary>Whether the term consists of one numeric column whose value is the same in all but a few rows.</summary>
@@ -98,7 +98,7 @@ internal sealed class TermCells
         ReadOnlySpan<double> values = axis.Read(data);
         foreach (double candidate in values[..Math.Min(values.Length, data.CellMin)])
         {
-            if (values.Length - values.Count(candidate) is > 0 and var others && others < data.CellMin)
+            if (Threshold.IsFew(values.Length - values.Count(candidate), data.CellMin))
             {
                 return true;
             }

@@ -12,6 +12,9 @@ internal static class ConditionCounts
     public static long[] Of(IReadOnlyList<double[]> conditions) =>
         [.. conditions.SelectMany((one, i) => conditions.Take(i).Append(new double[one.Length]).SelectMany(other => Between(one, other)))];
 
+    /// <summary>Returns the numbers of rows in which one of the counted conditions holds, and does not hold.</summary>
+    public static long[] Sides(long[] counts, int condition) => counts[(Length(condition + 1) - 2)..Length(condition + 1)];
+
     public static long[] Between(double[] one, double[] other)
     {
         long differing = 0;

@@ -1,4 +1,5 @@
 using System.Numerics;
+using FedActors.Analyses.Preparation;
 
 namespace FedActors.Analyses.Studies;
 
@@ -13,6 +14,7 @@ internal sealed class StudySource : IQuerySource
     private readonly JsonElement _studyJson;
     private readonly Computation[] _computations;
     private readonly int[] _roundsMax;
+    private readonly Screening _screening;
     private readonly PageStore _pages = new();
     private Step? _lastStep;
 
@@ -28,9 +30,10 @@ internal sealed class StudySource : IQuerySource
         (_plan, _study, _studyJson) = (plan, study, JsonSerializer.SerializeToElement(study, ResultJson.Default.Study));
         _computations = Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, study with { Pages = _pages }));
         _roundsMax = Each(i => StudyNeeds.MethodOf(plan.Analyses[i], methods).RoundsMax);
+        _screening = new(study.Derived, StudyNeeds.Of(plan, methods).Expressions);
     }
 
-    public byte[] Start() => Write(new StudyState(0, null, []));
+    public byte[] Start() => Write(new StudyState(0, null, []) { Screening = _screening.Start(_study) });
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;
 
@@ -39,7 +42,10 @@ internal sealed class StudySource : IQuerySource
         Step step = StepOf(state);
         SumReader sums = Complete(step.Layout, total);
         StudyState next = step.State.Participants is null
-            ? new(1, ParticipantCount.Read(_study, sums), Each(i => _computations[i].Start()))
+            ? ParticipantCount.Advance(_study, step.State, sums, () => Each(i => _computations[i].Start()))
+                with { Screening = step.State.Screening }
+            : step.State.Screening is { IsOpen: true } known
+            ? step.State with { Screening = _screening.Update(known, sums, _study.CellMin) }
             : step.State with { Rounds = step.State.Rounds + 1, Analyses = Advance(step, sums) };
 
         // An exception fails the run only if it is thrown from Update, so call Ask and Finish here to detect their errors
@@ -61,11 +67,11 @@ internal sealed class StudySource : IQuerySource
         return state.Pages is null ? (checkpoint, _plan.TrainsTrees) : (Write(state with { Pages = null }), true);
     }
 
-    public Query Describe(byte[] query) =>
-        new(query, LayoutOf([.. JsonSerializer.Deserialize(query, StudyMessages.Default.StudyQuery)!.Analyses]).Length)
-        {
-            Purpose = "resuming from the last checkpoint",
-        };
+    public Query Describe(byte[] query)
+    {
+        StudyQuery asked = JsonSerializer.Deserialize(query, StudyMessages.Default.StudyQuery)!;
+        return new(query, LayoutOf([.. asked.Analyses], asked.Screening).Length) { Purpose = "resuming from the last checkpoint" };
+    }
 
     public byte[] Finish(ReadOnlyMemory<byte> state)
     {
@@ -126,10 +132,13 @@ internal sealed class StudySource : IQuerySource
         }
 
         StudyState now = Read(state);
-        JsonElement?[] queries = now.Participants is null ? [] : Each(i => _computations[i].Ask(now.Analyses[i]));
-        SumLayout layout = now.Participants is null ? ParticipantCount.Layout(_study) : LayoutOf(queries);
+        bool isScreening = now.Screening is { IsOpen: true };
+        JsonElement?[] queries = now.Participants is null ? []
+            : Each(i => isScreening ? null : _computations[i].Ask(now.Analyses[i]));
+        SumLayout layout = LayoutOf(queries, now.Screening);
         int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
         Query? query = now.Participants is null ? QueryOf(now, queries, layout, "counting the participants")
+            : isScreening ? QueryOf(now, queries, layout, "checking the expressions")
             : asking.Length == 0 ? null
             : QueryOf(now, queries, layout, $"{string.Join(", ", asking.Select(i => _plan.Analyses[i].Name))}: "
                 + (_computations[asking[0]].Progress(now.Analyses[asking[0]]) ?? $"step {now.Rounds}"));
@@ -167,12 +176,17 @@ internal sealed class StudySource : IQuerySource
                 + "is corrupt. Start the run again.");
     }
 
-    private SumLayout LayoutOf(JsonElement?[] queries)
+    private SumLayout LayoutOf(JsonElement?[] queries, ScreeningTotals? screened)
     {
+        if (queries is [])
+        {
+            return ParticipantCount.Layout(_study);
+        }
+
         SumLayout?[] parts = Each(i => queries[i] is { } query ? _computations[i].Layout(query) : null);
         try
         {
-            return StudyComputations.Layout(_plan, i => parts[i]);
+            return _screening.AddTo(StudyComputations.Layout(_plan, i => parts[i]), screened);
         }
         catch (AnalysisException error)
         {
@@ -182,7 +196,8 @@ internal sealed class StudySource : IQuerySource
 
     private Query QueryOf(StudyState now, JsonElement?[] queries, SumLayout layout, string purpose)
     {
-        var query = new StudyQuery(_studyJson, queries, now.Participants?.Analysed, now.Participants?.Incomplete);
+        Participants? counts = now.Participants ?? now.Counted;
+        var query = new StudyQuery(_studyJson, queries, counts?.Analysed, counts?.Incomplete) { Screening = now.Screening };
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
         return new(body, layout.Length) { Purpose = purpose };
     }

@@ -123,6 +123,12 @@ internal static class ModelExportCommand
         byte[] bytes = isXGBoost ? XGBoostJson.Write(trees) : format == Onnx ? TreeOnnx.Write(trees) : trees.ToBytes();
         NoteDerived(isXGBoost || format == Onnx ? trees.Schema : null);
         DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
+        string module = Path.Combine(Path.GetDirectoryName(file) ?? "", XGBoostJson.ModuleName);
+        if (isXGBoost)
+        {
+            DurableFile.Replace(module, XGBoostJson.WriteModule, isDurable: false);
+        }
+
         IEnumerable<string> renamed = trees.Model.Features.Zip(XGBoostJson.FeatureNames(trees.Model))
             .Where(each => each.First.Name != each.Second).Select(each => $"\"{each.First.Name}\" to \"{each.Second}\"");
         if (isXGBoost && string.Join(", ", renamed) is { Length: > 0 } names)
@@ -132,7 +138,7 @@ internal static class ModelExportCommand
         }
 
         Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,
-            isXGBoost ? "To use the model, see the Python example in docs/TREES.md" : null);
+            isXGBoost ? $"{module} reads tables for this model; see the Python example in docs/TREES.md" : null);
     }
 
     private static void NoteDerived(Schema? schema) => ErrorLine.Warn(schema?.Derived is not { } derived ? []

@@ -85,7 +85,11 @@ internal sealed class InitPlan
         + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "
         + "rows.\n# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all "
         + "rules.\n# node.policy.approval = manual\n"
-        + HoconText.Lines(NodeSettings);
+        + "# Masked analyses count those rows over all sites, which trusts the seed node. \"site\" counts them here.\n"
+        + "node.policy.cell-min-scope = all-sites\n"
+        + HoconText.Lines(NodeSettings)
+        + "# Runs may compute their own conditions and derived columns, unless these single out a few rows.\n"
+        + "node.policy.permissions += expressions\n";
 
     /// <summary>Returns a site's data settings and policy as its node will read them.</summary>
     public NodeOptions NodeOf(InitSite site) => NodeReader.Read(HoconText.Parse(
@@ -154,6 +158,12 @@ internal sealed class InitPlan
         foreach (string setting in Pacing(stated))
         {
             yield return setting;
+        }
+
+        if (_runFile is null && stated.String("model.kind", "") == "resnet18")
+        {
+            // At the general default of 0.1, the first steps overshoot and a short run does not recover.
+            yield return "training.learning-rate=0.003";
         }
 
         yield return $"data.centres={Sites.Count}";

@@ -53,7 +53,7 @@ internal static class InitTables
     {
         int count = plan.Sites.Count;
         bool isMasked = plan.Run.ForStudyOf(count).Run.Encryption is not null;
-        SitePermissions required = StudyPolicy.Required(needs, isMasked), lacking = required & ~rules.Permissions;
+        SitePermissions required = StudyPolicy.Required(needs, isMasked), lacking = required & ~rules.Permissions & ~SitePermissions.Expressions;
         if (PermissionNames.Of(lacking) is [_, ..])
         {
             string names = string.Join(',', PermissionNames.Of(required | rules.Permissions));
@@ -69,7 +69,8 @@ internal static class InitTables
     {
         DataRequest request = run.Data.RequestForSites;
         using SiteRows rows = needs is null ? SiteRows.Open(data, request)
-            : SiteRows.OpenForStudy(data, request, needs.Columns, needs.UsesFeatures);
+            : SiteRows.OpenForStudy(
+                data.WithFactors(StudyNeeds.Factors(run.Study!, needs)), request, needs.Columns, needs.UsesFeatures);
         if (request.Regression is null && rows.Table.Options is { IsRegression: false, Label: { } label }
             && DataShowCommand.IsMeasured(rows.Table.Profile.Find(label)))
         {

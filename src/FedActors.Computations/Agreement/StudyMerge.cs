@@ -25,6 +25,12 @@ internal sealed class StudyMerge
             _features = new FeatureMerge(plan, _sites, _notes);
             (_needs, _sites) = (_features.WithLabel(needs), _features.Common());
         }
+        else if (needs.FollowsOtherAnalyses)
+        {
+            // A description of all columns names those that it leaves out.
+            RequireEverywhere();
+            _sites = new FeatureMerge(plan, _sites, _notes).Common();
+        }
     }
 
     /// <param name="sites">Each site's <see cref="StudyDescription"/>; at least one.</param>
@@ -36,6 +42,13 @@ internal sealed class StudyMerge
     {
         RequireEverywhere();
         var merge = new SchemaMerge([.. _sites.Select(each => (each.Site, each.Table with { Columns = [.. each.Table.Columns.Select(ForMerge)] }))]);
+        if (_features is not null && merge.CellMin > 1
+            && _sites.All(each => each.Table.Columns.All(column => column is { IsEmpty: true, HasOther: false })))
+        {
+            throw new MalformedInputException("study", "no site has enough selected rows to describe its features "
+                + "(node.policy.cell-min). Correct or widen data.where.");
+        }
+
         var notes = new List<string>();
 
         // If a formula contains ".", keep the table's column order. Otherwise list the columns in the order in which the

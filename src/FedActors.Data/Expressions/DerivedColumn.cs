@@ -4,7 +4,7 @@ namespace FedActors.Data.Expressions;
 /// <param name="Expression">The definition in terms of the table's own columns.</param>
 internal sealed record DerivedColumn(string Name, Expression Expression)
 {
-    private const int CountMax = 100, DepthMax = 10;
+    private const int CountMax = 100, ComponentsMax = 300, DepthMax = 10;
 
     /// <summary>
     /// Parses definitions, which may use each other in any order. Within its own definition, a name means the table's column.
@@ -17,7 +17,7 @@ internal sealed record DerivedColumn(string Name, Expression Expression)
         return names.Length > CountMax || names.DistinctBy(Wording.Key).Count() < names.Length
             || names.Any(name => string.IsNullOrWhiteSpace(name) || name.Any(ExpressionParser.IsHidden))
             ? throw new FormatException($"expected at most {CountMax} columns with different, visible names.")
-            : [.. names.Select(name => new DerivedColumn(name, Resolve(name, 0)))];
+            : WithinLimits([.. names.Select(name => new DerivedColumn(name, Resolve(name, 0)))]);
 
         Expression Resolve(string name, int depth)
         {
@@ -40,4 +40,9 @@ internal sealed record DerivedColumn(string Name, Expression Expression)
     /// <summary>Formats definitions for a sentence.</summary>
     public static string Describe(IReadOnlyDictionary<string, string> definitions) =>
         string.Join("; ", definitions.Select(each => $"{each.Key} = {each.Value}"));
+
+    /// <summary>Sites check all pairs of components, so their number bounds the cost of a run.</summary>
+    private static DerivedColumn[] WithinLimits(DerivedColumn[] columns) =>
+        columns.SelectMany(column => Grammar.Components(column.Expression)).DistinctBy(part => $"{part}").Count() <= ComponentsMax
+            ? columns : throw new FormatException($"together, the columns have more than {ComponentsMax} conditions, inputs and nonlinear parts.");
 }

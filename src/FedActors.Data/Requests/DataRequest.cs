@@ -42,6 +42,15 @@ internal sealed record DataRequest
     [JsonIgnore]
     public bool IsEmpty => Equals(None with { Shuffled = Shuffled });
 
+    /// <summary>Whether the request needs the site's permission for expressions.</summary>
+    [JsonIgnore]
+    public bool HasExpressions =>
+        Derive is not null || (Where is not null && RowFilter.TryParse(Where, out RowFilter? filter, out _) && filter is RowFilter.Computed);
+
+    /// <summary>Omits derived columns that the site defines in the same way, as it does if it includes the run file.</summary>
+    public DataRequest Beyond(DataRequest own) =>
+        own.Derive is null || Derive is null ? this : this with { Derive = Derive.Except(own.Derive).ToDictionary() };
+
     /// <summary>Adds columns to the request's column list. A request for all columns is returned unchanged.</summary>
     public DataRequest With(IEnumerable<string> columns) =>
         Columns.Count == 0 ? this : this with { Columns = [.. Columns.Concat(columns).DistinctBy(Wording.Key)] };

@@ -21,6 +21,9 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The rows and columns that the site offers, before the run's request is applied.</summary>
     public Table Offered { get => field ?? Table; private init; }
 
+    /// <summary><see cref="Offered"/> with the run's derived columns.</summary>
+    public Table Derived { get => field ?? Offered; private init; }
+
     /// <summary>The data options that make a task train on exactly these rows, without reading the source again.</summary>
     public DataOptions Data { get; }
 
@@ -164,8 +167,9 @@ internal sealed class SiteRows : IDisposable
         try
         {
             List<string> notes = [];
-            Table offered = Narrow(source.Table, data.Request, isOfRun: false, isForTraining, notes);
-            Table table = ReferenceEquals(request, data.Request) ? offered : Narrow(offered, request, isOfRun: true, isForTraining, notes);
+            Table offered = Narrow(source.Table, data.Request, isOfRun: false, isForTraining, notes).Narrowed;
+            (Table table, Table derived) = ReferenceEquals(request, data.Request) ? (offered, offered)
+                : Narrow(offered, request.Beyond(data.Request), isOfRun: true, isForTraining, notes);
             if (needsLabel && table.Options.Label is null)
             {
                 const string Problem =
@@ -176,7 +180,7 @@ internal sealed class SiteRows : IDisposable
             CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
             return new SiteRows(source, ownsSource: true, table, data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes)
             {
-                Offered = offered,
+                Offered = offered, Derived = derived,
             };
         }
         catch
@@ -186,7 +190,8 @@ internal sealed class SiteRows : IDisposable
         }
     }
 
-    private static Table Narrow(Table table, DataRequest request, bool isOfRun, bool isReadNext, List<string> notes)
+    private static (Table Narrowed, Table Derived) Narrow(
+        Table table, DataRequest request, bool isOfRun, bool isReadNext, List<string> notes)
     {
         Derivation? derivation = new RequestedColumns(table, request, isOfRun).Derive();
         table = derivation?.Table ?? table;
@@ -226,6 +231,6 @@ internal sealed class SiteRows : IDisposable
             RequestedColumns.RequireLabelFits(narrowed, request);
         }
 
-        return narrowed;
+        return (narrowed, table);
     }
 }

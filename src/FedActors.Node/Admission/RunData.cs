@@ -3,13 +3,20 @@ namespace FedActors.Node.Admission;
 /// <summary>A site's table or images as used by one run. The data are read again for every run.</summary>
 internal sealed class RunData : IDisposable
 {
-    private SiteRows? _opened;
+    /// <summary>The table as it was read for the run; null if nothing needs it any more.</summary>
+    public SiteRows? Opened { get; init; }
+
+    /// <summary>Null unless the run has a filter or expressions.</summary>
+    public ExpressionReview? Expressions { get; set; }
 
     /// <summary>The selected rows; null if the data do not come from a table at the site.</summary>
     public SiteRows? Rows { get; private set; }
 
     /// <summary>The rows that a run of analyses uses; null for a training run.</summary>
     public SiteStudy? Study { get; set; }
+
+    /// <summary>How the table of a study was read. These notes must not leave the site.</summary>
+    public IReadOnlyList<string> StudyNotes { get; init; } = [];
 
     /// <summary>Whether the node reads the data itself and can therefore describe them.</summary>
     public bool IsDescribed => this is not { Rows: null, Pictures: null, Study: null };
@@ -44,7 +51,7 @@ internal sealed class RunData : IDisposable
         if (isOwn && data.IsTable)
         {
             SiteRows rows = OpenTable(data, request, label);
-            return new RunData { _opened = rows, Rows = rows };
+            return new RunData { Opened = rows, Rows = rows };
         }
 
         RequireNoChoice(data, request);
@@ -68,7 +75,7 @@ internal sealed class RunData : IDisposable
         Rows = Rows is null || fingerprints.Length == Rows.Fingerprints.Length ? Rows : Rows.Only(fingerprints.ToHashSet());
     }
 
-    public void Dispose() => _opened?.Dispose();
+    public void Dispose() => Opened?.Dispose();
 
     /// <summary>
     /// Opens the table with the label column named in the run's schema. If the table has no such column, the site's configured

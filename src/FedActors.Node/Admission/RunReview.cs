@@ -1,3 +1,5 @@
+using FedActors.Analyses.Preparation;
+
 namespace FedActors.Node.Admission;
 
 /// <summary>
@@ -35,6 +37,12 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (ofPolicy is not null)
         {
             return new(run, description, options) { Refusal = ofPolicy };
+        }
+
+        if (description?.Data.HasExpressions == true && !options.Rules.Permissions.HasFlag(SitePermissions.Expressions))
+        {
+            const string Lacks = "permissions: the site must add expressions to node.policy.permissions";
+            return new(run, description, options) { Refusal = new(DeclineCause.Policy, $"policy: {Lacks}", $"policy, rule {Lacks}") };
         }
 
         if (description?.Validation is not null && (!RunData.FollowsSchema(options) || options.Federation is { Data.IsTable: false }
@@ -128,16 +136,44 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         RowHistory.RowClaim? claim = null;
         RunRefusal? refusal = ofRows ?? (data is { Rows: null, Study: null } || rules.CellMin == 1 ? null
             : GuardDifferences(options, description?.Data.Where, data, out claim));
+        refusal ??= description is null ? null : GuardExpressions(description, options, data);
         return new(run, description, options)
         {
             Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, Claim = claim,
         };
     }
 
+    private RunRefusal? GuardExpressions(RunDescription description, NodeOptions options, RunData data)
+    {
+        var screening = new Screening(description.Data.Derive, _study?.Needs.Expressions ?? []);
+        if (data.Opened is not { } rows || (screening.IsEmpty && description.Data.Where is null))
+        {
+            return null;
+        }
+
+        data.Expressions = new(description, screening, rows, site.Ledgers.Conditions(options), options.Rules.CellMin);
+
+        // If the site relies on totals, StudyGuard decides once they are known.
+        return data.Study?.Entry is { CountsOverAllSites: true, IsBySite: false }
+            || data.Expressions.Check(data.Study?.Table.Lines ?? data.Rows!.Table.Lines, null, records: false) is not { } problem
+            ? null : new(DeclineCause.Policy, $"at that site, {problem}", problem + (data.Study?.Entry.IsBySite != false ? ""
+                : ". With node.policy.cell-min-scope = all-sites, the rows of all sites count"));
+    }
+
     private RunRefusal? GuardDifferences(NodeOptions options, string? where, RunData data, out RowHistory.RowClaim? claim)
     {
         (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
         ulong[] selected = data.Study?.Table.Fingerprints ?? data.Rows!.Fingerprints;
+        data.Study = data.Study is null ? null : data.Study with { Filter = filter };
+        if (data.Study is { } pooled && _study!.MayCountOverAllSites && site.Ledgers.Studies(options).TrustsTotals(pooled.Entry))
+        {
+            // StudyGuard decides once the total is known. No total hides a few rows whose sums are disclosed by site.
+            data.Study = pooled with { Entry = pooled.Entry with { CountsOverAllSites = true } };
+            data.Keep(pooled.Entry.IsBySite && Threshold.IsFew(selected.Length, cellMin) ? [] : selected);
+            claim = null;
+            return null;
+        }
+
         if (data.Study is not null && filter is null && Threshold.IsFew(selected.Length, cellMin))
         {
             claim = null;
@@ -154,7 +190,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
                 : $"but this selection differs from that of an earlier or active run by fewer than {cellMin} rows";
             return new RunRefusal(DeclineCause.Policy, FilterRefused,
                 $"the run selects {Figures.Count(selected.Length, "row")}, {why} "
-                + "(node.policy.cell-min), so the results would reveal individual rows");
+                + "(node.policy.cell-min), so the results would reveal individual rows" + (data.Study?.Entry.IsMasked != true
+                    ? "" : ". With node.policy.cell-min-scope = all-sites, the rows of all sites count"));
         }
 
         if (usable.Length < selected.Length)

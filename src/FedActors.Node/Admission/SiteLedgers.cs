@@ -24,6 +24,9 @@ internal sealed class SiteLedgers(ILogger log)
     public StudyHistory Studies(NodeOptions options) =>
         Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
 
+    public ConditionHistory Conditions(NodeOptions options) =>
+        Open(options, () => new ConditionHistory(options.State, options.Rules.CellMin));
+
     /// <summary>Opens the state that strategies keep between rounds. Each run needs its own instance.</summary>
     public FileCentreMemory Strategies(NodeOptions options) =>
         FileCentreMemory.In(options.State, why => log.Event(LogLevel.Warning, "memory", why));

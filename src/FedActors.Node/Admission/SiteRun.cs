@@ -85,6 +85,12 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     {
         if (!_isClaimRecorded)
         {
+            // A concurrent run may have recorded a close condition since the review.
+            if (Data is { Rows: { } rows } && Data.Expressions?.Check(rows.Table.Lines, null, records: true) is { } problem)
+            {
+                throw new IOException(problem);
+            }
+
             Claim?.Record();
             _isClaimRecorded = true;
         }

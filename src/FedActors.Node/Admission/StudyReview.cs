@@ -8,7 +8,9 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     private readonly StudyPlan _plan = description.Study!;
     private readonly MethodCatalogue _methods = options.Federation.Methods;
 
-    private AnalysisNeeds Needs => field ??= StudyNeeds.Of(_plan, _methods);
+    public bool MayCountOverAllSites => description.Protection.IsMasked && options.Rules.CellMinScope == ThresholdScope.AllSites;
+
+    public AnalysisNeeds Needs => field ??= StudyNeeds.Of(_plan, _methods);
 
     /// <summary>
     /// Returns the reason for declining the run that can be determined without reading the site's data, or null if there is no
@@ -54,16 +56,49 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
                 + "= 1.", Problem);
         }
 
-        using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, request, Needs.Columns, Needs.UsesFeatures);
+        try
+        {
+            return Read(request, selectsNone: false);
+        }
+        catch (DataRequestException error) when (error.Problem == DataProblem.NoRow && MayCountOverAllSites)
+        {
+            // The site adds zeros, because the other sites' masks need it.
+            return Read(request with { Where = null }, selectsNone: true);
+        }
+    }
+
+    private RunData Read(DataRequest request, bool selectsNone)
+    {
+        DataOptions data = options.Federation.Data.WithFactors(StudyNeeds.Factors(_plan, Needs));
+        SiteRows rows = SiteRows.OpenForStudy(data, request, Needs.Columns, Needs.UsesFeatures);
+        RunData? read = null;
+        try
+        {
+            return read = Read(rows, selectsNone);
+        }
+        finally
+        {
+            (read?.Opened is null ? rows : null)?.Dispose();
+        }
+    }
+
+    private RunData Read(SiteRows rows, bool selectsNone)
+    {
         StudyTable table = StudyTable.Read(rows, _plan, Needs);
+        table = selectsNone ? table.Subset([]) : table;
         string[] columns = [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
         var entry = new AnsweredStudy(
-            description.Run, RowHistory.Digest(rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)
+            description.Run, RowHistory.Digest(selectsNone ? [] : rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)
         {
             Rows = RowHistory.Digest(table.Fingerprints),
         };
-        return new RunData { Study = new SiteStudy(table, entry) };
+        IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
+        return new RunData
+        {
+            Study = new SiteStudy(table, entry), StudyNotes = [.. rows.Table.Profile.Notes, .. skipped],
+            Opened = description.Data is { Where: null, Derive: null } && Needs.Expressions.Count == 0 ? null : rows,
+        };
     }
 
     /// <summary>Adds the site-specific details of the analyses to an approval request.</summary>

@@ -14,6 +14,7 @@ internal static class StudyProse
                 + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
             facts.Data?.Derive is { } derived ? $"Derived variables were {DerivedColumn.Describe(derived)}." : null,
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,
+            StudyWarnings.FewerRows(result.Participants),
             result.Participants.Incomplete == 0 || result.IsOfTraining ? null
                 : result.Study.Label is not null ? "Rows without a label were excluded."
                 : "Rows with a missing value in a column that any analysis requires were excluded (complete-case analysis).",

@@ -37,6 +37,7 @@ internal sealed class StudyTrial
                 Source = DataSource.Csv, Request = DataRequest.None,
                 Csv = (atSite?.Invoke(site, options.Data.Csv) ?? options.Data.Csv) with { File = directory[$"{site}.csv"] },
             };
+            data = data.WithFactors(StudyNeeds.Factors(_plan, needs));
             using SiteRows rows = SiteRows.OpenForStudy(data, options.Data.RequestForSites, needs.Columns, needs.UsesFeatures);
             return StudyTable.Read(rows, _plan, needs);
         })];
@@ -49,6 +50,8 @@ internal sealed class StudyTrial
     public (string Site, SiteTable Table)[] Descriptions { get; }
 
     public Study Study { get; }
+
+    public SitePermissions Permissions { get; init; }
 
     /// <summary>Each site's answers, in the order of the rounds.</summary>
     public List<(int Site, SumReader Answer)> Answers { get; } = [];
@@ -87,7 +90,7 @@ internal sealed class StudyTrial
     {
         CellMin = _cellMin,
         IsMasked = Study.IsMasked,
-        Permissions = SitePermissions.FiguresBySite | (_plan.TrainsTrees
+        Permissions = SitePermissions.FiguresBySite | Permissions | (_plan.TrainsTrees
             ? SitePermissions.TestScores | SitePermissions.UnmaskedHistograms : 0),
         Answered = (layout, answer) => Answers.Add((site, new SumReader(layout, answer))),
     };

@@ -1,0 +1,74 @@
+namespace FedActors.Sites.Ledgers;
+
+/// <summary>
+/// Records the conditions and filters for which the site has disclosed sums. Moving a limit between runs, as from
+/// <c>age > 80</c> to <c>age > 81</c>, would otherwise reveal the rows in between. Thread-safe.
+/// </summary>
+internal sealed class ConditionHistory(string state, int cellMin)
+{
+    private readonly Lock _gate = new();
+    private readonly string _path = Path.Combine(state, "answered-conditions.jsonl");
+
+    private List<AnsweredCondition> All =>
+        field ??= [.. JsonLines.Read(_path, RowHistoryJson.Default.AnsweredCondition).OfType<AnsweredCondition>()];
+
+    /// <summary>Returns a condition that is too close to an earlier one, with that one, or null.</summary>
+    /// <param name="differInFew">Evaluates both for the present rows. It is called only if their counts are close.</param>
+    /// <param name="records">Whether to record the conditions durably if none is too close.</param>
+    public (AnsweredCondition Asked, AnsweredCondition Earlier)? Check(
+        IEnumerable<AnsweredCondition> conditions, Func<AnsweredCondition, AnsweredCondition, bool> differInFew, bool records)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        AnsweredCondition[] fresh = [.. conditions.Where(asked => !All.Exists(asked.Repeats))];
+        foreach (AnsweredCondition asked in fresh)
+        {
+            if (All.Find(earlier => HaveCloseCounts(asked, earlier) && differInFew(asked, earlier)) is { } close)
+            {
+                return (asked, close);
+            }
+        }
+
+        if (records && fresh.Length > 0)
+        {
+            Append(fresh);
+        }
+
+        return null;
+    }
+
+    /// <summary>Two filters are left to <see cref="RowHistory"/> and <see cref="StudyHistory"/>, which can hold rows back.</summary>
+    private bool HaveCloseCounts(AnsweredCondition one, AnsweredCondition other) =>
+        !(one.IsFilter && other.IsFilter) && !one.IsSameAs(other) && one.Sides.Any(side => other.Sides.Any(earlier =>
+            Math.Abs(side.Own - earlier.Own) < cellMin && Math.Abs((side.Total - earlier.Total) ?? 0) < cellMin));
+
+    private void Append(AnsweredCondition[] conditions)
+    {
+        Directory.CreateDirectory(state);
+        using FileStream file = JsonLines.OpenForAppend(_path);
+        foreach (AnsweredCondition condition in conditions)
+        {
+            file.Write([.. JsonSerializer.SerializeToUtf8Bytes(condition, RowHistoryJson.Default.AnsweredCondition), (byte)'\n']);
+        }
+
+        file.Flush(flushToDisk: true);
+        All.AddRange(conditions);
+    }
+}
+
+/// <param name="Sides">The rows in which the condition holds and, unless it is a filter, the others.</param>
+/// <param name="Derived">The run's <c>data.derive</c>, which the text may use.</param>
+internal sealed record AnsweredCondition(
+    string Run, string Text, IReadOnlyList<ConditionSide> Sides, IReadOnlyDictionary<string, string>? Derived = null)
+{
+    [JsonIgnore]
+    public bool IsFilter => Sides.Count == 1;
+
+    public bool IsSameAs(AnsweredCondition other) =>
+        Text == other.Text && new DataRequest { Derive = Derived } == new DataRequest { Derive = other.Derived };
+
+    public bool Repeats(AnsweredCondition other) => IsSameAs(other) && Sides.SequenceEqual(other.Sides);
+}
+
+/// <param name="Own">The number of rows at this site.</param>
+/// <param name="Total">The number over all sites; null if the site does not rely on totals.</param>
+internal sealed record ConditionSide(long Own, long? Total = null);
