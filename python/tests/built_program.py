@@ -22,7 +22,7 @@ needs_program = unittest.skipUnless(PROGRAM.exists(), "The command line is not b
 
 def needs(*modules: str):
     missing = [name for name in modules if importlib.util.find_spec(name) is None]
-    return unittest.skipIf(missing, f"This Python lacks {', '.join(missing)}; ./fedactors test installs it with micromamba.")
+    return unittest.skipIf(missing, f"This Python lacks {', '.join(missing)}; name one that has it in FEDACTORS_PYTHON.")
 
 
 def command(*arguments: object) -> str:

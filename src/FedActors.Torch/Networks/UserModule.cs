@@ -30,6 +30,12 @@ internal static class UserModule
     /// <exception cref="ArgumentException">The class cannot be constructed.</exception>
     public static nn.Module<Tensor, Tensor> Create(Type type, int features, NetworkContext context)
     {
+        if (features == 0 && !type.IsAssignableTo(typeof(ICustomData)))
+        {
+            throw new ArgumentException(
+                $"data.source = none needs a network that implements {nameof(ICustomData)}. Implement it, or set data.source");
+        }
+
         try
         {
             object made = type.GetConstructor([typeof(NetworkContext)])?.Invoke([context])

@@ -124,8 +124,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
 
     private CustomExamples LoadSites(TrainerMessage.Start start)
     {
-        ICustomData data = Network.Module as ICustomData ?? throw new ArgumentException(
-            $"data.source = none needs a network that implements {nameof(ICustomData)}. Implement it, or set data.source");
+        var data = (ICustomData)Network.Module;
         foreach (int site in start.IsAlone ? [start.Centre] : Enumerable.Range(0, start.Centres))
         {
             random.manual_seed(start.Seed + site + 1);
