@@ -104,8 +104,10 @@ internal static class TorchProgram
                 ["MALLOC_TRIM_THRESHOLD_"] = "2000000000",
                 ["MALLOC_TOP_PAD_"] = "4194304",
 
-                // Huge pages reduce the address translations in large matrix products.
-                ["GLIBC_TUNABLES"] = Environment.GetEnvironmentVariable("GLIBC_TUNABLES") ?? "glibc.malloc.hugetlb=1",
+                // Huge pages reduce the address translations in large matrix products. Each aligned tensor leaves a small free
+                // chunk; if malloc cached those, they would keep freed tensors from merging, and the heap would double.
+                ["GLIBC_TUNABLES"] = Environment.GetEnvironmentVariable("GLIBC_TUNABLES")
+                    ?? "glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=0:glibc.malloc.mxfast=0",
             },
         };
     }
