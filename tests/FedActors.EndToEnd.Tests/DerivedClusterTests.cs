@@ -9,9 +9,10 @@ public sealed class DerivedClusterTests
     private static readonly string Sample = Path.Combine(Cluster.Root, "samples", "Visits");
 
     [Fact]
-    public void Raw_tables_in_different_units_give_the_model_of_R_although_the_seed_node_is_killed()
+    public void Raw_tables_in_different_units_give_the_model_of_R_although_the_seed_node_restarts()
     {
-        using var study = new StudyCluster();
+        using var study = new StudyCluster(new ClusterShape { IsProxied = true });
+        study.Cluster.Proxy().Delay = TimeSpan.FromMilliseconds(100);
         string[][] rows = [.. File.ReadLines($"{Sample}/visits.csv").Select(line => line.Split(','))];
         foreach ((int site, char name) in "abcd".Index())
         {
@@ -27,9 +28,11 @@ public sealed class DerivedClusterTests
             data { derive.bmi = "weight / height^2", where = "age between 50 and 70" }
             analysis { kind = glm, family = gaussian, formula = "pressure ~ bmi + ns(age, df = 3)", robust = true }
             """, 0, 1, 2, 3);
-        study.Seed.Until("round", line => line.GetProperty("round").GetInt32() >= 4);
-        study.Seed.Kill();
-        study.Cluster.Seed().Until("leads");
+        study.Seed.UntilRound(4);
+        study.Seed.Terminate();
+        study.Seed.End();
+        study.Cluster.Proxy().Delay = TimeSpan.Zero;
+        study.Cluster.Seed().Until("round");
         JsonElement result = OperatorCommand.Ask("results", "--run", study.Run, "--wait", "--to", study.PathOf("out"), "--kit", study.Kit);
 
         JsonNode expected = JsonNode.Parse(File.ReadAllText($"{Sample}/reference.json"))!["results"]!["study"]!;
@@ -42,7 +45,7 @@ public sealed class DerivedClusterTests
         });
 
         string model = Assert.Single(Directory.GetFiles(study.PathOf("out"), "*.safetensors"));
-        Assert.Equal(0, CommandLine.Run(["predict", model, $"{Sample}/visits.csv", "--to", study.PathOf("predictions.csv")]));
+        Assert.Equal(0, CommandLine.Run(["predict", "--model", model, "--data", $"{Sample}/visits.csv", "--to", study.PathOf("predictions.csv")]));
         int first = Array.FindIndex(rows, 1, row => int.Parse(row[2], provider: null) is >= 50 and <= 70);
         Assert.Contains(File.ReadAllLines(study.PathOf("predictions.csv"))[first].Split(','),
             cell => double.TryParse(cell, out double value) && Math.Abs(value - (double)expected["fitted"]![0]!) < 1e-3);

@@ -82,6 +82,17 @@ public sealed class TutorialTests : IDisposable
         Assert.Contains("40 updates counted", await RunAsync(Tutorial.Commands(string.Concat(steps)), Python.With("flwr")), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_manual_of_analyses_shows_the_output_of_its_sample()
+    {
+        string page = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "ANALYSES.md"));
+        string output = await RunAsync($"./fedactors run '{Cluster.Root}/samples/Visits/study.conf'");
+
+        MatchCollection blocks = Regex.Matches(page, "(?s)(?<=```text\n).*?(?=```)");
+        Assert.NotEmpty(blocks);
+        Assert.All(blocks.SelectMany(block => block.Value.Split('\n')), line => Assert.Contains(line, output, StringComparison.Ordinal));
+    }
+
     private static string Page(string name) => File.ReadAllText(Path.Combine(Cluster.Root, "docs", "tutorials", $"{name}.md"));
 
     private static string[] Steps(string name) => Regex.Split(Page(name), "(?m)^(?=## )");

@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Cox;
 

@@ -22,6 +22,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>The levels that the run file declares, by column.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Levels { get; init; }
 
+    /// <summary>The order of the levels of each column that <c>cut</c> derives. Only the seed node needs it.</summary>
+    [JsonIgnore]
+    public IReadOnlyDictionary<string, IReadOnlyList<string>>? Intervals { get; init; }
+
     /// <summary>Returns the plan with one setting of its only analysis replaced.</summary>
     public StudyPlan With(string setting, string value) => this with { Analyses = [Analyses.Single().With(setting, value)] };
 }

@@ -33,6 +33,11 @@ internal static class StudyLevels
                 + "To treat empty cells as missing, add \"\" to data.csv.missing there");
         }
 
+        if (StudyNeeds.For(plan.Intervals, name) is { } intervals)
+        {
+            return Arrange(plan, name, StudyNeeds.For(plan.Levels, name) ?? intervals);
+        }
+
         if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name)
             && Twins(distinct, found) is var (one, other))
         {

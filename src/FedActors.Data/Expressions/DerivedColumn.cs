@@ -37,6 +37,11 @@ internal sealed record DerivedColumn(string Name, Expression Expression)
         }
     }
 
+    /// <summary>Returns the levels of each column that is a call of <c>cut</c>, in the order of its breaks.</summary>
+    public static Dictionary<string, IReadOnlyList<string>> IntervalsOf(IReadOnlyDictionary<string, string> definitions) =>
+        Parse(definitions).Where(column => column.Expression.IsCall("cut"))
+            .ToDictionary(column => column.Name, column => new Intervals(column.Expression).Levels);
+
     /// <summary>Formats definitions for a sentence.</summary>
     public static string Describe(IReadOnlyDictionary<string, string> definitions) =>
         string.Join("; ", definitions.Select(each => $"{each.Key} = {each.Value}"));

@@ -55,6 +55,22 @@ public sealed class MethodReferenceTests
         Assert.Contains(cause, Assert.ThrowsAny<MalformedInputException>(() => new StudyTrial(
             $"analysis {{ kind = {kind}, formula = \"{formula}\" }}", TablesOf($"{Visits}/visits.csv")).Run()).Message);
 
+    [Theory]
+    [InlineData("cut(age, c(9, 50, 65, Inf))")]
+    [InlineData("cut(age, c(0, 50, 65, 120, 130), labels = c('young', 'middle', 'old', 'oldest'))")]
+    [InlineData("discharged - admitted")]
+    [InlineData("ifelse(is.na(marker), 0, -marker / 1e5)")]
+    [InlineData("ward %in% c('icu', 'medical') | marker > 1")]
+    [InlineData("ifelse(age > 60, 'none', 'X')")]
+    public void A_derived_column_fits_as_its_expression_does_in_a_formula(string expression)
+    {
+        static IEnumerable<(string, double?)> Terms(string term, string more = "") =>
+            new StudyTrial(StudyTrial.Glm($"pressure ~ {term}", more), TablesOf($"{Visits}/visits.csv")).Run().Analyses[0].Terms!
+                .Select(each => (Regex.Replace(each.Name, @"^(I\(.*\)|z)", ""), each.Estimate));
+
+        Assert.Equal(Terms($"I({expression})"), Terms("z", $"data.derive.z = \"{expression}\""));
+    }
+
     private static JsonNode Reference(string folder, string name) =>
         JsonNode.Parse(File.ReadAllText($"{folder}/reference.json"))!["results"]![name]!;
 
