@@ -59,7 +59,8 @@ internal static class FederationReader
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
         if ((options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode)
         {
-            return StudyRun.Of(root, options);
+            return StudyRun.Of(root, options is { Study: { } plan, Data.Request.Derive: { } derived }
+                ? options with { Study = plan with { Intervals = DerivedColumn.IntervalsOf(derived) } } : options);
         }
 
         if (options.Data.Csv.Files.Count > 0 && !isNode)

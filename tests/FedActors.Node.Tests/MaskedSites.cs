@@ -91,9 +91,7 @@ internal sealed class MaskedSites : IDisposable
             long[] total = Sum(query);
             if (Restarts)
             {
-                byte[] checkpoint = source.Checkpoint(state);
                 (sites, source) = (Start(), Lead());
-                state = source.Restore(checkpoint).State;
                 Assert.Equal(total, Sum(source.Ask(state)!));
             }
 

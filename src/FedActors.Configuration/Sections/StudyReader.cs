@@ -50,7 +50,6 @@ internal static class StudyReader
             Validation = options.Validation,
             References = ByColumn(sections, Reference, (section, path) => section.RequiredString(path), (a, b) => a == b),
             Levels = ByColumn(sections, Levels, ReadLevels, Enumerable.SequenceEqual),
-            Intervals = options.Data.Request.Derive is { } derived ? DerivedColumn.IntervalsOf(derived) : null,
         };
         return options with { Study = plan };
     }

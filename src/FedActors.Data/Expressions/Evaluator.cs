@@ -133,7 +133,7 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
             _ => throw node.Fault("the two values of ifelse() must have the same type: numbers, dates or text."),
         };
         string[]? levels = type is SeriesType.Number or SeriesType.Date ? null
-            : [.. typed.SelectMany(branch => branch.Levels!).Distinct().Order(StringComparer.OrdinalIgnoreCase)];
+            : [.. typed.SelectMany(branch => branch.Levels!).Distinct().Order(StringComparer.Ordinal)];
         double[][] values = [.. branches.Select(branch => levels is null ? branch.Values : Recode(branch, level => Array.IndexOf(levels, level)))];
         return new(type, [.. test.Select((holds, row) => double.IsFinite(holds) ? values[1 - (int)holds][row] : holds)], levels);
     }
