@@ -33,7 +33,8 @@ public sealed class DerivedClusterTests
         study.Seed.End();
         study.Cluster.Proxy().Delay = TimeSpan.Zero;
         study.Cluster.Seed().Until("round");
-        JsonElement result = OperatorCommand.Ask("results", "--run", study.Run, "--wait", "--to", study.PathOf("out"), "--kit", study.Kit);
+        JsonElement result =
+            OperatorCommand.Ask("results", "--run", study.Run, "--wait", "--to", study.PathOf("out"), "--kit", study.Kit);
 
         JsonNode expected = JsonNode.Parse(File.ReadAllText($"{Sample}/reference.json"))!["results"]!["study"]!;
         Assert.True(result.GetProperty("study").GetProperty("isMasked").GetBoolean());
@@ -45,7 +46,8 @@ public sealed class DerivedClusterTests
         });
 
         string model = Assert.Single(Directory.GetFiles(study.PathOf("out"), "*.safetensors"));
-        Assert.Equal(0, CommandLine.Run(["predict", "--model", model, "--data", $"{Sample}/visits.csv", "--to", study.PathOf("predictions.csv")]));
+        Assert.Equal(0, CommandLine.Run(
+            ["predict", "--model", model, "--data", $"{Sample}/visits.csv", "--to", study.PathOf("predictions.csv")]));
         int first = Array.FindIndex(rows, 1, row => int.Parse(row[2], provider: null) is >= 50 and <= 70);
         Assert.Contains(File.ReadAllLines(study.PathOf("predictions.csv"))[first].Split(','),
             cell => double.TryParse(cell, out double value) && Math.Abs(value - (double)expected["fitted"]![0]!) < 1e-3);

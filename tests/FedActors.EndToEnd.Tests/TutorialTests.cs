@@ -90,7 +90,8 @@ public sealed class TutorialTests : IDisposable
 
         MatchCollection blocks = Regex.Matches(page, "(?s)(?<=```text\n).*?(?=```)");
         Assert.NotEmpty(blocks);
-        Assert.All(blocks.SelectMany(block => block.Value.Split('\n')), line => Assert.Contains(line, output, StringComparison.Ordinal));
+        Assert.All(
+            blocks.SelectMany(block => block.Value.Split('\n')), line => Assert.Contains(line, output, StringComparison.Ordinal));
     }
 
     private static string Page(string name) => File.ReadAllText(Path.Combine(Cluster.Root, "docs", "tutorials", $"{name}.md"));

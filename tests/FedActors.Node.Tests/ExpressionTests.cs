@@ -26,7 +26,8 @@ public sealed class ExpressionTests
         foreach (string scope in (string[])["all-sites", "site", "all-sites"])
         {
             int first = random.Next(210, 290);
-            string x = attack.Replace("A", $"{first}").Replace("B", $"{first + random.Next(4)}").Replace("L", $"{random.Next(295, 299)}");
+            string x = attack.Replace("A", $"{first}").Replace("B", $"{first + random.Next(4)}")
+                .Replace("L", $"{random.Next(295, 299)}");
             using var sites = new MaskedSites(scope);
 
             Assert.All([Glm($"age + I({x})"), Deriving(x, Glm("age + x")), Deriving(x, Table), Deriving(x, Trees)],
@@ -90,14 +91,16 @@ public sealed class ExpressionTests
         Assert.False(sites.Trains(null, "place > 249"));
 
         // The refused limit of 252 has left no trace.
-        Assert.All([Glm("age + I(place >= 251)"), Glm("I(place > 255)")], run => Assert.Equal(300, sites.Ask(null, run).Participants.Analysed));
+        Assert.All([Glm("age + I(place >= 251)"), Glm("I(place > 255)")],
+            run => Assert.Equal(300, sites.Ask(null, run).Participants.Analysed));
     }
 
     [Fact]
     public void A_site_that_has_not_allowed_expressions_declines_them()
     {
         using var sites = new MaskedSites(permissions: "");
-        Assert.All([Refusal(sites, Glm("I(age > 60)")), Refusal(sites, Deriving("2 * age", Table)), Refusal(sites, Glm("age"), "days / age > 5")],
+        Assert.All([Refusal(sites, Glm("I(age > 60)")), Refusal(sites, Deriving("2 * age", Table)),
+            Refusal(sites, Glm("age"), "days / age > 5")],
             refusal => Assert.Contains("add expressions to node.policy.permissions", refusal));
         Assert.False(sites.Trains(null, "2 * age"));
         Assert.Equal(240, sites.Ask("place >= 60", Glm("log(age) + I(age^2)")).Participants.Analysed);

@@ -49,7 +49,8 @@ internal static class FormulaBench
             return;
         }
 
-        double distance = large.Result.Terms!.Zip(estimates, (own, r) => Math.Abs(own.Estimate!.Value - r) / own.StandardError!.Value).Max();
+        double distance =
+            large.Result.Terms!.Zip(estimates, (own, r) => Math.Abs(own.Estimate!.Value - r) / own.StandardError!.Value).Max();
         report.Peer(name, seconds, "s", "R");
         report.Ours($"{name}: processor time over R's", large.Seconds / seconds, "", atMost: 0.5);
         report.Ours($"{name}: largest difference from R", distance * 1e6, "millionths of a standard error", atMost: 100);
@@ -80,7 +81,8 @@ internal static class FormulaBench
         return new((Environment.CpuUsage.TotalTime - begin).TotalSeconds, GC.GetTotalAllocatedBytes() - allocated, result);
     }
 
-    private static double[]? RunR(string call, SiteData[] sites) => PeerFit.Run(Names, sites, path => PythonPeer.RunProgram("Rscript",
+    private static double[]? RunR(string call, SiteData[] sites) =>
+        PeerFit.Run(Names, sites, path => PythonPeer.RunProgram("Rscript",
     [
         "-e", "library(survival); library(splines); a <- commandArgs(TRUE); values <- readBin(a[1], 0, file.size(a[1]) / 8)",
         "-e", "d <- setNames(data.frame(matrix(values, ncol = length(a) - 1)), a[-1])",

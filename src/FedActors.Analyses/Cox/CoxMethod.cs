@@ -37,15 +37,18 @@ internal sealed class CoxMethod : IPredictiveMethod
             : needs with { Permissions = needs.Permissions | (shared is null ? SitePermissions.None : SitePermissions.EventTimes) };
     }
 
-    public Computation Create(AnalysisSettings settings, Study study) => PreparedModel.Of(study, known => FrameOf(settings, known), frame =>
+    public Computation Create(AnalysisSettings settings, Study study) =>
+        PreparedModel.Of(study, known => FrameOf(settings, known), frame =>
     {
-        var plan = new CoxPlan(frame, IsEfron(settings), TimeGrid.Read(settings)) { IsRobust = Clusters.IsRobust(settings, frame.Formula) };
+        var plan = new CoxPlan(
+            frame, IsEfron(settings), TimeGrid.Read(settings)) { IsRobust = Clusters.IsRobust(settings, frame.Formula) };
         return SharedGrid(settings) is { } grid ? Computation.Of(new CommonCox(plan, grid), CoxJson.Default)
             : Computation.Of(new StratifiedCox(plan), CoxJson.Default);
     });
 
     public Computation CreateForFold(AnalysisSettings settings, Study study) => FrameOf(settings, study).Start is { } start
-        ? throw start.Node.Error("a model with start times has no concordance, so it cannot be validated. Remove the validation settings.")
+        ? throw start.Node.Error(
+            "a model with start times has no concordance, so it cannot be validated. Remove the validation settings.")
         : Create(settings, study);
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) => PredictionKind.Risk;

@@ -25,7 +25,8 @@ internal static class CoxResult
             Formula = plan.Frame.Formula.Text,
             Method = $"Cox proportional hazards model {baseline}. Ties are handled by "
                 + $"{(plan.IsEfron ? "Efron" : "Breslow")}'s method, and intervals are Wald intervals.{grid}{bins}"
-                + (state.Robust is null ? "" : $" Standard errors and the Wald test are robust, for {state.Robust.Clusters} clusters "
+                + (state.Robust is null
+                    ? "" : $" Standard errors and the Wald test are robust, for {state.Robust.Clusters} clusters "
                     + "within sites; the other tests treat rows as independent.")
                 + (plan.Frame.Start is null ? "" : " Each row is at risk after its start, up to and including its stop.")
                 + plan.Frame.Response.Censoring,
@@ -33,7 +34,8 @@ internal static class CoxResult
             RatioName = "hazard ratio",
             References = design.References,
             Statistics = Statistics(state, plan.Frame.Study.CellMin),
-            Warnings = Warnings(state, terms).Concat(Clusters.Warnings(state.Census.Rows, state.Robust?.Clusters ?? long.MaxValue, true))
+            Warnings = Warnings(state, terms)
+                .Concat(Clusters.Warnings(state.Census.Rows, state.Robust?.Clusters ?? long.MaxValue, true))
                 .ToList() is { Count: > 0 } warnings ? warnings : null,
             Model = JsonSerializer.SerializeToElement(CoxModel.Of(plan, state.Query), CoxJson.Default.CoxModel),
         };

@@ -122,7 +122,8 @@ internal sealed class CoxRows
         return sums;
     }
 
-    private double HazardOf(int row, Hazards hazards) => hazards.Cumulative[Times[row]] - (Events[row] * hazards.OfTies[Times[row]])
+    private double HazardOf(int row, Hazards hazards) =>
+        hazards.Cumulative[Times[row]] - (Events[row] * hazards.OfTies[Times[row]])
         - (Entries?[row] is >= 0 and int entry ? hazards.Cumulative[entry] : 0);
 
     private ReadOnlySpan<double> TermsOf(int row) => _values.AsSpan(row * (_terms + 1), _terms);

@@ -133,7 +133,8 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
                 for (int at = start; at < end && events.Count > first; at++)
                 {
                     // A row is at risk in (start, stop], and always at its own event.
-                    int found = starts is null ? ~first : eventTimes.BinarySearch(first, events.Count - first, starts[order[at]] + tolerance, null);
+                    int found = starts is null
+                        ? ~first : eventTimes.BinarySearch(first, events.Count - first, starts[order[at]] + tolerance, null);
                     int entry = Math.Min(found < 0 ? ~found - 1 : found, events.Count - 1 - (int)design.Events[order[at]]);
                     if (entry < events.Count - 1)
                     {

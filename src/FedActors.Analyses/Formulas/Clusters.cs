@@ -16,7 +16,8 @@ internal static class Clusters
     {
         double[] groups = [.. data[Study.GroupColumn]];
         (var numbers, int count) = (new int[(int)groups.DefaultIfEmpty().Max() + 1], 0);
-        return Array.ConvertAll(groups, group => (numbers[(int)group] > 0 ? numbers[(int)group] : numbers[(int)group] = ++count) - 1);
+        return Array.ConvertAll(
+            groups, group => (numbers[(int)group] > 0 ? numbers[(int)group] : numbers[(int)group] = ++count) - 1);
     });
 
     public static int Count(ISiteData data) => data.Rows == 0 ? 0 : Of(data).Max() + 1;
@@ -27,7 +28,8 @@ internal static class Clusters
     {
         if (!data.IsMasked && Threshold.IsFew(Count(data), data.CellMin))
         {
-            throw new DisclosureException($"the site has fewer people (data.csv.group) than node.policy.cell-min = {data.CellMin}");
+            throw new DisclosureException(
+                $"the site has fewer people (data.csv.group) than node.policy.cell-min = {data.CellMin}");
         }
 
         var products = new OuterProducts(terms);
@@ -46,8 +48,10 @@ internal static class Clusters
         };
 
     public static IEnumerable<string> Warnings(long rows, long clusters, bool isRobust) =>
-        clusters < rows && !isRobust ? ["Some people have several rows (data.csv.group), but the standard errors treat all rows as "
+        clusters < rows && !isRobust
+            ? ["Some people have several rows (data.csv.group), but the standard errors treat all rows as "
             + "independent. Set robust = true."]
-        : clusters < Math.Min(rows, EnoughClusters) ? [$"With only {clusters} clusters, robust standard errors are often too small."]
+        : clusters < Math.Min(rows, EnoughClusters)
+            ? [$"With only {clusters} clusters, robust standard errors are often too small."]
         : [];
 }

@@ -119,7 +119,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
         IReadOnlyList<DesignFactor> factors = Columns[column].Factors;
         if (factors is [{ Level: null } only])
         {
-            ReadOnlySpan<double> values = frame.Variables[only.Variable].Values(data, only.Part).Slice(firstRow, destination.Length);
+            ReadOnlySpan<double> values = frame.Variables[only.Variable].Values(data, only.Part)
+                .Slice(firstRow, destination.Length);
             TensorPrimitives.Subtract(values, coding.Centres[column], destination);
             return;
         }
@@ -143,7 +144,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
     private static IEnumerable<DesignColumn> PartsOf(
         Variable variable, int index, int[] levels, bool hasContrasts, bool isAlone) =>
         variable.Width > 1 ? Enumerable.Range(0, variable.Width).Select(part =>
-            new DesignColumn($"{variable.Name}{part + 1}", $"spline of {variable.Core}, part {part + 1}", [new(index, null, part)]))
+            new DesignColumn(
+                $"{variable.Name}{part + 1}", $"spline of {variable.Core}, part {part + 1}", [new(index, null, part)]))
         : variable.Levels is not { } names ? [new(variable.Name, variable.Label, [new(index, null)])]
         : levels.Skip(hasContrasts ? 1 : 0).Select(level => new DesignColumn(
             variable.Name + names[level],

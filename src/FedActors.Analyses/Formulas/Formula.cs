@@ -14,8 +14,10 @@ internal sealed class Formula
 
         if (isSurvival)
         {
-            Expression?[] arguments = left.Parts.Count > 2 ? left.Arguments(3, "time", "time2", "event") : left.Arguments(2, "time", "event");
-            (Start, Time, left) = (arguments.Length > 2 ? Grammar.Validate(arguments[0]!) : null, Grammar.Validate(arguments[^2]!), arguments[^1]!);
+            Expression?[] arguments = left.Parts.Count > 2
+                ? left.Arguments(3, "time", "time2", "event") : left.Arguments(2, "time", "event");
+            (Start, Time, left) =
+                (arguments.Length > 2 ? Grammar.Validate(arguments[0]!) : null, Grammar.Validate(arguments[^2]!), arguments[^1]!);
         }
 
         Expression inner = left.IsCall("I") || left.Kind == NodeKind.Parentheses ? left.Parts[0] : left;

@@ -33,19 +33,22 @@ internal static class FormulaSyntax
     /// <summary>
     /// Whether the expression applies at most one smooth function or power to one column. It then needs no permission.
     /// </summary>
-    public static bool IsPlain(this Expression node) => node.Columns.Count() == 1 && node.Descendants.Count(Grammar.IsNonlinear) <= 1
+    public static bool IsPlain(this Expression node) =>
+        node.Columns.Count() == 1 && node.Descendants.Count(Grammar.IsNonlinear) <= 1
         && node.Descendants.All(part => part.Kind is NodeKind.Column or NodeKind.Number or NodeKind.Parentheses
             || part.IsCall([.. Grammar.Smooth, "I"]) || part.IsOperator("+", "-", "*", "/", "^"));
 
     /// <summary>Computes a resolved expression for a site's rows. Without rows, it only finds the type.</summary>
     public static Series Evaluate(this Expression expression, Study study, ISiteData? data) => Guard(() =>
-        new Evaluator(data?.Rows ?? 0, node => node.Kind == NodeKind.Column ? SeriesOf(study.Column(node.Text), data) : null).Of(expression));
+        new Evaluator(data?.Rows ?? 0, node => node.Kind == NodeKind.Column ? SeriesOf(study.Column(node.Text), data) : null)
+            .Of(expression));
 
     private static Series SeriesOf(StudyColumn column, ISiteData? data)
     {
         var series = new Series(column.IsDate ? SeriesType.Date : SeriesType.Number, data is null ? [] : [.. data[column.Name]]);
         return column.Levels is null ? series
-            : column.HoldsNumbers && column.Levels.Select(Variable.NumberOf).ToArray() is var numbers && !numbers.Any(double.IsNaN)
+            : column.HoldsNumbers && column.Levels.Select(Variable.NumberOf).ToArray() is var numbers
+                && !numbers.Any(double.IsNaN)
                 ? series with { Values = series.Map(level => numbers[(int)level]) }
             : new(SeriesType.Category, series.Values, column.Levels);
     }

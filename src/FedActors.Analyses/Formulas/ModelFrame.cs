@@ -17,7 +17,8 @@ internal sealed class ModelFrame
             .Except(left);
         var terms = new TermList(formula.Right.Resolve(study), [.. others], Time is not null);
         List<Expression> nodes = [.. terms.Terms.SelectMany(term => term).Distinct()];
-        string[] outcomes = [.. new[] { Time, Response.Variable }.Where(each => each?.Inputs.Count == 1).Select(each => each!.Inputs[0].Name)];
+        string[] outcomes =
+            [.. new[] { Time, Response.Variable }.Where(each => each?.Inputs.Count == 1).Select(each => each!.Inputs[0].Name)];
         if (nodes.Find(node => node.Columns.Any(column => outcomes.Contains(column.Text))) is { } repeated)
         {
             throw repeated.Error($"{repeated} uses the outcome as a term. Remove it from the right-hand side of ~.");
@@ -43,7 +44,8 @@ internal sealed class ModelFrame
     public IReadOnlyList<Variable> Variables { get; }
 
     /// <summary>The variables of both sides of the formula.</summary>
-    public IEnumerable<Variable> AllVariables => Variables.Concat(Offsets).Concat(new[] { Start, Time, Response.Variable }.OfType<Variable>());
+    public IEnumerable<Variable> AllVariables =>
+        Variables.Concat(Offsets).Concat(new[] { Start, Time, Response.Variable }.OfType<Variable>());
 
     /// <summary>For each term, the indices of the variables that it contains.</summary>
     public IReadOnlyList<int[]> Terms { get; }

@@ -19,7 +19,8 @@ internal sealed record PooledTerm(Expression Input, Knot[] Knots)
             return null;
         }
 
-        Expression?[] arguments = node.Text == "scale" ? node.Arguments(1, "x") : node.Arguments(1, "x", "df", "knots", "Boundary.knots");
+        Expression?[] arguments = node.Text == "scale"
+            ? node.Arguments(1, "x") : node.Arguments(1, "x", "df", "knots", "Boundary.knots");
         Expression input = Grammar.Validate(arguments[0]!);
 
         // The input's sums are sent before the model's disclosure checks can run.
@@ -29,7 +30,8 @@ internal sealed record PooledTerm(Expression Input, Knot[] Knots)
     }
 
     /// <summary>Formats the equivalent call in R.</summary>
-    public string CallWith(double[] constants) => !IsSpline ? $"scale({Input}, center = {constants[0]:G10}, scale = {constants[1]:G10})"
+    public string CallWith(double[] constants) =>
+        !IsSpline ? $"scale({Input}, center = {constants[0]:G10}, scale = {constants[1]:G10})"
         : $"ns({Input}, knots = {Listed(constants[1..^1])}, Boundary.knots = {Listed([constants[0], constants[^1]])})";
 
     private static string Listed(double[] values) => $"c({string.Join(", ", values.Select(value => $"{value:G10}"))})";
@@ -46,7 +48,8 @@ internal sealed record PooledTerm(Expression Input, Knot[] Knots)
             _ => throw call.Fault($"write ns(x, df = 4), with df from 1 to {DegreesMax}, or ns(x, knots = c(50, 65)), optionally "
                 + "with Boundary.knots."),
         };
-        return (boundary is null ? [new(0, true), new(1, true)] : Read(boundary, input)) is [var low, var high] && inner.Length < DegreesMax
+        return (boundary is null ? [new(0, true), new(1, true)] : Read(boundary, input)) is [var low, var high]
+            && inner.Length < DegreesMax
             ? [low, .. inner, high] : throw call.Fault($"expected two boundary knots, and fewer than {DegreesMax} others.");
     }
 
@@ -54,7 +57,8 @@ internal sealed record PooledTerm(Expression Input, Knot[] Knots)
     {
         Expression?[]? quantile = node.IsCall("quantile") ? node.Arguments(2, "x", "probs") : null;
         double[] values = (quantile?[1] ?? node).Numbers();
-        return (quantile is null ? values.All(double.IsFinite) : $"{quantile[0]}" == $"{input}" && values.All(each => each is >= 0 and <= 1))
+        return (quantile is null
+            ? values.All(double.IsFinite) : $"{quantile[0]}" == $"{input}" && values.All(each => each is >= 0 and <= 1))
             ? [.. values.Order().Select(value => new Knot(value, quantile is not null))]
             : throw node.Fault($"expected finite numbers, or quantile({input}, c(0.35, 0.65)) with shares from 0 to 1.");
     }

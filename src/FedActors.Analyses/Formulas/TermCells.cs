@@ -33,7 +33,8 @@ internal sealed class TermCells
             new Axis(data => frame.Outcome(data), null, IgnoresZero: frame.Time is not null)),
         .. frame.Terms.Select(term => Array.ConvertAll(term, index => frame.Variables[index])).Select(variables => new TermCells(
             $"the term {string.Join(':', variables.Select(variable => variable.Name))}",
-            [.. variables.Select(variable => new Axis(data => variable.IsComputed ? variable.CoreValues(data) : data[variable.Column.Name], variable.Levels?.Count))])),
+            [.. variables.Select(variable => new Axis(
+                data => variable.IsComputed ? variable.CoreValues(data) : data[variable.Column.Name], variable.Levels?.Count))])),
     ];
 
     public long[] Count(ISiteData data)

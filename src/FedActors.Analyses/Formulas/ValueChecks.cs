@@ -41,7 +41,8 @@ internal static class ValueChecks
             $"{frame.Time.Name} has negative values. Follow-up times must be non-negative: correct or exclude those rows.")),
         .. frame.Start is not { } start ? [] : (Check[])[new(
             data => start.Values(data).ToArray().Zip(frame.Times(data)).All(row => row.First >= 0 && row.First < row.Second),
-            () => start.Node.Error($"{start.Name} must be 0 or more, and less than {frame.Time!.Name}. Correct the other rows, or "
+            () =>
+                start.Node.Error($"{start.Name} must be 0 or more, and less than {frame.Time!.Name}. Correct the other rows, or "
                 + $"exclude them with data.where = \"I({start.Name} < {frame.Time.Name})\"."))],
     ];
 

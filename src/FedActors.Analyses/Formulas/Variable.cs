@@ -19,14 +19,17 @@ internal sealed class Variable
         if (IsFactor(Node) || type.Levels is not null)
         {
             Levels = Pooled is not null ? throw Node.Error($"{Name} needs numbers, but {Core} is a category.")
-                : (IsComputed || Core.Kind == NodeKind.Column ? Column.Levels : type.Levels) ?? throw Node.Error(Core.Kind == NodeKind.Column
+                : (IsComputed || Core.Kind == NodeKind.Column ? Column.Levels : type.Levels)
+                    ?? throw Node.Error(Core.Kind == NodeKind.Column
                     ? $"\"{Column.Name}\" is not a category. Add it to data.csv.categorical."
                     : $"the levels of {Core} depend on the rows. Name it in data.derive, and write factor() of that name.");
             Reference = Node.IsCall("relevel") ? LevelOf(Node.Parts[1].Text, Node.Parts[1].Error) : null;
         }
 
-        _constants = Pooled is { NeedsRows: false } ? [.. Pooled.Knots.Select(knot => knot.Value)] : study.Constants?.GetValueOrDefault(Name);
-        if (_constants is not null && (Pooled!.IsSpline ? _constants.Zip(_constants.Skip(1)).Any(pair => pair.First >= pair.Second) : _constants[1] == 0))
+        _constants = Pooled is { NeedsRows: false }
+            ? [.. Pooled.Knots.Select(knot => knot.Value)] : study.Constants?.GetValueOrDefault(Name);
+        if (_constants is not null && (Pooled!.IsSpline
+            ? _constants.Zip(_constants.Skip(1)).Any(pair => pair.First >= pair.Second) : _constants[1] == 0))
         {
             throw Node.Error(!Pooled.IsSpline ? $"{Core} has the same value in all analysed rows. Remove it from the formula."
                 : $"the knots of {Pooled.CallWith(_constants)} must differ and lie between the boundary knots. Lower df, or state others.");
@@ -74,7 +77,8 @@ internal sealed class Variable
     public static double NumberOf(string text) =>
         double.TryParse(text, NumberStyles.Float, provider: null, out double number) ? number : double.NaN;
 
-    public static Expression CoreOf(Expression node) => IsFactor(node) ? CoreOf(node.Parts[0]) : PooledTerm.Of(node)?.Input ?? node;
+    public static Expression CoreOf(Expression node) =>
+        IsFactor(node) ? CoreOf(node.Parts[0]) : PooledTerm.Of(node)?.Input ?? node;
 
     public static bool NeedsPermission(Expression node) => node.IsCall("scale", "ns") || !CoreOf(node).IsPlain();
 
@@ -117,7 +121,8 @@ internal sealed class Variable
             : [Array.ConvertAll(CoreValues(data).ToArray(), value => (value - _constants[0]) / _constants[1])])[part];
 
     /// <summary>Returns the values of <see cref="Core"/>.</summary>
-    public ReadOnlySpan<double> CoreValues(ISiteData data) => Core.Kind == NodeKind.Column && (Levels is not null || Inputs[0].Levels is null)
+    public ReadOnlySpan<double> CoreValues(ISiteData data) =>
+        Core.Kind == NodeKind.Column && (Levels is not null || Inputs[0].Levels is null)
         ? data[Core.Text] : data.Cached((typeof(Variable), Name), () => Core.Evaluate(_study, data).Values);
 
     private string ConstantsKey => field ??= string.Join(',', _constants!);

@@ -14,7 +14,8 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         state.Null is { HasConverged: false } ? state.Null.Intercept : null);
 
     public SumLayout Layout(GlmQuery query) =>
-        query.Stage == GlmStage.Census ? Census.Layout(frame) : GlmSums.Layout(query.Coding!.Centres.Length, query.Coefficients is null);
+        query.Stage == GlmStage.Census
+            ? Census.Layout(frame) : GlmSums.Layout(query.Coding!.Centres.Length, query.Coefficients is null);
 
     public void Answer(GlmQuery query, ISiteData data, SumWriter sum)
     {

@@ -30,7 +30,8 @@ internal sealed class GlmMethod : IPredictiveMethod
     public Computation Create(AnalysisSettings settings, Study study)
     {
         var options = GlmOptions.Read(settings);
-        return PreparedModel.Of(study, options.FrameIn, frame => Computation.Of(new GlmComputation(options, frame), GlmJson.Default));
+        return PreparedModel.Of(
+            study, options.FrameIn, frame => Computation.Of(new GlmComputation(options, frame), GlmJson.Default));
     }
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>

@@ -55,10 +55,12 @@ internal sealed class AalenJohansen
             double greenwood = all < atRisk ? all / (atRisk * (atRisk - all)) : 0;
             incidence += step;
             (squares, linear) = (squares + greenwood, linear + (incidence * greenwood) + (step / atRisk));
-            constant += (incidence * incidence * greenwood) + (step * ((survival * (atRisk - own) / atRisk) + (2 * incidence)) / atRisk);
+            constant += (incidence * incidence * greenwood)
+                + (step * ((survival * (atRisk - own) / atRisk) + (2 * incidence)) / atRisk);
             double error = Math.Sqrt(Math.Max(0, (incidence * ((squares * incidence) - (2 * linear))) + constant));
             SurvivalPoint limits = ProductLimit.WithInterval(new(0, incidence, null, null), error / incidence, isLogLog);
-            yield return (new IncidencePoint(_times[at], incidence, error, limits.Lower ?? 0, limits.Upper ?? 0), eventsSoFar += own);
+            yield return (new IncidencePoint(_times[at], incidence, error, limits.Lower ?? 0, limits.Upper ?? 0),
+                eventsSoFar += own);
             (survival, atRisk) = (survival * (atRisk - all) / atRisk, atRisk - table.Leaving(at));
         }
     }

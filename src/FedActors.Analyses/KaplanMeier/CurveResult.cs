@@ -71,7 +71,8 @@ internal sealed class CurveResult
             Formula = _plan.Frame.Formula.Text,
             Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, and 95% intervals from "
                 + $"Greenwood's formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}{steps}"
-                + (_plan.Frame.Start is null ? "" : $" Rows are at risk after their start, and events count from time {_plan.StartTime}.")
+                + (_plan.Frame.Start is null
+                    ? "" : $" Rows are at risk after their start, and events count from time {_plan.StartTime}.")
                 + _plan.Frame.Response.Censoring,
             Statistics = _statistics,
             Tables = [ByGroup(), .. atTimes],

@@ -15,7 +15,8 @@ internal static class DefaultGrid
     public static TimeGrid Of(CurvePlan plan, double meanTime, double bound)
     {
         double finest = bound / KaplanMeierComputation.IntervalsWithoutPermission, coarse = Math.Max(meanTime / 10, finest);
-        double common = (double)plan.Times.Where(time => time < Math.Min(bound, 1e20)).Select(time => (decimal)time).Aggregate(0m, Divisor);
+        double common = (double)plan.Times.Where(time => time < Math.Min(bound, 1e20)).Select(time => (decimal)time)
+            .Aggregate(0m, Divisor);
         if (bound == 0 || common < finest)
         {
             return new(bound == 0 ? 1 : CurveResult.RoundUp(coarse, Round));

@@ -32,13 +32,15 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         string grid = TimeGrid.Read(settings) is { } stated ? $"of {stated.Width}" : "that follows from the mean time";
         AnalysisNeeds needs =
             formula.Needs($"events and censorings on a time grid {grid}, for {formula.Text}", EventOf(settings));
-        string[] groups = [.. formula.Right.Columns.Except(formula.Strata).Except(formula.Computed.SelectMany(term => term.Columns))
+        string[] groups =
+            [.. formula.Right.Columns.Except(formula.Strata).Except(formula.Computed.SelectMany(term => term.Columns))
             .Select(column => column.Text)];
         return needs with
         {
             Categorical = [.. needs.Categorical.Union(groups)],
             Outcome = null,
-            Permissions = needs.Permissions | (formula.Right.Columns.Except(formula.Strata).Any(column => Wording.Key(column.Text) == Study.SiteColumn)
+            Permissions = needs.Permissions | (formula.Right.Columns.Except(formula.Strata)
+                .Any(column => Wording.Key(column.Text) == Study.SiteColumn)
                 ? SitePermissions.EventTimes : SitePermissions.None),
         };
     }
@@ -50,13 +52,16 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         bool competes = formula.Event is null && EventOf(settings) is null && outcome.Levels is { Count: > 2 };
         RequireOnlyWith("censored", competes, "an event with three or more values, as in Surv(time, factor(status))");
         RequireOnlyWith("start-time", formula.Start is not null, "Surv(start, stop, event)");
-        if ((competes ? formula.Start : null) is not null || (formula.Strata.Count > 0 && (competes || formula.Start is not null)))
+        if ((competes ? formula.Start : null) is not null
+            || (formula.Strata.Count > 0 && (competes || formula.Start is not null)))
         {
-            throw formula.Outcome.Error("curves support only one of competing events, start times and strata(). Remove the others.");
+            throw formula.Outcome.Error(
+                "curves support only one of competing events, start times and strata(). Remove the others.");
         }
 
         var frame = new ModelFrame(formula, study, competes ? OutcomeKind.Causes : OutcomeKind.Binary, EventOf(settings));
-        var groups = new Crossing([.. frame.Variables.Select(variable => variable.Column.AsGroups("formula")).Distinct()], frame.Variables);
+        var groups = new Crossing(
+            [.. frame.Variables.Select(variable => variable.Column.AsGroups("formula")).Distinct()], frame.Variables);
         SiteStrata? strata = frame.Strata.Count == 0 ? null : new(frame);
         var plan = new CurvePlan(frame, groups, strata, TimeGrid.Read(settings), TimesOf(settings), IsLogLog(settings))
         {
@@ -76,7 +81,8 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
     private static int CensoredOf(AnalysisSettings settings, Variable outcome) => outcome.LevelOf(
         settings.Has("censored") ? settings.Text("censored")
         : outcome.Levels!.Where(level => Wording.Key(level) is "0" or "censored").ToArray() is [var only] ? only
-        : throw outcome.Node.Error($"{outcome.Label} has competing events ({outcome.Examples}). For their cumulative incidence, name "
+        : throw outcome.Node.Error(
+            $"{outcome.Label} has competing events ({outcome.Examples}). For their cumulative incidence, name "
             + $"the value that means no event in the setting \"censored\". For one event, write {outcome.Label} == \"value\"."),
         problem => new AnalysisException(problem) { Setting = "censored" });
 
@@ -85,7 +91,8 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         var formula = Formula.Parse(settings.Text("formula"), isSurvival: true);
         static bool IsAllowed(Expression node) => node.IsOperator("+") || node.IsCall("strata", "factor", "as.factor")
             || node is { Kind: NodeKind.Column or NodeKind.Parentheses } or { Kind: NodeKind.Number, Number: 1 };
-        static Expression? Other(Expression node) => node.IsCall("I", "cut", "ifelse", "is.na") && Variable.NeedsPermission(node) ? null
+        static Expression? Other(Expression node) =>
+            node.IsCall("I", "cut", "ifelse", "is.na") && Variable.NeedsPermission(node) ? null
             : IsAllowed(node) ? node.Parts.Select(Other).FirstOrDefault(part => part is not null) : node;
         return Other(formula.Right) is not { } other ? formula
             : throw other.Error($"expected grouping columns joined by +, or 1 for a single curve; found {other}.");
@@ -113,9 +120,11 @@ internal sealed record CurvePlan(
     public int? Censored { get; init; }
 
     /// <summary>The names of the competing events, or one empty name.</summary>
-    public string[] Causes => Censored is null ? [""] : [.. Frame.Response.Variable.Levels!.Where((_, level) => level != Censored)];
+    public string[] Causes =>
+        Censored is null ? [""] : [.. Frame.Response.Variable.Levels!.Where((_, level) => level != Censored)];
 
     public double StartTime { get; init; }
 
-    public bool IsBySite => Frame.Variables.SelectMany(variable => variable.Inputs).Any(column => column.Name == Study.SiteColumn);
+    public bool IsBySite =>
+        Frame.Variables.SelectMany(variable => variable.Inputs).Any(column => column.Name == Study.SiteColumn);
 }

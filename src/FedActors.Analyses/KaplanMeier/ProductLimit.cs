@@ -73,7 +73,8 @@ internal sealed class ProductLimit
     public static SurvivalPoint WithInterval(SurvivalPoint point, double error, bool isLogLog)
     {
         double survival = point.Survival, reach = Distributions.Normal95 * error;
-        double Limit(int sign) => error == 0 ? survival : isLogLog ? Math.Pow(survival, Math.Exp(sign * reach / Math.Log(survival)))
+        double Limit(int sign) =>
+            error == 0 ? survival : isLogLog ? Math.Pow(survival, Math.Exp(sign * reach / Math.Log(survival)))
             : Math.Min(1, survival * Math.Exp(sign * reach));
         return survival == 0 ? point : point with { StandardError = survival * error, Lower = Limit(-1), Upper = Limit(1) };
     }
@@ -82,7 +83,8 @@ internal sealed class ProductLimit
     private double? MedianOf(Func<SurvivalPoint, double?> curve)
     {
         const double Tolerance = 1.4901161193847656e-8;
-        List<SurvivalPoint> below = [.. _points.Take(Last + 1).Where(point => point.AtRisk >= _cellMin && curve(point) < 0.5 + Tolerance)];
+        List<SurvivalPoint> below =
+            [.. _points.Take(Last + 1).Where(point => point.AtRisk >= _cellMin && curve(point) < 0.5 + Tolerance)];
         return below is not [var first, ..] ? null
             : curve(first) > 0.5 - Tolerance && below.Find(point => curve(point) < curve(first)) is { } next
             ? (first.Time + next.Time) / 2

@@ -12,7 +12,8 @@ internal sealed class FittedModel
     {
         FittedCoefficients fitted = note.Result.Model!.Value.Deserialize(FittedJson.Default.FittedCoefficients)!;
         (Note, Coefficients) = (note, fitted.Coefficients);
-        Design = new Design(FrameOf(note.Analysis, PreparedModel.StudyOf(note.Result.Model.Value, new Study(note.Columns, []))), fitted.Coding);
+        Design = new Design(
+            FrameOf(note.Analysis, PreparedModel.StudyOf(note.Result.Model.Value, new Study(note.Columns, []))), fitted.Coding);
         if (Coefficients.Length != Design.Columns.Count || fitted.Coding.Centres.Length != Coefficients.Length)
         {
             throw new AnalysisException(
@@ -23,7 +24,8 @@ internal sealed class FittedModel
         Cox = Family is null ? CoxModel.Read(note.Result.Model.Value) : null;
         var schema = new Schema
         {
-            Columns = [.. Frame.Variables.Concat(Frame.Offsets).SelectMany(variable => variable.Inputs).Distinct().Select(InputOf)],
+            Columns =
+                [.. Frame.Variables.Concat(Frame.Offsets).SelectMany(variable => variable.Inputs).Distinct().Select(InputOf)],
             Label = new SchemaLabel(Frame.Response.Variable.Column.Name) { Classes = Family == Family.Binomial ? Classes() : [] },
             MissingWords = missingWords,
             Derived = note.Derived,

@@ -98,6 +98,7 @@ internal static class FittedModelFile
         IEnumerable<StudyColumn> columns = study.Columns.Where(used.Contains)
             .Select(column => column.HoldsNumbers && !NeedsLevels(column) ? column with { Levels = null, HoldsNumbers = false }
                 : column);
-        return new FittedNote(analysis, [.. columns], result with { Validation = null, Tables = null }) { Derived = study.Derived };
+        return new FittedNote(
+            analysis, [.. columns], result with { Validation = null, Tables = null }) { Derived = study.Derived };
     }
 }

@@ -25,7 +25,8 @@ internal sealed class FittedOnnx
     /// <exception cref="MalformedInputException">The model has no input columns.</exception>
     public static byte[] Write(FittedModel model) =>
         model.Frame.Variables.Concat(model.Frame.Offsets).FirstOrDefault(variable => variable.IsComputed) is { } computed
-            ? throw new MalformedInputException("ONNX", $"this format cannot carry the term {computed.Name}. Use `fedactors predict`.")
+            ? throw new MalformedInputException(
+                "ONNX", $"this format cannot carry the term {computed.Name}. Use `fedactors predict`.")
         : model.Schema.Columns.Count > 0 ? new FittedOnnx(model).Write()
         : throw new MalformedInputException(
             "ONNX", "the model has only an intercept, so an ONNX graph would have no input. To get predictions, run `fedactors "

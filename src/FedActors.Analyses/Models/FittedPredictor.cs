@@ -160,7 +160,8 @@ internal sealed class FittedPredictor : IPredictor
             Variable? cause = _model.Frame.Variables.Concat(_model.Frame.Offsets)
                 .FirstOrDefault(each => !double.IsFinite(each.Values(data)[row]));
             string? problem = cause is null ? null
-                : double.IsNaN(cause.CoreValues(data)[row]) ? $"{cause.Name} is missing: an input is missing or outside the breaks"
+                : double.IsNaN(cause.CoreValues(data)[row])
+                    ? $"{cause.Name} is missing: an input is missing or outside the breaks"
                 : $"{cause.Name}: {Grammar.Requirement(cause.Node)}";
             return answer with { Problem = problem ?? "the row's values are too large to compute a prediction" };
         }

@@ -52,7 +52,9 @@ internal sealed class NaturalSpline
     private static double[] Reflect(double[] reflector, int pivot, double[] vector) =>
         PackedMatrix.Add(vector, -PackedMatrix.Dot(reflector, vector) / reflector[pivot], reflector);
 
-    /// <summary>Returns a derivative of each B-spline but the first, which the intercept replaces, by de Boor's recursion.</summary>
+    /// <summary>
+    /// Returns a derivative of each B-spline but the first, which the intercept replaces, by de Boor's recursion.
+    /// </summary>
     private double[] Derivatives(int knot, int derivative)
     {
         (double x, int interval) = (_knots[knot], Order - 1 + Math.Min(knot, _knots.Length - 2));

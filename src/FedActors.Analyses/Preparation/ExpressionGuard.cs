@@ -43,7 +43,8 @@ internal sealed class ExpressionGuard
     /// <exception cref="DisclosureException">The site's sums can be told apart, and would single out a few rows.</exception>
     public void RequireAtSite(ISiteData data)
     {
-        bool isOwn = !data.IsMasked || _frame.AllVariables.Any(variable => variable.Inputs.Contains(_frame.Study.Find(Study.SiteColumn)));
+        bool isOwn = !data.IsMasked
+            || _frame.AllVariables.Any(variable => variable.Inputs.Contains(_frame.Study.Find(Study.SiteColumn)));
         if (isOwn && data.CellMin > 1 && (ConditionCounts.Rare(Conditions, Counts(data), data.CellMin)
             ?? (LeverageOf(data) is var rows && rows.SinglesOut(rows.Products(), data.CellMin) ? Combination : null)) is { } rare)
         {

@@ -18,7 +18,8 @@ internal sealed class PooledConstants(ModelFrame frame)
 {
     private const int Cuts = Quartiles.CutCount;
 
-    public IReadOnlyList<Variable> Terms { get; } = [.. frame.Variables.Where(variable => variable.Pooled is { NeedsRows: true })];
+    public IReadOnlyList<Variable> Terms { get; } =
+        [.. frame.Variables.Where(variable => variable.Pooled is { NeedsRows: true })];
 
     private int CellMin => frame.Study.CellMin;
 
@@ -65,7 +66,8 @@ internal sealed class PooledConstants(ModelFrame frame)
 
         // No value is further than sqrt(n) standard deviations from the mean.
         double[] deviations = [.. total.Values("sums").Select(squares => Math.Sqrt(squares / (rows - 1)))];
-        IEnumerable<RankSearch> SearchesOf(Variable term, int at) => RanksOf(term, rows).Select(rank => Allowed(rank, rows)).Distinct()
+        IEnumerable<RankSearch> SearchesOf(Variable term, int at) =>
+            RanksOf(term, rows).Select(rank => Allowed(rank, rows)).Distinct()
             .Select(rank => new RankSearch(Quartiles.Around(at, 0, state.Means[at], deviations[at] * Math.Sqrt(rows) / 2), rank));
         return state with { Deviations = deviations, Searches = [.. Terms.SelectMany(SearchesOf)] };
     }
@@ -79,7 +81,8 @@ internal sealed class PooledConstants(ModelFrame frame)
         double Quantile(int term, double rank)
         {
             double At(double whole) =>
-                state.Searches.Single(search => search.Cuts.Column == term && search.Rank == Allowed((long)whole, state.Rows)).Value!.Value;
+                state.Searches.Single(search => search.Cuts.Column == term && search.Rank == Allowed((long)whole, state.Rows))
+                    .Value!.Value;
             return At(Math.Floor(rank)) + ((rank - Math.Floor(rank)) * (At(Math.Ceiling(rank)) - At(Math.Floor(rank))));
         }
     }
@@ -130,11 +133,14 @@ internal sealed class PooledConstants(ModelFrame frame)
 
     private ConstantSearch Refine(ConstantSearch state, long[][] below, long[][] upTo)
     {
-        RankSearch[] next = [.. state.Searches.Select((search, at) => search.IsOpen ? Quartiles.Refine(search, below[at], upTo[at]) : search)];
+        RankSearch[] next =
+            [.. state.Searches.Select((search, at) => search.IsOpen ? Quartiles.Refine(search, below[at], upTo[at]) : search)];
 
         // A knot has not moved if the rank that R would take has the same value.
-        bool HasMoved(RankSearch search, int at) => search.IsOpen && !next[at].IsOpen && RanksOf(Terms[search.Cuts.Column], state.Rows)
-            .Any(rank => Allowed(rank, state.Rows) == search.Rank && Quartiles.Refine(search with { Rank = rank }, below[at], upTo[at]).Value != next[at].Value);
+        bool HasMoved(RankSearch search, int at) =>
+            search.IsOpen && !next[at].IsOpen && RanksOf(Terms[search.Cuts.Column], state.Rows)
+            .Any(rank => Allowed(rank, state.Rows) == search.Rank
+                && Quartiles.Refine(search with { Rank = rank }, below[at], upTo[at]).Value != next[at].Value);
         return state with { Searches = next, Moved = [.. state.Moved.Union(state.Searches.Where(HasMoved).Select(search => search.Cuts.Column))] };
     }
 }

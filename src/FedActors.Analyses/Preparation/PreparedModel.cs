@@ -19,7 +19,8 @@ internal sealed class PreparedModel(Study study, Func<Study, ModelFrame> frameOf
         : Computation.Of(new PreparedModel(study, frameOf, fitOf), PreparedJson.Default);
 
     /// <summary>Returns the study with the constants that a fitted model has recorded.</summary>
-    public static Study StudyOf(JsonElement model, Study study) => !model.TryGetProperty(ConstantsKey, out JsonElement constants) ? study
+    public static Study StudyOf(JsonElement model, Study study) =>
+        !model.TryGetProperty(ConstantsKey, out JsonElement constants) ? study
         : study with { Constants = constants.Deserialize(PreparedJson.Default.DictionaryStringDoubleArray) };
 
     public PreparedState Start() => _pooled.Terms.Count == 0 ? Check(new(PreparedStage.Conditions))
@@ -71,12 +72,15 @@ internal sealed class PreparedModel(Study study, Func<Study, ModelFrame> frameOf
 
     public PreparedState Update(PreparedState state, SumReader total) => state.Stage switch
     {
-        PreparedStage.Constants => _pooled.Update(state.Search!, total) is var search && search.IsOpen ? state with { Search = search }
+        PreparedStage.Constants =>
+            _pooled.Update(state.Search!, total) is var search && search.IsOpen ? state with { Search = search }
             : Check(state with { Search = search with { Searches = [] }, Constants = _pooled.Read(search) }),
-        PreparedStage.Conditions => ConditionCounts.Rare(GuardOf(state).Conditions, total.Integers("conditions"), study.CellMin) is { } rare
+        PreparedStage.Conditions =>
+            ConditionCounts.Rare(GuardOf(state).Conditions, total.Integers("conditions"), study.CellMin) is { } rare
             ? throw SinglesOut(rare) : state with { Stage = PreparedStage.Products },
         PreparedStage.Products => state with { Stage = PreparedStage.Leverage, Products = total.Values("products") },
-        PreparedStage.Leverage => total.Integers("singled out")[0] > 0 ? throw SinglesOut(ExpressionGuard.Combination) : Begin(state),
+        PreparedStage.Leverage =>
+            total.Integers("singled out")[0] > 0 ? throw SinglesOut(ExpressionGuard.Combination) : Begin(state),
         _ => state with { Fit = FitOf(state).Update(state.Fit!.Value, total) },
     };
 
@@ -88,7 +92,8 @@ internal sealed class PreparedModel(Study study, Func<Study, ModelFrame> frameOf
             return result;
         }
 
-        string[] calls = [.. _pooled.Terms.Select(term => $"{term.Name} is {term.Pooled!.CallWith(state.Constants[term.Name])}.")];
+        string[] calls =
+            [.. _pooled.Terms.Select(term => $"{term.Name} is {term.Pooled!.CallWith(state.Constants[term.Name])}.")];
         string[] warnings = [.. result.Warnings ?? [], .. state.Search!.Moved.Select(term => $"The disclosure threshold of "
             + $"{study.CellMin} has moved a knot inwards, so the fit differs from R's default: {calls[term]}")];
         JsonObject model = JsonObject.Create(result.Model!.Value)!;
@@ -107,7 +112,8 @@ internal sealed class PreparedModel(Study study, Func<Study, ModelFrame> frameOf
     private PreparedState Check(PreparedState state) =>
         study is { IsMasked: true, CellMin: > 1 } ? state with { Stage = PreparedStage.Conditions } : Begin(state);
 
-    private PreparedState Begin(PreparedState state) => state with { Stage = PreparedStage.Fit, Products = null, Fit = FitOf(state).Start() };
+    private PreparedState Begin(PreparedState state) =>
+        state with { Stage = PreparedStage.Fit, Products = null, Fit = FitOf(state).Start() };
 
     private Computation FitOf(PreparedState state) => fitOf(frameOf(study with { Constants = state.Constants }));
 

@@ -70,7 +70,8 @@ internal sealed class StudySource : IQuerySource
     public Query Describe(byte[] query)
     {
         StudyQuery asked = JsonSerializer.Deserialize(query, StudyMessages.Default.StudyQuery)!;
-        return new(query, LayoutOf([.. asked.Analyses], asked.Screening).Length) { Purpose = "resuming from the last checkpoint" };
+        return new(
+            query, LayoutOf([.. asked.Analyses], asked.Screening).Length) { Purpose = "resuming from the last checkpoint" };
     }
 
     public byte[] Finish(ReadOnlyMemory<byte> state)

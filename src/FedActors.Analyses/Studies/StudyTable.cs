@@ -13,7 +13,8 @@ internal sealed class StudyTable
     {
         (Columns, IsRequired, _lines, Groups, _fingerprints) = (columns, isRequired, lines, groups, fingerprints);
         Terms = terms;
-        CompleteRows = CompleteAmong(columns.Where((_, i) => isRequired[i]).Select(column => column.Values).Concat(terms), lines.Length);
+        CompleteRows =
+            CompleteAmong(columns.Where((_, i) => isRequired[i]).Select(column => column.Values).Concat(terms), lines.Length);
     }
 
     public IReadOnlyList<ValueColumn> Columns { get; }
@@ -138,7 +139,8 @@ internal sealed class StudyTable
     private static double[][] TermsOf(Table table, AnalysisNeeds needs)
     {
         // The implicit column "site" is not in the table. If a term that uses it is missing, the model's first round fails.
-        Expression[] terms = [.. needs.Expressions.Where(term => term.Columns.All(column => table.Profile.Find(column.Text) is not null)
+        Expression[] terms =
+            [.. needs.Expressions.Where(term => term.Columns.All(column => table.Profile.Find(column.Text) is not null)
             && (Grammar.Conditions(term).Any() || term.Descendants.Any(part => part.IsCall("ifelse"))))];
         TableEvaluator? evaluator = terms.Length == 0 ? null : new(table, "the formula", terms);
         return [.. terms.Select(term => evaluator!.Of(term).Values)];

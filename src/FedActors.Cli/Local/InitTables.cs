@@ -53,7 +53,8 @@ internal static class InitTables
     {
         int count = plan.Sites.Count;
         bool isMasked = plan.Run.ForStudyOf(count).Run.Encryption is not null;
-        SitePermissions required = StudyPolicy.Required(needs, isMasked), lacking = required & ~rules.Permissions & ~SitePermissions.Expressions;
+        SitePermissions required = StudyPolicy.Required(needs, isMasked),
+        lacking = required & ~rules.Permissions & ~SitePermissions.Expressions;
         if (PermissionNames.Of(lacking) is [_, ..])
         {
             string names = string.Join(',', PermissionNames.Of(required | rules.Permissions));

@@ -5,7 +5,8 @@ internal static class PermissionNames
 {
     private static readonly (SitePermissions Permission, string Meaning)[] Known =
     [
-        (SitePermissions.Expressions, "a run's own conditions, arithmetic and splines, which the site checks for singling out rows"),
+        (SitePermissions.Expressions,
+            "a run's own conditions, arithmetic and splines, which the site checks for singling out rows"),
         (SitePermissions.EventTimes, "sums for each event time, which often differ by a single person"),
         (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite secure "
             + "aggregation"),

@@ -23,8 +23,10 @@ internal sealed record DerivedColumn(string Name, Expression Expression)
         {
             try
             {
-                Expression whole = known.GetValueOrDefault(name) ?? ExpressionParser.Parse(definitions![name] ?? "").Replacing(column =>
-                    Array.Find(names, other => other != name && Wording.Key(other) == Wording.Key(column.Text)) is not { } used ? column
+                Expression whole = known.GetValueOrDefault(name)
+                    ?? ExpressionParser.Parse(definitions![name] ?? "").Replacing(column =>
+                    Array.Find(names, other => other != name && Wording.Key(other) == Wording.Key(column.Text)) is not { } used
+                        ? column
                     : depth < DepthMax ? Grammar.Enclosed(Resolve(used, depth + 1))
                     : throw column.Fault($"{used} depends on itself, or on a chain of more than {DepthMax} derived columns."));
                 return known[name] = !whole.Descendants.Skip(ExpressionParser.NodesMax).Any() ? Grammar.Validate(whole)
@@ -49,5 +51,6 @@ internal sealed record DerivedColumn(string Name, Expression Expression)
     /// <summary>Sites check all pairs of components, so their number bounds the cost of a run.</summary>
     private static DerivedColumn[] WithinLimits(DerivedColumn[] columns) =>
         columns.SelectMany(column => Grammar.Components(column.Expression)).DistinctBy(part => $"{part}").Count() <= ComponentsMax
-            ? columns : throw new FormatException($"together, the columns have more than {ComponentsMax} conditions, inputs and nonlinear parts.");
+            ? columns : throw new FormatException(
+                $"together, the columns have more than {ComponentsMax} conditions, inputs and nonlinear parts.");
 }

@@ -87,7 +87,8 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
 
     private Series Date(Expression node) => node.Kind == NodeKind.Text && FilterValue.Days(node.Text) is { } days
         ? new(SeriesType.Date, Repeat(days))
-        : Of(node) is { Type: SeriesType.Date } dates ? dates : throw node.Fault($"expected a date such as \"2024-02-01\", found {node}.");
+        : Of(node) is { Type: SeriesType.Date } dates
+            ? dates : throw node.Fault($"expected a date such as \"2024-02-01\", found {node}.");
 
     private Series Cut(Expression node, Intervals intervals) =>
         new(SeriesType.Category, Array.ConvertAll(Numbers(node, intervals.Input).Values, intervals.LevelOf), intervals.Levels);
@@ -97,7 +98,8 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
         (Series first, Series second) = (Of(left), Of(right));
         if (first.Type == SeriesType.Date || second.Type == SeriesType.Date)
         {
-            (first, second) = (first.Type == SeriesType.Date ? first : Date(left), second.Type == SeriesType.Date ? second : Date(right));
+            (first, second) =
+                (first.Type == SeriesType.Date ? first : Date(left), second.Type == SeriesType.Date ? second : Date(right));
         }
         else if (first.Type == SeriesType.Category && comparison is "==" or "!=" && right.Literal is { } value)
         {
@@ -118,7 +120,8 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
     {
         (Expression left, Series values) = (node.Parts[0], Of(node.Parts[0]));
         var known = new Evaluator(rows, each => ReferenceEquals(each, left) ? values : null);
-        double[] any = node.Parts[1].Items.Select(item => known.Compare(node, "==", left, item)).Aggregate((x, y) => Join(x, y, 1));
+        double[] any = node.Parts[1].Items.Select(item => known.Compare(node, "==", left, item))
+            .Aggregate((x, y) => Join(x, y, 1));
         return Array.ConvertAll(any, value => double.IsNaN(value) && node.Text == "%in%" ? 0 : value);
     }
 
@@ -134,7 +137,8 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
         };
         string[]? levels = type is SeriesType.Number or SeriesType.Date ? null
             : [.. typed.SelectMany(branch => branch.Levels!).Distinct().Order(StringComparer.Ordinal)];
-        double[][] values = [.. branches.Select(branch => levels is null ? branch.Values : Recode(branch, level => Array.IndexOf(levels, level)))];
+        double[][] values = [.. branches.Select(
+            branch => levels is null ? branch.Values : Recode(branch, level => Array.IndexOf(levels, level)))];
         return new(type, [.. test.Select((holds, row) => double.IsFinite(holds) ? values[1 - (int)holds][row] : holds)], levels);
     }
 }

@@ -32,7 +32,9 @@ internal sealed record Expression(NodeKind Kind, string Text, int Position, para
 
     public bool IsComparison => IsOperator("==", "!=", "<", "<=", ">", ">=");
 
-    /// <summary>Whether this is R's %in%, which is false for a missing value, or a filter's "in", which is then unknown.</summary>
+    /// <summary>
+    /// Whether this is R's %in%, which is false for a missing value, or a filter's "in", which is then unknown.
+    /// </summary>
     public bool IsMembership => IsOperator("%in%", "in");
 
     public bool IsCall(params ReadOnlySpan<string> names) => Kind == NodeKind.Call && names.Contains(Text);
@@ -43,7 +45,8 @@ internal sealed record Expression(NodeKind Kind, string Text, int Position, para
 
     /// <summary>Returns a copy in which each column is replaced.</summary>
     public Expression Replacing(Func<Expression, Expression> column) => Kind == NodeKind.Column
-        ? column(this) with { ArgumentName = ArgumentName } : this with { Parts = [.. Parts.Select(part => part.Replacing(column))] };
+        ? column(this) with { ArgumentName = ArgumentName }
+        : this with { Parts = [.. Parts.Select(part => part.Replacing(column))] };
 
     /// <summary>Matches a call's arguments to its parameters as R does: by name first, and then by position.</summary>
     /// <param name="required">The number of leading parameters that must be given.</param>

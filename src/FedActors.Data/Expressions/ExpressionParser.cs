@@ -48,9 +48,12 @@ internal sealed class ExpressionParser
         char.IsLetterOrDigit(c) || c is '.' or '_' || char.GetUnicodeCategory(c) is UnicodeCategory.NonSpacingMark;
 
     public static bool IsHidden(char letter) =>
-        (char.IsControl(letter) && letter is not ('\t' or '\r' or '\n')) || char.GetUnicodeCategory(letter) == UnicodeCategory.Format;
+        (char.IsControl(letter) && letter is not ('\t' or '\r' or '\n'))
+            || char.GetUnicodeCategory(letter) == UnicodeCategory.Format;
 
-    /// <summary>These names are constants only where a constant is usual, because NA is also the name of a sodium column.</summary>
+    /// <summary>
+    /// These names are constants only where a constant is usual, because NA is also the name of a sodium column.
+    /// </summary>
     private Expression AsConstant(Expression node) => node switch
     {
         { Kind: NodeKind.Column, Text: "TRUE" or "FALSE" or "NA" or "Inf" } when _text[node.Position - 1] != '`' =>
@@ -63,7 +66,8 @@ internal sealed class ExpressionParser
     {
         if (++_nesting > NestingMax || ++_nodes > NodesMax)
         {
-            throw new ExpressionException(_at + 1, $"the expression has more than {NestingMax} nesting levels or {NodesMax} parts. "
+            throw new ExpressionException(
+                _at + 1, $"the expression has more than {NestingMax} nesting levels or {NodesMax} parts. "
                 + "Simplify it.");
         }
 
@@ -126,7 +130,8 @@ internal sealed class ExpressionParser
         string text = _text[start.._at];
         return double.TryParse(text, NumberStyles.Float, provider: null, out double number) && double.IsFinite(number)
             ? new(NodeKind.Number, text, start + 1)
-            : throw new ExpressionException(start + 1, $"{text} is not a number. If it is a column, write `{text}` in backquotes.");
+            : throw new ExpressionException(
+                start + 1, $"{text} is not a number. If it is a column, write `{text}` in backquotes.");
     }
 
     private Expression NameOrCall()

@@ -21,7 +21,8 @@ internal static partial class FilterValue
     }
 
     /// <summary>Parses a date as days since 1970. Returns null for other text.</summary>
-    public static double? Days(string text) => Ordered(text) is (ColumnKind.Date, var instant) ? instant / MillisecondsPerDay : null;
+    public static double? Days(string text) =>
+        Ordered(text) is (ColumnKind.Date, var instant) ? instant / MillisecondsPerDay : null;
 
     /// <summary>
     /// Converts days to whole milliseconds, so that different representations of the same instant compare as equal.

@@ -43,11 +43,13 @@ internal static class Grammar
 
     /// <summary>Returns the columns and the nonlinear parts. The expression is a linear combination of them.</summary>
     public static IEnumerable<Expression> Components(Expression expression) => Evaluated(expression).Where(node =>
-        node.Kind == NodeKind.Column || (node.Columns.Any() && (IsNonlinear(node) || node.IsCall("abs", "pmin", "pmax", "ifelse"))))
+        node.Kind == NodeKind.Column
+            || (node.Columns.Any() && (IsNonlinear(node) || node.IsCall("abs", "pmin", "pmax", "ifelse"))))
         .Concat(Conditions(expression));
 
     public static bool IsNonlinear(Expression node) => node.IsCall(Smooth) || node.IsOperator("^")
-        || (node.IsOperator("/") && node.Parts[1].Columns.Any()) || (node.IsOperator("*") && node.Parts.All(part => part.Columns.Any()));
+        || (node.IsOperator("/") && node.Parts[1].Columns.Any())
+        || (node.IsOperator("*") && node.Parts.All(part => part.Columns.Any()));
 
     /// <summary>Returns the columns whose missing values always make the expression missing.</summary>
     public static IEnumerable<Expression> RequiredColumns(Expression node) => node.Kind == NodeKind.Column ? [node]
@@ -72,7 +74,8 @@ internal static class Grammar
     /// <summary>Returns the nodes that have a value in each row, which excludes lists of breaks and of values.</summary>
     private static IEnumerable<Expression> Evaluated(Expression node)
     {
-        IEnumerable<Expression> parts = node.IsMembership ? [node.Parts[0]] : node.IsCall("cut") ? [new Intervals(node).Input] : node.Parts;
+        IEnumerable<Expression> parts = node.IsMembership ? [node.Parts[0]] : node.IsCall("cut")
+            ? [new Intervals(node).Input] : node.Parts;
         return parts.SelectMany(Evaluated).Prepend(node);
     }
 
@@ -80,7 +83,8 @@ internal static class Grammar
     {
         NodeKind.Call when node.IsCall("factor", "as.factor", "relevel", "offset", "strata", "cluster", "scale", "ns") =>
             $"{node.Text}() is not supported in this position. It must be a whole term of a formula.",
-        NodeKind.Call when !Functions.Contains(node.Text) => $"the function {node.Text}() is not supported. {AlternativeTo(node.Text)}",
+        NodeKind.Call when !Functions.Contains(node.Text) =>
+            $"the function {node.Text}() is not supported. {AlternativeTo(node.Text)}",
         NodeKind.Call when node.Text != "cut" && (node.IsCall(Unary) ? 1 : node.Text == "ifelse" ? 3 : 2) is var count
             && (node.Parts.Count != count || node.Parts.Any(part => part.ArgumentName is not null)) =>
             $"{node.Text}() takes exactly {(count == 1 ? "one unnamed argument" : $"{count} unnamed arguments")}.",
@@ -97,7 +101,8 @@ internal static class Grammar
     };
 
     private static bool IsSmallNumber(Expression node) =>
-        node.Descendants.All(part => part.Kind is NodeKind.Number or NodeKind.Parentheses || part.IsOperator("+", "-", "*", "/", "^"))
+        node.Descendants.All(
+            part => part.Kind is NodeKind.Number or NodeKind.Parentheses || part.IsOperator("+", "-", "*", "/", "^"))
         && Math.Abs(new Evaluator(1, _ => null).Of(node).Values[0]) <= ExponentMax;
 
     private static string AlternativeTo(string function) => function switch

@@ -49,6 +49,7 @@ internal sealed class Intervals
             : value < 0 ? "-Inf" : double.IsInfinity(_breaks[0]) ? " Inf" : "Inf";
         string[] texts = Enumerable.Range(3, 15).Select(digits => Array.ConvertAll(_breaks, value => Text(value, digits)))
             .First(each => each.Distinct().Count() == each.Length);
-        return [.. texts[1..].Select((end, at) => $"{(BelongsBelow(at) ? '(' : '[')}{texts[at]},{end}{(BelongsBelow(at + 1) ? ']' : ')')}")];
+        return [.. texts[1..].Select(
+            (end, at) => $"{(BelongsBelow(at) ? '(' : '[')}{texts[at]},{end}{(BelongsBelow(at + 1) ? ']' : ')')}")];
     }
 }

@@ -45,7 +45,8 @@ internal sealed record DataRequest
     /// <summary>Whether the request needs the site's permission for expressions.</summary>
     [JsonIgnore]
     public bool HasExpressions =>
-        Derive is not null || (Where is not null && RowFilter.TryParse(Where, out RowFilter? filter, out _) && filter is RowFilter.Computed);
+        Derive is not null
+            || (Where is not null && RowFilter.TryParse(Where, out RowFilter? filter, out _) && filter is RowFilter.Computed);
 
     /// <summary>Omits derived columns that the site defines in the same way, as it does if it includes the run file.</summary>
     public DataRequest Beyond(DataRequest own) =>

@@ -16,7 +16,8 @@ internal sealed class Derivation
             .. _columns.Where(each => each.Values.Type == type).Select(each => each.Column.Name)];
         TableOptions options = table.Options with
         {
-            Numeric = [.. Listed(table.Options.Numeric, SeriesType.Number).Where(name => !DataRequest.Names(table.Options.Categorical, name))],
+            Numeric = [.. Listed(table.Options.Numeric, SeriesType.Number)
+                .Where(name => !DataRequest.Names(table.Options.Categorical, name))],
             Categorical = [.. table.Options.Categorical, .. Listed([], SeriesType.Category)],
             Named = [.. table.Options.Named, .. names],
         };
@@ -27,7 +28,9 @@ internal sealed class Derivation
 
     public IReadOnlyList<string> Notes { get; }
 
-    /// <summary>Computes the derived columns of a model. A table that lacks their inputs may bring the columns themselves.</summary>
+    /// <summary>
+    /// Computes the derived columns of a model. A table that lacks their inputs may bring the columns themselves.
+    /// </summary>
     /// <exception cref="MalformedInputException">The table has neither a derived feature nor its inputs.</exception>
     public static Table ForModel(Table table, Schema schema)
     {
@@ -40,7 +43,8 @@ internal sealed class Derivation
             }
             else if (table.Profile.Find(derived.Name) is null && DataRequest.Names(schema.Columns.Select(each => each.Name), derived.Name))
             {
-                throw new MalformedInputException(table.Profile.Source, $"the model computes {derived.Name} = {derived.Expression}, "
+                throw new MalformedInputException(
+                    table.Profile.Source, $"the model computes {derived.Name} = {derived.Expression}, "
                     + $"but there is no column {absent}. Add it, or map its name with data.csv.spellings.");
             }
         }
@@ -53,7 +57,8 @@ internal sealed class Derivation
     {
         foreach ((DerivedColumn column, Series series) in _columns)
         {
-            if (Table.Lines.Where((_, row) => double.IsInfinity(series.Values[row])).Any(line => Array.BinarySearch(lines, line) >= 0))
+            if (Table.Lines.Where((_, row) => double.IsInfinity(series.Values[row]))
+                .Any(line => Array.BinarySearch(lines, line) >= 0))
             {
                 string problem = $"data.derive: {column.Name} cannot be computed for every row: "
                     + $"{Grammar.Requirement(column.Expression)}. Exclude those rows with data.where, or use ifelse().";
@@ -74,7 +79,8 @@ internal sealed class Derivation
     /// <summary>Writes 1.25 as 125e-2, which means the same whichever decimal mark the file uses.</summary>
     private static string WithoutPoint(string number) => !number.Contains('.') ? number : number.Split('.', 'E') switch
     {
-        [var whole, var fraction, .. var exponent] => $"{long.Parse(whole + fraction)}e{exponent.Sum(int.Parse) - fraction.Length}",
+        [var whole, var fraction, .. var exponent] =>
+            $"{long.Parse(whole + fraction)}e{exponent.Sum(int.Parse) - fraction.Length}",
         _ => number,
     };
 }

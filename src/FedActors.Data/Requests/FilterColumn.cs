@@ -28,7 +28,8 @@ internal sealed class FilterColumn
         string[] levels = [.. _profile.Categories.Select(category => category.Value)];
         if (HasWords && !levels.All(level => FilterValue.Ordered(level) is (ColumnKind.Number, _)))
         {
-            return (new(SeriesType.Category, [], levels), row => _encoder.Rank(row[_place]) is >= 0 and var rank ? rank : double.NaN);
+            return (new(SeriesType.Category, [], levels),
+                row => _encoder.Rank(row[_place]) is >= 0 and var rank ? rank : double.NaN);
         }
 
         bool isDate = _profile.Kind == ColumnKind.Date;

@@ -62,7 +62,8 @@ internal abstract partial record RowFilter
         Not negated => Operation("!", negated.Part.ToExpression()),
         Comparison test => Test(test.Column, test.Operator == "=" ? "==" : test.Operator, Quoted(test.Value)),
         In list => Test(list.Column, "in", new(NodeKind.Call, "c", 1, [.. list.Values.Select(Quoted)])),
-        Between range => Operation("&", Test(range.Column, ">=", Quoted(range.Low)), Test(range.Column, "<=", Quoted(range.High))),
+        Between range =>
+            Operation("&", Test(range.Column, ">=", Quoted(range.Low)), Test(range.Column, "<=", Quoted(range.High))),
         _ => new(NodeKind.Call, "is.na", 1, new Expression(NodeKind.Column, ((Missing)this).Column, 1)),
     };
 
@@ -73,7 +74,8 @@ internal abstract partial record RowFilter
 
     private static Expression Operation(string name, params Expression[] parts) => new(NodeKind.Operator, name, 1, parts);
 
-    private static Expression Test(string column, string sign, Expression value) => Operation(sign, new(NodeKind.Column, column, 1), value);
+    private static Expression Test(string column, string sign, Expression value) =>
+        Operation(sign, new(NodeKind.Column, column, 1), value);
 
     private static Expression Quoted(string value) => new(NodeKind.Text, value, 1);
 

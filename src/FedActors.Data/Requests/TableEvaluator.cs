@@ -48,7 +48,8 @@ internal sealed class TableEvaluator
         return [.. _table.Lines.Where((_, row) => holds[row] == 1)];
     }
 
-    private static bool IsOfCell(Expression node) => node.Kind == NodeKind.Column || (node.Parts is [{ Kind: NodeKind.Column }, ..]
+    private static bool IsOfCell(Expression node) =>
+        node.Kind == NodeKind.Column || (node.Parts is [{ Kind: NodeKind.Column }, ..]
         && (node.IsCall("is.na") || node.IsMembership || (node.IsComparison && node.Parts[1].Literal is not null)));
 
     private static string KeyOf(Expression node) => string.Join('\0', node.Descendants.Select(part => part.Text));
@@ -82,7 +83,8 @@ internal sealed class TableEvaluator
     private (Series, Func<CellRows, double>) TestOf(FilterColumn column, Expression node)
     {
         Func<CellRows, bool?> test = node.IsCall("is.na") ? column.IsMissing()
-            : node.IsOperator("<", "<=", ">", ">=") ? column.Compare(node.Parts[1].Literal!, sign => Evaluator.Holds(node.Text, sign))
+            : node.IsOperator("<", "<=", ">", ">=")
+                ? column.Compare(node.Parts[1].Literal!, sign => Evaluator.Holds(node.Text, sign))
             : IsOneOf([.. node.Parts[1].Items.Select(item => item.Literal!)]);
         (bool wanted, double missing) = (node.Text != "!=", node.Text == "%in%" ? 0 : double.NaN);
         return (Series.Logical([]), row => test(row) is not { } holds ? missing : holds == wanted ? 1 : 0);

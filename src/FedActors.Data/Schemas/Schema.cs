@@ -46,7 +46,8 @@ internal sealed record Schema
     public IReadOnlyList<string> FeatureNames => [.. Columns.SelectMany(column =>
         column.HasCategories ? column.Categories.Select(value => $"{column.Name}={value}") : [column.Name])];
 
-    public Schema Deriving(IReadOnlyDictionary<string, string>? derived) => derived is null ? this : this with { Derived = derived };
+    public Schema Deriving(IReadOnlyDictionary<string, string>? derived) =>
+        derived is null ? this : this with { Derived = derived };
 
     /// <summary>
     /// Returns the schema with its columns sorted by name, so that it does not depend on the column order of a file.

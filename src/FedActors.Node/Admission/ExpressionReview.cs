@@ -18,7 +18,8 @@ internal sealed class ExpressionReview(
     {
         if (_last?.Lines != lines)
         {
-            double[][] values = screening.IsEmpty ? [] : Evaluate(rows.Derived, lines, [.. screening.Conditions, .. screening.Components]);
+            double[][] values = screening.IsEmpty
+                ? [] : Evaluate(rows.Derived, lines, [.. screening.Conditions, .. screening.Components]);
             int conditions = screening.Conditions.Count;
             _last = (lines, new(ConditionCounts.Of(values[..conditions]), new Leverage(lines.Length, values[conditions..])));
         }
@@ -54,7 +55,8 @@ internal sealed class ExpressionReview(
                 new ConditionSide(count, totals is null ? null : ConditionCounts.Sides(totals.Counts!, at)[side]))]));
         conditions = _request.Where is not { } filter ? conditions
             : conditions.Append(Entry($"{RowFilter.Parse(filter)}", [new(lines.Length, pooled?.Analysed)]));
-        return history.Check(conditions, (one, other) => DifferInFew(one, other, lines), records) is not var (asked, earlier) ? null
+        return history.Check(conditions, (one, other) => DifferInFew(one, other, lines), records) is not var (asked, earlier)
+            ? null
             : $"{asked.Text} differs from a condition of run {earlier.Run} in {few}. Use that run's limit, or a more distant one";
     }
 
@@ -82,8 +84,10 @@ internal sealed class ExpressionReview(
     {
         try
         {
-            Expression test = condition.IsFilter ? RowFilter.Parse(condition.Text).ToExpression() : ExpressionParser.Parse(condition.Text);
-            Table table = new RequestedColumns(rows.Offered, new() { Derive = condition.Derived }, isOfRun: true).Derive()?.Table ?? rows.Offered;
+            Expression test = condition.IsFilter
+                ? RowFilter.Parse(condition.Text).ToExpression() : ExpressionParser.Parse(condition.Text);
+            Table table = new RequestedColumns(rows.Offered, new() { Derive = condition.Derived }, isOfRun: true).Derive()?.Table
+                ?? rows.Offered;
             return test.Columns.Any(column => table.Profile.Find(column.Text) is null) ? null : Evaluate(table, lines, test)[0];
         }
         catch (DataRequestException)

@@ -42,7 +42,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (description?.Data.HasExpressions == true && !options.Rules.Permissions.HasFlag(SitePermissions.Expressions))
         {
             const string Lacks = "permissions: the site must add expressions to node.policy.permissions";
-            return new(run, description, options) { Refusal = new(DeclineCause.Policy, $"policy: {Lacks}", $"policy, rule {Lacks}") };
+            return new(
+                run, description, options) { Refusal = new(DeclineCause.Policy, $"policy: {Lacks}", $"policy, rule {Lacks}") };
         }
 
         if (description?.Validation is not null && (!RunData.FollowsSchema(options) || options.Federation is { Data.IsTable: false }

@@ -20,8 +20,10 @@ internal static class SurvivalChart
         IReadOnlyList<SurvivalCurve> curves, double end, string timeName, bool hasBands, bool isThinned, bool isIncidence = false)
     {
         var across = new Axis(100, 0, 0, 1, 5);
-        var plot = new FluidPlot("wide", $"{(isIncidence ? "Incidence" : "Survival")} curves of {string.Join(", ", curves.Select(curve => curve.Group))}");
-        IEnumerable<double> ticks = isIncidence ? new Axis(0, 100, 0, end, 5).Ticks : curves[0].AtRisk.Select(count => count.Time);
+        var plot = new FluidPlot("wide",
+            $"{(isIncidence ? "Incidence" : "Survival")} curves of {string.Join(", ", curves.Select(curve => curve.Group))}");
+        IEnumerable<double> ticks = isIncidence
+            ? new Axis(0, 100, 0, end, 5).Ticks : curves[0].AtRisk.Select(count => count.Time);
         plot.Axes(ticks.Where(time => time <= end).Select(time => (X(time), $"{time:G6}")), FluidPlot.TicksOf(across), timeName);
         foreach ((int i, SurvivalCurve curve) in curves.Index().Where(_ => hasBands))
         {
@@ -53,7 +55,8 @@ internal static class SurvivalChart
 
         double X(double time) => 100 * time / end;
 
-        IEnumerable<IEnumerable<(double X, double Y)>> Known(IEnumerable<SurvivalPoint> points, Func<SurvivalPoint, double?> value) =>
+        IEnumerable<IEnumerable<(double X, double Y)>> Known(
+            IEnumerable<SurvivalPoint> points, Func<SurvivalPoint, double?> value) =>
             !isThinned ? [Steps(points, value)]
             : points.Select(point => MarkEnds.Select(side => (X(point.Time) + side, across[value(point)!.Value])));
 

@@ -26,18 +26,23 @@ internal static class SurvivalSection
             + (study.CellMin > 1 ? $" Each step covers at least {study.CellMin} events, so survival is drawn only "
                 + "at the steps." : "")
             + (isWithheld ? " A dash marks a withheld count." : ""),
-            string.Concat(curves.Chunk(perPanel).Select(some => SurvivalChart.Draw(some, end, time, hasBands, study.CellMin > 1))));
+            string.Concat(
+                curves.Chunk(perPanel).Select(some => SurvivalChart.Draw(some, end, time, hasBands, study.CellMin > 1))));
     }
 
     private static void DrawIncidences(ResultDocument page, AnalysisResult result, Study study)
     {
-        SurvivalCurve[] curves = [.. (result.Incidences ?? []).Select(curve => new SurvivalCurve($"{curve.Group}: {curve.Event}", curve.Rows, null,
-            [.. curve.Points.Select(point => new SurvivalPoint(point.Time, point.Incidence, null, null) { Lower = point.Lower, Upper = point.Upper })]))];
-        double end = curves.SelectMany(curve => curve.Points).Select(point => point.Time).Where(time => time > 0).DefaultIfEmpty(1).Max();
+        SurvivalCurve[] curves =
+            [.. (result.Incidences ?? []).Select(curve => new SurvivalCurve($"{curve.Group}: {curve.Event}", curve.Rows, null,
+            [.. curve.Points.Select(point =>
+                new SurvivalPoint(point.Time, point.Incidence, null, null) { Lower = point.Lower, Upper = point.Upper })]))];
+        double end = curves.SelectMany(curve => curve.Points).Select(point => point.Time).Where(time => time > 0)
+            .DefaultIfEmpty(1).Max();
         foreach (SurvivalCurve[] some in curves.Chunk(SurvivalChart.BandsMax))
         {
             page.Figure("Aalen-Johansen estimates with pointwise 95% confidence intervals.",
-                SurvivalChart.Draw(some, end, TimeName(result.Formula, study), hasBands: true, study.CellMin > 1, isIncidence: true));
+                SurvivalChart.Draw(
+                    some, end, TimeName(result.Formula, study), hasBands: true, study.CellMin > 1, isIncidence: true));
         }
     }
 

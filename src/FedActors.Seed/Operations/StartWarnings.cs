@@ -33,7 +33,8 @@ internal static class StartWarnings
         string[] columns = [.. known[data.Set ?? SiteRequest.DefaultDataSet]];
         string[] used = [.. data.Columns.Append(data.Label).OfType<string>()
             .Union(run.Study is null ? [] : InstalledMethods.NeedsOf(run).Columns)];
-        foreach (string name in used.Take(200).Where(name => !DataRequest.Names([.. columns, .. data.Derive?.Keys ?? [], Study.SiteColumn], name)))
+        foreach (string name in used.Take(200)
+            .Where(name => !DataRequest.Names([.. columns, .. data.Derive?.Keys ?? [], Study.SiteColumn], name)))
         {
             if (Suggest(name, columns.Except(used)) is { Length: > 0 } suggestion)
             {

@@ -127,7 +127,8 @@ public sealed class RowFilterTests
         using SiteRows all = SiteRows.Open(wards.Source(), DataRequest.None);
 
         long[] Lines(string where) =>
-            new TableEvaluator(all.Table, "", RowFilter.Parse(where).ToExpression()).LinesWhere(RowFilter.Parse(where).ToExpression());
+            new TableEvaluator(all.Table, "", RowFilter.Parse(where).ToExpression())
+                .LinesWhere(RowFilter.Parse(where).ToExpression());
         foreach (string where in Enumerable.Range(0, 300).Select(_ => Filter(3)))
         {
             using var command = new NpgsqlCommand($"select array(select line from t where {where} order by line)", connection);

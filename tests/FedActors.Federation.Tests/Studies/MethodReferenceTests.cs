@@ -113,7 +113,8 @@ public sealed class MethodReferenceTests
                 Assert.Equal(terms.Select(term => $"{term!["term"]}"), result.Terms!.Select(term => term.Name));
                 Assert.All(result.Terms!, (term, at) =>
                 {
-                    var error = (double)(name.StartsWith("cluster", StringComparison.Ordinal) ? expected["se_g"]![at] : terms[at]!["se"])!;
+                    var error = (double)(name.StartsWith("cluster", StringComparison.Ordinal)
+                        ? expected["se_g"]![at] : terms[at]!["se"])!;
                     Assert.Equal((double)terms[at]!["estimate"]!, term.Estimate!.Value, 1e-4 * error);
                     Assert.Equal(error, term.StandardError!.Value, 1e-4 * error);
                 });
@@ -121,7 +122,8 @@ public sealed class MethodReferenceTests
             else if (expected["at"] is JsonArray steps)
             {
                 CompareCurves(steps, "survival", result.Curves!.Select(curve => curve.Points.Select(point =>
-                    new IncidencePoint(point.Time, point.Survival, point.StandardError ?? 0, point.Lower ?? 0, point.Upper ?? 0))));
+                    new IncidencePoint(
+                        point.Time, point.Survival, point.StandardError ?? 0, point.Lower ?? 0, point.Upper ?? 0))));
             }
             else
             {

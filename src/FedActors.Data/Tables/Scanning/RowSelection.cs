@@ -62,7 +62,8 @@ internal sealed class RowSelection
     public TableProfile Complete(TableProfile profile, TableOptions options) => profile with
     {
         Columns = [.. profile.Columns.Select(column => (Own: column,
-                All: Whole.Computed.Contains(column.Name) ? column : Whole.Profile.Find(column.Name))).Where(pair => pair.All is not null)
+                All: Whole.Computed.Contains(column.Name) ? column : Whole.Profile.Find(column.Name)))
+                    .Where(pair => pair.All is not null)
             .Select(pair => IsLabel(pair.Own.Name, options) || options.Named.Contains(pair.Own.Name) ? pair.Own
                 : pair.Own with { PassedOver = pair.Own.PassedOver ?? pair.All!.PassedOver })],
         Format = Whole.Profile.Format,
