@@ -42,6 +42,9 @@ internal abstract class FederationStore : IDisposable
 
     public SqlSiteFacts SiteFacts => field ??= new SqlSiteFacts(Database);
 
+    /// <summary>A store from an earlier release lacks this table until it is opened for writing.</summary>
+    public SqlDocuments Documents => field ??= new SqlDocuments(Database);
+
     public abstract IBlobStore Blobs { get; }
 
     public IReceiptStore Receipts => field ??= new SqlReceipts(Database);

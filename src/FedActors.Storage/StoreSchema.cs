@@ -76,6 +76,8 @@ internal static class StoreSchema
         create table if not exists run_blobs (digest {bytes} not null, run_id text not null, primary key (digest, run_id)){end};
         create index if not exists run_blobs_by_run on run_blobs (run_id);
         create table if not exists site_facts (name text primary key, facts text not null){end};
+        create table if not exists documents (
+            kind text not null, name text not null, body text not null, primary key (kind, name)){end};
         create table if not exists privacy_draws (
             population text not null,
             version {whole} not null,

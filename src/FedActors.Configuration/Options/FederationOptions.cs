@@ -13,6 +13,12 @@ internal sealed record FederationOptions
 
     public string Description { get; init; } = "";
 
+    /// <summary>The name of the run's project; null if it has none.</summary>
+    internal string? Project { get; init; }
+
+    /// <summary>The request that the run's owner has signed; null if the run has no project.</summary>
+    internal string? SignedRequest { get; init; }
+
     public ulong Seed { get; init; } = 1;
 
     public required RunOptions Run { get; init; }

@@ -40,6 +40,13 @@ internal static class FederationSettings
         .Set("description", Text, o => o.Description,
             "A free-text description of the run. It has no effect on the result.")
             .CountsNever().In(Everywhere)
+        .Set("project", TextOrNull, o => o.Project, (o, v) => o with { Project = v },
+            "The project under which \"fedactors start\" signs the run. null uses the kit's default project, if it has one, and "
+            + "\"none\" uses no project. See docs/PROJECTS.md.")
+            .CountsNever().In(SettingScope.Of(SettingPlace.Start))
+        .Set("signed-request", TextOrNull, o => o.SignedRequest, (o, v) => o with { SignedRequest = v },
+            "Written by \"fedactors start\": the project and the run's description, with their owner's signature.")
+            .CountsNever().In(Stored)
         .Set("seed", Long(), o => (long)o.Seed, (o, v) => o with { Seed = (ulong)v },
             "The random seed for generated data, partitions, the initial model, cohorts and batches. The same random seed and "
             + "settings give a bit-identical final model.")

@@ -6,6 +6,9 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     /// <summary>The operator who started the run; null if it comes from a seed node's settings or a parent federation.</summary>
     public string? Owner { get; init; }
 
+    /// <summary>Null if the run has no project.</summary>
+    public string? Project { get; init; }
+
     /// <summary>The run for which this sub-run sums columns or scores, or trains a fold; null for a main run.</summary>
     public string? Parent { get; init; }
 

@@ -14,4 +14,12 @@ public enum PeerRole
     /// <summary>An operator, who can view, pause, resume and stop runs.</summary>
     [JsonStringEnumMemberName("operator")]
     Operator,
+
+    /// <summary>A researcher, who starts runs, controls their own, and sees those of their projects.</summary>
+    [JsonStringEnumMemberName("researcher")]
+    Researcher,
+
+    /// <summary>An auditor, who can only read.</summary>
+    [JsonStringEnumMemberName("auditor")]
+    Auditor,
 }

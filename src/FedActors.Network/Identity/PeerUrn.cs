@@ -54,7 +54,7 @@ internal static partial class PeerUrn
     [GeneratedRegex(@"\A[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\z")]
     private static partial Regex NamePattern();
 
-    [GeneratedRegex(@"\Aurn:fedactors:(?<federation>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?):(?<role>node|seed|operator):(?<name>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)(?::(?<number>0|[1-9][0-9]{0,9}))?\z")]
+    [GeneratedRegex(@"\Aurn:fedactors:(?<federation>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?):(?<role>node|seed|operator|researcher|auditor):(?<name>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)(?::(?<number>0|[1-9][0-9]{0,9}))?\z")]
     private static partial Regex HolderPattern();
 
     [GeneratedRegex(@"\Aurn:fedactors:(?<federation>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?):authority\z")]

@@ -51,7 +51,10 @@ internal static class StartedRuns
         new(run.Name, run.Configuration, EffectiveConfiguration.Json(run), default, RunWish.Run, default);
 
     public static RunRecord RecordOf(FederationOptions run, SiteRoster roster, Instant now) =>
-        new(run.Name, KindOf(run)) { Owner = run.Run.StartedBy, Since = now, SitesAtSubmission = roster.Valid.Count() };
+        new(run.Name, KindOf(run))
+        {
+            Owner = run.Run.StartedBy, Project = run.Project, Since = now, SitesAtSubmission = roster.Valid.Count(),
+        };
 
     public static RunKind KindOf(FederationOptions? run) =>
         run?.Study is not { } study ? RunKind.Training : study.TrainsTrees ? RunKind.Trees : RunKind.Analysis;

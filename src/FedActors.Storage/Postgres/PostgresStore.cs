@@ -80,7 +80,7 @@ internal sealed class PostgresStore : FederationStore
         StoreSettings.RequireVersion(Name, Setting(session, "schema"), StoreSchema.Version);
         RequireTables(session, schema);
         HasRecords = HasTable(session, schema, "run_records");
-        if (!HasRecords && !_options.ReadOnly)
+        if (!_options.ReadOnly && !(HasRecords && HasTable(session, schema, "documents")))
         {
             session.Execute(StoreSchema.Postgres);
             HasRecords = true;
