@@ -11,12 +11,24 @@ internal static class KitCommands
     // A signing request is a few hundred bytes long. The limit avoids reading a huge file that was named by mistake.
     private const long RequestBytesMax = 1 << 20;
 
+    private const string Roles = "node (or steward), seed, operator (or administrator), researcher, auditor";
+
     public static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30.");
+
+    public static PeerRole RoleOf(string word) => word switch
+    {
+        "node" or "steward" => PeerRole.Node,
+        "seed" => PeerRole.Seed,
+        "operator" or "administrator" => PeerRole.Operator,
+        "researcher" => PeerRole.Researcher,
+        "auditor" => PeerRole.Auditor,
+        _ => throw new UsageException($"--role is '{word}'; allowed: {Roles}."),
+    };
 
     public static Command BuildIssue()
     {
-        Option<string> role = Options.Required("--role", "ROLE", "The member's role (node, seed or operator).");
-        role.CompletionSources.Add("node", "seed", "operator");
+        Option<string> role = Options.Required("--role", "ROLE", $"The member's role: {Roles}.");
+        role.CompletionSources.Add("node", "seed", "operator", "researcher", "auditor");
         Option<string> name = Options.Required("--name", "NAME", "The member's name: a-z, 0-9 and hyphen, at most 63 characters.");
         Option<string> to = Options.Required("--to", "DIR", "The kit directory: either a new directory, or the one in which "
             + "the signing request was created.");
@@ -48,13 +60,7 @@ internal static class KitCommands
         {
             var order = new IssueOrder
             {
-                Role = parsed.GetValue(role) switch
-                {
-                    "node" => PeerRole.Node,
-                    "seed" => PeerRole.Seed,
-                    "operator" => PeerRole.Operator,
-                    var other => throw new UsageException($"--role is '{other}'; allowed: node, seed, operator."),
-                },
+                Role = RoleOf(parsed.GetValue(role)!),
                 Name = parsed.GetValue(name)!, Number = parsed.GetValue(number), Hosts = parsed.GetValue(hosts)!,
                 Lifetime = ProvisionCommand.Days(parsed.GetValue(Days), IssueOrder.DefaultLifetime), SigningRequest = Request(parsed.GetValue(csr)),
             };
@@ -161,7 +167,7 @@ internal static class KitCommands
             kit.Key is null ? $"The private key remains in the directory where the request was created. Copy the files in {to} "
                 + "to that directory." :
                 $"{SiteKit.KeyFile} in the kit is secret: move the directory to the machine that will use it, and keep no copy.",
-            .. order.Role == PeerRole.Operator ? Array.Empty<string>()
+            .. PeerUrn.IsPerson(order.Role) ? Array.Empty<string>()
                 : [$"Start it on its machine{(needs.Length == 0 ? "" : $", once {string.Join(" and ", needs)}")}: "
                     + $"{CommandText.Of(JsonAnswer.Word(kit.Entry.Role), "--kit", to)}"],
         ]);

@@ -39,7 +39,8 @@ internal readonly record struct MemberName(PeerRole Role, string Name)
     internal Address TransportAddress => new(Scheme, System, Host, Port);
 
     /// <summary>Returns the member that a certificate identifies, or null for an operator's certificate.</summary>
-    public static MemberName? Of(PeerIdentity identity) => identity.Role == PeerRole.Operator ? null : new MemberName(identity.Role, identity.Name);
+    public static MemberName? Of(PeerIdentity identity) =>
+        PeerUrn.IsPerson(identity.Role) ? null : new MemberName(identity.Role, identity.Name);
 
     /// <summary>Returns the member with the given address, or null if the address does not belong to this cluster.</summary>
     public static MemberName? Of(Address address) =>

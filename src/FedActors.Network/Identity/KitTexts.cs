@@ -57,7 +57,7 @@ internal static class KitTexts
                 + "600), and transfer it in person or encrypted."
             : "The private key. SECRET. It is not included in this kit: copy it here from the directory in which it was "
                 + "created (`fedactors provision request`, or an earlier kit).";
-        string start = entry.Role == PeerRole.Operator
+        string start = PeerUrn.IsPerson(entry.Role)
             ? "  fedactors status --config operator.conf"
             : $"  fedactors {word} --config {word}.conf";
         return $"""
@@ -69,7 +69,7 @@ internal static class KitTexts
             {SiteKit.KeyFile,-12} {key}
             {TrustAnchors.RootsFile,-12} The trusted root certificates. Not secret, but accept a new one only from your operator.
             {TrustAnchors.RevocationsFile,-12} The certificates that the operator has revoked. {(entry.Role == PeerRole.Seed ? "Copy the new file here after every revocation" : "Copy the new file here if a seed node's certificate is revoked")}; no restart is needed.
-            {word + ".conf",-12} The settings. Read it before the first start.
+            {KitDirectory.ConfigurationFile(entry.Role),-12} The settings. Read it before the first start.
 
             Start:
             {start}

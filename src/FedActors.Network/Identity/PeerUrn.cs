@@ -21,6 +21,8 @@ internal static partial class PeerUrn
     /// <summary>The role as it is written in certificates and on command lines.</summary>
     public static string Word(PeerRole role) => role.ToString().ToLowerInvariant();
 
+    public static bool IsPerson(PeerRole role) => role is not (PeerRole.Node or PeerRole.Seed);
+
     /// <summary>Strictly parses a certificate holder's URN. Returns null if it is invalid.</summary>
     public static (string Federation, PeerRole Role, string Name, ClientId? Client)? Parse(string uri)
     {

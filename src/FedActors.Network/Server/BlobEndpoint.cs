@@ -44,7 +44,7 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
                 + "lower-case hexadecimal digits.", Retryable: false);
         }
 
-        if (Peer.Of(context).Identity.Role == PeerRole.Operator && IsWithheld?.Invoke(digest) == true)
+        if (PeerUrn.IsPerson(Peer.Of(context).Identity.Role) && IsWithheld?.Invoke(digest) == true)
         {
             return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is withheld, because its raw totals may include "
                 + "counts below the disclosure threshold.", Retryable: false);
