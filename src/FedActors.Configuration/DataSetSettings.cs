@@ -48,6 +48,9 @@ internal static class DataSetSettings
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
+        .Set("require-project", Flag, o => o.RequiresProject,
+            "Whether the site declines every run that a member of an approved project has not signed. Like approval, this setting "
+            + "does not enable the policy. See docs/PROJECTS.md.")
         .Set("permissions", PermissionList, o => PermissionNames.Of(o.Permissions),
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
             "The higher-risk results that analyses may compute at this site. Disclosure thresholds and secure aggregation do "
@@ -113,7 +116,8 @@ internal static class DataSetSettings
     /// </summary>
     private static bool HasAllowList(ConfigSection section) =>
         section.HasValue("policy") && KeysOf(section, "policy") is var keys
-            && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "cell-min-scope" or "approval" or "permissions")));
+            && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "cell-min-scope" or "approval" or "permissions"
+                or "require-project")));
 
     private static string[] KeysOf(ConfigSection section, string name)
     {

@@ -4,7 +4,11 @@ namespace FedActors.Configuration;
 /// <param name="Kit">The directory with the certificate, its key and the federation's root certificates.</param>
 /// <param name="Seeds">The https addresses of the seed nodes; may be empty.</param>
 /// <param name="Proxy">How to connect: <c>environment</c>, <c>none</c>, or the address of an HTTP proxy.</param>
-internal sealed record OperatorOptions(string Kit, IReadOnlyList<string> Seeds, string Proxy);
+internal sealed record OperatorOptions(string Kit, IReadOnlyList<string> Seeds, string Proxy)
+{
+    /// <summary>The project of runs that name none; null if the kit has no default project.</summary>
+    public string? Project { get; init; }
+}
 
 /// <summary>
 /// Reads the <c>operator.conf</c> of a kit. An operator on the machine of a seed node or node can use that process's
@@ -25,6 +29,8 @@ internal static class OperatorReader
         var options = new OperatorOptions(HostSettings.Place.Read(section, "kit", "."), HostSettings.Addresses.Read(section, "seeds", []), isSeed ? "environment" : HostSettings.Proxy.Read(section, "proxy", "environment"));
         if (name == OperatorSection)
         {
+            options = options with { Project = section.HasValue("project") ? section.RequiredString("project") : null };
+
             // If the file belongs to a seed node or node, that process validates the remaining settings.
             root.RejectUnknown();
         }

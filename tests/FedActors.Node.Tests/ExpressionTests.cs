@@ -85,9 +85,9 @@ public sealed class ExpressionTests
         sites.Ask("place < 230");
 
         Assert.All([Glm("I(place > 252)"), Glm("I(2 * place <= 502)"), Deriving("place >= 250", Table)],
-            run => Assert.Contains("condition of run run-0", Refusal(sites, run)));
-        Assert.Contains("condition of run run-0", Refusal(sites, MaskedSites.Glm, "place < 250"));
-        Assert.Contains("condition of run run-1", Refusal(sites, Glm("I(place < 231)")));
+            run => Assert.Contains("condition of an earlier run", Refusal(sites, run)));
+        Assert.Contains("condition of an earlier run", Refusal(sites, MaskedSites.Glm, "place < 250"));
+        Assert.Contains("condition of an earlier run", Refusal(sites, Glm("I(place < 231)")));
         Assert.False(sites.Trains(null, "place > 249"));
 
         // The refused limit of 252 has left no trace.

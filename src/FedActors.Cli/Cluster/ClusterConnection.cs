@@ -19,6 +19,8 @@ internal sealed class ClusterConnection : IDisposable
     /// <summary>The identity in the kit's certificate.</summary>
     public required PeerIdentity Identity { get; init; }
 
+    public required RunSigner Signer { get; init; }
+
     /// <summary>The site's records if the configuration belongs to a node; otherwise null.</summary>
     public SiteRecords? Site { get; private init; }
 
@@ -55,6 +57,7 @@ internal sealed class ClusterConnection : IDisposable
         return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable)), seeds)
         {
             Identity = kit.Identity,
+            Signer = new(kit, settings.Project),
             Site = node is not null && kit.Identity.Role == PeerRole.Node ? SiteRecords.Read(file, changes!) : null,
         };
     }
@@ -71,6 +74,9 @@ internal sealed class ClusterConnection : IDisposable
         IEnumerable<string> leader = status.LeaderAddress is { } address ? [address] : [];
         return Wait(question(new SeedClient(_transport, [.. leader.Concat(_seeds).Distinct(StringComparer.OrdinalIgnoreCase)])));
     }
+
+    /// <summary>Sends a request that every seed node can answer.</summary>
+    public TAnswer AskAny<TAnswer>(Func<SeedClient, Task<TAnswer>> question) => Wait(question(new SeedClient(_transport, _seeds)));
 
     /// <summary>
     /// Returns the leader's status, or the status of the first seed node that answers if that node knows of no leader.
@@ -116,6 +122,7 @@ internal sealed class ClusterConnection : IDisposable
                 + "Upgrade the seed nodes, or remove --now to queue the run.");
         }
 
+        run = Signer.Sign(run, this);
         if (run.Model.From is { Digest: { } first } from)
         {
             // Upload the initial model, because seed nodes cannot read this machine's files.

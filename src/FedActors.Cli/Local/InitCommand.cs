@@ -108,6 +108,11 @@ internal static class InitCommand
                 + "absent. To survive a dropout, add a site.";
         }
 
+        if (File.Exists(InitProject.FileOf(federation)))
+        {
+            yield return InitProject.Notice;
+        }
+
         yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";
         yield return "";
         yield return $"Next: {CommandText.Of("up", federation.Root)}";

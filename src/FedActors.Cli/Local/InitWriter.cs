@@ -18,6 +18,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             WriteNetwork();
             WriteFirstModel(schema);
             federation.Validate();
+            InitProject.Write(federation, [.. plan.Sites.Where(site => site.File is not null).Select(site => site.Name)]);
         }
         catch
         {

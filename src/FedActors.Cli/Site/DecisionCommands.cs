@@ -10,7 +10,7 @@ internal static class DecisionCommands
 
     public static Command BuildApprove() =>
         Build("approve", Verdict.Approved,
-            "Let this site take part in a run on the requested terms. If the run's description changes, the run must be "
+            "Let this site take part in a run or a project on the requested terms. If the terms widen, they must be "
             + "approved again.");
 
     public static Command BuildReject() =>
@@ -60,7 +60,7 @@ internal static class DecisionCommands
     {
         var name = new Argument<string?>("RUN-OR-DIGEST")
         {
-            Description = "A run name, or a prefix of a request digest as shown by fedactors site pending.",
+            Description = "A run or project name, or a prefix of a request digest as shown by fedactors site pending.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string?> reason = Options.Text("--reason", "TEXT", "The reason for the decision. It is recorded in the site's "
@@ -83,7 +83,7 @@ internal static class DecisionCommands
             RequestStatus chosen = Choose(site.Requests(), parsed.GetValue(name), verdict);
             RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(reason));
             JsonAnswer.Print(parsed, () => RequestText.Json(decided, site), RequestText.Lines(decided));
-            ErrorLine.Warn(site.NoEffect(decided.Request.DataSet) is { } noEffect ? [noEffect] : []);
+            ErrorLine.Warn(site.NoEffectOf(decided) is { } noEffect ? [noEffect] : []);
         });
     }
 

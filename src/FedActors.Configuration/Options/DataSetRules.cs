@@ -22,6 +22,9 @@ internal sealed record DataSetRules
 
     public ApprovalMode Approval { get; init; }
 
+    /// <summary>Whether the site declines runs that no member of an approved project has signed.</summary>
+    public bool RequiresProject { get; init; }
+
     /// <summary>The additional permissions granted to analyses. They also apply without a policy.</summary>
     public SitePermissions Permissions { get; init; }
 

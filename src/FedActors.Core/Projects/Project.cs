@@ -9,6 +9,9 @@ namespace FedActors.Core.Projects;
 /// <param name="Ends">The last day, in UTC, on which sites answer.</param>
 internal sealed record Project(string Name, string Purpose, IReadOnlyList<ProjectMember> People, DateOnly Ends)
 {
+    /// <summary>The value of the setting <c>project</c> that overrides a kit's default project.</summary>
+    public const string None = "none";
+
     /// <summary>Null if the project is open to every site that the authority admits.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
@@ -39,6 +42,17 @@ internal sealed record Project(string Name, string Purpose, IReadOnlyList<Projec
 
     public bool HasEnded(DateTimeOffset now) => DateOnly.FromDateTime(now.UtcDateTime) > Ends;
 
+    /// <summary>Whether another version of the project permits nothing beyond this one.</summary>
+    public bool Covers(Project other)
+    {
+        static bool Includes<T>(IReadOnlyList<T>? own, IReadOnlyList<T>? asked) => own is null || asked?.All(own.Contains) == true;
+        return (Name, Purpose, DataSet ?? other.DataSet) == (other.Name, other.Purpose, other.DataSet)
+            && Includes(People, other.People) && Includes(Sites, other.Sites) && Includes(Columns, other.Columns)
+            && Includes(Methods, other.Methods) && Ends >= other.Ends && CloseQuestions >= other.CloseQuestions
+            && (other.RequiresMasks || !RequiresMasks) && (other.RequiresPrivacy || !RequiresPrivacy)
+            && (SharesResults || !other.SharesResults) && (IsOptional || !other.IsOptional);
+    }
+
     public string ToJson() => JsonSerializer.Serialize(this, ProjectJson.Default.Project);
 
     public Sha256Digest Digest() => Sha256Digest.Of(Encoding.UTF8.GetBytes(ToJson()));
@@ -49,7 +63,10 @@ internal sealed record Project(string Name, string Purpose, IReadOnlyList<Projec
 }
 
 /// <param name="Key">The SHA-256 digest of the person's public key (SubjectPublicKeyInfo), in hexadecimal.</param>
-internal sealed record ProjectMember(string Name, string Key);
+internal sealed record ProjectMember(string Name, string Key)
+{
+    public static ProjectMember Of(string name, ReadOnlySpan<byte> publicKey) => new(name, $"{Sha256Digest.Of(publicKey)}");
+}
 
 /// <summary>What a site does if a run's rows differ by few from an earlier run's, from the strictest rule.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<CloseQuestionRule>))]

@@ -13,6 +13,9 @@ internal sealed class ExpressionReview(
     private readonly DataRequest _request = run.Data;
     private (long[] Lines, ScreenedRows Rows)? _last;
 
+    /// <inheritdoc cref="ProjectReview.IsExact"/>
+    public bool IsExact { get; init; }
+
     /// <summary>Evaluates the expressions for the rows with these line numbers.</summary>
     public ScreenedRows Screen(long[] lines)
     {
@@ -50,14 +53,24 @@ internal sealed class ExpressionReview(
             return $"a combination of the derived columns and their parts singles out {few}. Simplify data.derive, or correct outliers";
         }
 
+        return history.Check(EntriesOf(lines, totals, pooled?.Analysed), (one, other) => !IsExact && DifferInFew(one, other, lines), records)
+            is not var (asked, _) ? null
+            : $"{asked.Text} differs from a condition of an earlier run in {few}. Use that run's limit, or a more distant one";
+    }
+
+    /// <summary>Describes an earlier condition from which one of the run's differs in few of the site's rows.</summary>
+    public string? CloseTo(long[] lines) =>
+        history.Check(EntriesOf(lines, null, null), (one, other) => DifferInFew(one, other, lines), records: false) is var (_, earlier)
+            ? $"run {earlier.Run} (the condition {earlier.Text})" : null;
+
+    private AnsweredCondition[] EntriesOf(long[] lines, ScreeningTotals? totals, long? analysed)
+    {
+        ScreenedRows own = Screen(lines);
         IEnumerable<AnsweredCondition> conditions = screening.Conditions.Select((condition, at) => Entry($"{condition}",
             [.. ConditionCounts.Sides(own.Counts, at).Select((count, side) =>
                 new ConditionSide(count, totals is null ? null : ConditionCounts.Sides(totals.Counts!, at)[side]))]));
-        conditions = _request.Where is not { } filter ? conditions
-            : conditions.Append(Entry($"{RowFilter.Parse(filter)}", [new(lines.Length, pooled?.Analysed)]));
-        return history.Check(conditions, (one, other) => DifferInFew(one, other, lines), records) is not var (asked, earlier)
-            ? null
-            : $"{asked.Text} differs from a condition of run {earlier.Run} in {few}. Use that run's limit, or a more distant one";
+        return _request.Where is not { } filter ? [.. conditions]
+            : [.. conditions, Entry($"{RowFilter.Parse(filter)}", [new(lines.Length, analysed)])];
     }
 
     /// <summary>A category has no magnitude, and counts as 0. Its conditions are checked instead.</summary>
@@ -69,7 +82,8 @@ internal sealed class ExpressionReview(
             .Select(series => Array.ConvertAll(places, row => series.Type == SeriesType.Category ? 0 : series.Values[row]))];
     }
 
-    private AnsweredCondition Entry(string text, ConditionSide[] sides) => new(run.Run, text, sides, _request.Derive);
+    private AnsweredCondition Entry(string text, ConditionSide[] sides) =>
+        new(run.Run, text, sides, _request.Derive) { IsExact = IsExact };
 
     private bool DifferInFew(AnsweredCondition asked, AnsweredCondition earlier, long[] lines)
     {

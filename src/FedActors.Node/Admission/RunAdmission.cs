@@ -60,6 +60,10 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
         if (_present is { } ended && outcome is null or RunOutcome.Finished or RunOutcome.Stopped)
         {
             site.Ledgers.Strategies(ended.Options).Retire(ended.Run);
+            if (outcome is { } final)
+            {
+                ended.Project?.End(final);
+            }
         }
 
         Dispose();
@@ -91,7 +95,8 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
         Sha256Digest? digest = part.Request?.Digest() ?? part.DescriptionDigest;
         SiteLogEntry Entry(SiteLogEvent happened, string summary) => new(time.GetUtcNow(), happened, "run", summary)
         {
-            Run = part.Run, DataSet = part.DataSet, Digest = digest?.ToString(),
+            Run = part.Run, DataSet = part.DataSet, Digest = digest?.ToString(), Project = part.Project?.Terms.Name,
+            By = happened == SiteLogEvent.Decision ? null : part.Project?.By ?? part.Description?.RequestedBy,
         };
         if (_requested != (part.Run, digest))
         {
@@ -127,6 +132,13 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
         try
         {
             site.Record.Write(Entry(SiteLogEvent.Decision, text) with { Decision = state });
+            foreach (string earlier in decision.Decision == Acceptance.Accepted ? part.Request?.CloseTo ?? [] : [])
+            {
+                string flag = SafeText.Line($"run {part.Run} by {part.Project!.By} is answered exactly, although comparing it with "
+                    + $"{earlier} can reveal fewer than {part.Rules.CellMin} of this site's rows");
+                log.Event(LogLevel.Warning, "close-question", flag, ("run", part.Run));
+                site.Record.Write(Entry(SiteLogEvent.CloseQuestion, flag));
+            }
         }
         catch (IOException error)
         {

@@ -15,6 +15,11 @@ internal sealed class RunData : IDisposable
     /// <summary>The rows that a run of analyses uses; null for a training run.</summary>
     public SiteStudy? Study { get; set; }
 
+    /// <summary>The line numbers of the rows of a table that the run uses.</summary>
+    public long[] Lines => Study?.Table.Lines ?? Rows!.Table.Lines;
+
+    public ulong[] Fingerprints => Study?.Table.Fingerprints ?? Rows!.Fingerprints;
+
     /// <summary>How the table of a study was read. These notes must not leave the site.</summary>
     public IReadOnlyList<string> StudyNotes { get; init; } = [];
 

@@ -1,9 +1,10 @@
 using FedActors.Analyses.Preparation;
+using FedActors.Core.Projects;
 
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Reviews a run for a site. It checks, in this order: the data set, the policy, the run limit, the data, the approval, and
+/// Reviews a run for a site. It checks, in this order: the data set, the project, the policy, the run limit, the data, the approval, and
 /// overlap with the rows of earlier runs.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
@@ -16,8 +17,18 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         + "(node.policy.cell-min); change data.where";
 
     private StudyReview? _study;
+    private ProjectReview? _project;
+    private RowHistory.RowClaim? _claim;
 
     public SiteRun Examine(string run, RunDescription? description, bool hasPlace = true)
+    {
+        SiteRun part = Review(run, description, hasPlace);
+        part.Project = _project;
+        (part.Claim is null ? _claim : null)?.Dispose();
+        return part;
+    }
+
+    private SiteRun Review(string run, RunDescription? description, bool hasPlace)
     {
         string? name = description?.Data.Set;
         if (site.Options.WithDataSet(name) is not { } options)
@@ -28,6 +39,12 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             {
                 Refusal = new(DeclineCause.NoDataSet, $"it offers {lacks}", $"this site offers {lacks}. See node.data-sets"),
             };
+        }
+
+        _project = ProjectReview.Open(site, options, description, out RunRefusal? ofProject);
+        if (ofProject is not null || _project?.Objection() is not null)
+        {
+            return new(run, description, options) { Refusal = ofProject };
         }
 
         _study = description?.Study is null ? null : new StudyReview(description, options);
@@ -121,8 +138,25 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         SiteRequest? request = description is null ? null
             : RequestOf(description, rules, data.Rows?.Table, hasRows: ofRows is null);
         request = _study?.Complete(request!, data.Study!, site.Ledgers.Studies(options), hasRows: ofRows is null) ?? request;
+        if (_project?.ValidateColumns(request!) is { } outside)
+        {
+            data.Dispose();
+            return new(run, description, options) { Request = request, Refusal = outside };
+        }
+
+        data.Expressions = description is null ? null : ExpressionsOf(description, options, data);
+        bool guardsRows = ofRows is null && rules.CellMin > 1 && data is not { Rows: null, Study: null };
+        string? filter = description?.Data.Where is { } where && guardsRows ? $"{RowFilter.Parse(where)}" : null;
+        if (guardsRows && _project is { IsExact: true })
+        {
+            string[] conditions = data.Expressions?.CloseTo(data.Lines) is { } condition ? [condition] : [];
+            _claim = site.Ledgers.Rows(options).ClaimAll(data.Fingerprints, filter, out string[] digests);
+            string[] close = [.. _project.QuestionsOn(digests), .. conditions];
+            request = request! with { CloseTo = close is [] ? null : close };
+        }
+
         Func<Verdict?>? approval = null;
-        if (rules.Approval == ApprovalMode.Manual)
+        if (rules.Approval == ApprovalMode.Manual || (request?.CloseTo is not null && _project!.Terms.CloseQuestions == CloseQuestionRule.Ask))
         {
             site.Approvals.Submit(request!, lane);
             Sha256Digest digest = request!.Digest();
@@ -134,58 +168,62 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             }
         }
 
-        RowHistory.RowClaim? claim = null;
-        RunRefusal? refusal = ofRows ?? (data is { Rows: null, Study: null } || rules.CellMin == 1 ? null
-            : GuardDifferences(options, description?.Data.Where, data, out claim));
-        refusal ??= description is null ? null : GuardExpressions(description, options, data);
+        RunRefusal? refusal = ofRows ?? (guardsRows ? GuardDifferences(options, filter, data) : null) ?? GuardExpressions(data)
+            ?? _project?.Accept(request!, guardsRows ? data.Fingerprints : null);
         return new(run, description, options)
         {
-            Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, Claim = claim,
+            Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, 
+            Claim = refusal is null ? _claim : null,
         };
     }
 
-    private RunRefusal? GuardExpressions(RunDescription description, NodeOptions options, RunData data)
+    private ExpressionReview? ExpressionsOf(RunDescription description, NodeOptions options, RunData data)
     {
         var screening = new Screening(description.Data.Derive, _study?.Needs.Expressions ?? []);
-        if (data.Opened is not { } rows || (screening.IsEmpty && description.Data.Where is null))
-        {
-            return null;
-        }
+        return data.Opened is not { } rows || (screening.IsEmpty && description.Data.Where is null) ? null
+            : new(description, screening, rows, site.Ledgers.Conditions(options), options.Rules.CellMin)
+            {
+                IsExact = _project?.IsExact == true,
+            };
+    }
 
-        data.Expressions = new(description, screening, rows, site.Ledgers.Conditions(options), options.Rules.CellMin);
-
+    private static RunRefusal? GuardExpressions(RunData data)
+    {
         // If the site relies on totals, StudyGuard decides once they are known.
         return data.Study?.Entry is { CountsOverAllSites: true, IsBySite: false }
-            || data.Expressions.Check(data.Study?.Table.Lines ?? data.Rows!.Table.Lines, null, records: false) is not { } problem
+            || data.Expressions?.Check(data.Lines, null, records: false) is not { } problem
             ? null : new(DeclineCause.Policy, $"at that site, {problem}", problem + (data.Study?.Entry.IsBySite != false ? ""
                 : ". With node.policy.cell-min-scope = all-sites, the rows of all sites count"));
     }
 
-    private RunRefusal? GuardDifferences(NodeOptions options, string? where, RunData data, out RowHistory.RowClaim? claim)
+    private RunRefusal? GuardDifferences(NodeOptions options, string? filter, RunData data)
     {
-        (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
-        ulong[] selected = data.Study?.Table.Fingerprints ?? data.Rows!.Fingerprints;
-        data.Study = data.Study is null ? null : data.Study with { Filter = filter };
+        (int cellMin, ulong[] selected, bool isExact) = (options.Rules.CellMin, data.Fingerprints, _project?.IsExact == true);
+        data.Study = data.Study is not { } read ? null : read with { Filter = filter, Entry = read.Entry with { IsExact = isExact } };
         if (data.Study is { } pooled && _study!.MayCountOverAllSites && site.Ledgers.Studies(options).TrustsTotals(pooled.Entry))
         {
             // StudyGuard decides once the total is known. No total hides a few rows whose sums are disclosed by site.
             data.Study = pooled with { Entry = pooled.Entry with { CountsOverAllSites = true } };
             data.Keep(pooled.Entry.IsBySite && Threshold.IsFew(selected.Length, cellMin) ? [] : selected);
-            claim = null;
             return null;
         }
 
         if (data.Study is not null && filter is null && Threshold.IsFew(selected.Length, cellMin))
         {
-            claim = null;
             string few = $"has fewer than {cellMin} rows with a value in every column that the study needs "
                 + "(node.policy.cell-min)";
             return new RunRefusal(DeclineCause.Policy, $"it {few}", $"this site {few}");
         }
 
-        claim = data.Study is { } study ? site.Ledgers.Studies(options).Claim(study.Entry, selected, filter)
+        if (isExact && selected.Length >= cellMin)
+        {
+            return null;
+        }
+
+        _claim?.Dispose();
+        _claim = data.Study is { } study ? site.Ledgers.Studies(options).Claim(study.Entry, selected, filter)
             : site.Ledgers.Rows(options).Claim(selected, filter);
-        if (claim?.Rows is not { } usable)
+        if (_claim?.Rows is not { } usable)
         {
             string why = selected.Length < cellMin ? $"which is below the minimum of {cellMin}"
                 : $"but this selection differs from that of an earlier or active run by fewer than {cellMin} rows";

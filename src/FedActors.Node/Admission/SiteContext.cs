@@ -6,6 +6,10 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 {
     public Approvals Approvals { get; } = new(Options.State);
 
+    public SiteProjects Projects => field ??= new(Options.State, Approvals);
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>
     /// Stores and logs a result that must not leave the site. A failure to store the result does not affect the run.
     /// </summary>

@@ -24,6 +24,8 @@ internal sealed class SiteLedgers(ILogger log)
     public StudyHistory Studies(NodeOptions options) =>
         Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
 
+    public SignedRuns Signed(NodeOptions options) => Open(options, () => new SignedRuns(options.State));
+
     public ConditionHistory Conditions(NodeOptions options) =>
         Open(options, () => new ConditionHistory(options.State, options.Rules.CellMin));
 

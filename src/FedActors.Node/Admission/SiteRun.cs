@@ -44,6 +44,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 
     public SiteRequest? Request { get; init; }
 
+    /// <summary>Null if the site treats the run as one without a project.</summary>
+    public ProjectReview? Project { get; set; }
+
     /// <summary>
     /// The reason why the site does not take part; null if the run is accepted or is only awaiting manual approval.
     /// </summary>
@@ -68,12 +71,14 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     public RowHistory.RowClaim? Claim { get; init; }
 
     /// <summary>Whether the site accepts the run. This can change at any time, because an approval can be withdrawn.</summary>
-    public bool IsAccepted => IsReady && Refusal is null && (Approval is null || Approval() == Verdict.Approved);
+    public bool IsAccepted => IsReady && Refusal is null && (Approval is null || Approval() == Verdict.Approved)
+        && Project?.Objection() is null;
 
     /// <summary>Returns the site's decision in the form that is sent to the seed node.</summary>
     public SiteDecision Decision() => (Refusal, Approval is null ? Verdict.Approved : Approval()) switch
     {
         ({ } refusal, _) => Declined(refusal.Cause, refusal.ForOperator),
+        _ when Project?.Objection() is { } objection => objection,
         (_, null) => new() { Decision = Acceptance.Waiting, Flaw = "the run requires manual approval at the site" },
         (_, Verdict.Rejected) => Declined(DeclineCause.Rejected, "the site's reviewer has rejected it"),
         (_, Verdict.Withdrawn) => Declined(DeclineCause.Rejected, "the site's reviewer has withdrawn the approval"),

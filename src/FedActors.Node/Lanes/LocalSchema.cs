@@ -34,7 +34,8 @@ internal static class LocalSchema
     /// <exception cref="DataRequestException">The seed node requests more than the site approved.</exception>
     public static NodeOptions ForTraining(RunBrief brief, SiteRun part, ILogger log)
     {
-        if (part.Approval is not null && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
+        if (part is not { Approval: null, Project: null }
+            && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
         {
             throw Unapproved("another model");
         }

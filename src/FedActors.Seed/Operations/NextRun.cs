@@ -13,6 +13,7 @@ internal static class NextRun
     public static string Settings(FederationOptions present, Func<string, bool> isTaken) => ChangedSettings.AsText(present with
     {
         Name = NameAfter(present.Name, isTaken),
+        SignedRequest = null,
         Run = present.Run with { StartedBy = null },
         Data = present.Data with { AgreedSchema = null },
         Model = present.Model with { Whole = null },

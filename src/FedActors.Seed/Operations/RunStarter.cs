@@ -24,6 +24,7 @@ internal sealed class RunStarter(
             run = StartedRuns.Check(
                 runs.Store.Blobs, settings, by, log,
                 study => new StudyStart(runs, roster).Complete(study with { Methods = methods }));
+            StoredProjects.Require(runs.Store, run, TimeProvider.System.GetUtcNow());
         }
         catch (MalformedInputException error)
         {

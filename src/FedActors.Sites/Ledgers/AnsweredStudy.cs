@@ -24,6 +24,10 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool CountsOverAllSites { get; init; }
 
+    /// <summary>Whether the study's project lets it use all its rows, however close they are to an earlier run's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsExact { get; init; }
+
     /// <summary>
     /// Whether the site refused the study because the study's total row count was too close to that of an earlier study.
     /// </summary>

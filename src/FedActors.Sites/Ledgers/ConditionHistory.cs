@@ -16,11 +16,11 @@ internal sealed class ConditionHistory(string state, int cellMin)
     /// <param name="differInFew">Evaluates both for the present rows. It is called only if their counts are close.</param>
     /// <param name="records">Whether to record the conditions durably if none is too close.</param>
     public (AnsweredCondition Asked, AnsweredCondition Earlier)? Check(
-        IEnumerable<AnsweredCondition> conditions, Func<AnsweredCondition, AnsweredCondition, bool> differInFew, bool records)
+        IReadOnlyList<AnsweredCondition> conditions, Func<AnsweredCondition, AnsweredCondition, bool> differInFew, bool records)
     {
         using Lock.Scope turn = _gate.EnterScope();
         AnsweredCondition[] fresh = [.. conditions.Where(asked => !All.Exists(asked.Repeats))];
-        foreach (AnsweredCondition asked in fresh)
+        foreach (AnsweredCondition asked in conditions.Where(asked => asked.IsExact).Union(fresh))
         {
             if (All.Find(earlier => HaveCloseCounts(asked, earlier) && differInFew(asked, earlier)) is { } close)
             {
@@ -30,7 +30,8 @@ internal sealed class ConditionHistory(string state, int cellMin)
 
         if (records && fresh.Length > 0)
         {
-            Append(fresh);
+            JsonLines.Append(_path, RowHistoryJson.Default.AnsweredCondition, fresh);
+            All.AddRange(fresh);
         }
 
         return null;
@@ -42,19 +43,6 @@ internal sealed class ConditionHistory(string state, int cellMin)
     private bool HaveCloseCounts(AnsweredCondition one, AnsweredCondition other) =>
         !(one.IsFilter && other.IsFilter) && !one.IsSameAs(other) && one.Sides.Any(side => other.Sides.Any(earlier =>
             Math.Abs(side.Own - earlier.Own) < cellMin && Math.Abs((side.Total - earlier.Total) ?? 0) < cellMin));
-
-    private void Append(AnsweredCondition[] conditions)
-    {
-        Directory.CreateDirectory(state);
-        using FileStream file = JsonLines.OpenForAppend(_path);
-        foreach (AnsweredCondition condition in conditions)
-        {
-            file.Write([.. JsonSerializer.SerializeToUtf8Bytes(condition, RowHistoryJson.Default.AnsweredCondition), (byte)'\n']);
-        }
-
-        file.Flush(flushToDisk: true);
-        All.AddRange(conditions);
-    }
 }
 
 /// <param name="Sides">The rows in which the condition holds and, unless it is a filter, the others.</param>
@@ -65,10 +53,13 @@ internal sealed record AnsweredCondition(
     [JsonIgnore]
     public bool IsFilter => Sides.Count == 1;
 
+    /// <inheritdoc cref="AnsweredStudy.IsExact"/>
+    public bool IsExact { get; init; }
+
     public bool IsSameAs(AnsweredCondition other) =>
         Text == other.Text && new DataRequest { Derive = Derived } == new DataRequest { Derive = other.Derived };
 
-    public bool Repeats(AnsweredCondition other) => IsSameAs(other) && Sides.SequenceEqual(other.Sides);
+    public bool Repeats(AnsweredCondition other) => IsExact == other.IsExact && IsSameAs(other) && Sides.SequenceEqual(other.Sides);
 }
 
 /// <param name="Own">The number of rows at this site.</param>

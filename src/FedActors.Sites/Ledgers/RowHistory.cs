@@ -64,7 +64,19 @@ internal sealed class RowHistory(string directory, int cellMin)
             rows = removed == 0 ? before : [.. rows.Except(rows.Intersect(before).Take(cellMin - removed))];
         }
 
-        return IsAmong(rows, earlier) || (rows.Length < cellMin ? filter is null : !IsolatesFew(rows, earlier)) ? rows : null;
+        return IsAmong(rows, earlier) || (rows.Length < cellMin ? filter is null : !Isolating(rows, earlier).Any()) ? rows : null;
+    }
+
+    /// <summary>Reserves all of a run's rows, however close they are to other runs' rows.</summary>
+    /// <param name="close">The digests of the row sets beside which these reveal a few rows.</param>
+    public RowClaim ClaimAll(ulong[] fingerprints, string? filter, out string[] close)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        (ulong[] rows, Answer[] earlier) = ([.. fingerprints.Order()], Answers());
+        close = [.. Near(rows, earlier).Where(answer => HasDrifted(rows, answer.Read()))
+            .Concat(Isolating(rows, earlier).SelectMany(answers => answers)).Select(answer => answer.Rows).Distinct()];
+        _claims.Add(new RowClaim(this, rows, filter) { IsPooled = close.Length > 0 || rows.Length < cellMin });
+        return _claims[^1];
     }
 
     /// <summary>Returns an order-independent digest of a set of rows.</summary>
@@ -102,13 +114,14 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// values as missing. For such a column, the previously disclosed statistics are returned again, so that their difference
     /// reveals nothing.
     /// </summary>
-    public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
+    public TableProfile Steady(ulong[] fingerprints, TableProfile profile, bool isExact = false)
     {
         ulong[] rows = [.. fingerprints.Order()];
         string digest = DigestOf(rows);
         using Lock.Scope turn = _gate.EnterScope();
         ColumnProfile[] columns = [.. profile.Columns.Select(column => Dominance.Remove(column, cellMin))];
-        foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows).Where(answer => File.Exists(FiguresPath(answer.Rows))))
+        foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows)
+            .Where(answer => !isExact && File.Exists(FiguresPath(answer.Rows))))
         {
             ILookup<string, ColumnFigures> before = ReadFigures(answer.Rows)
                 .ToLookup(each => each.Key.LastIndexOf('\n') is >= 0 and var end ? each.Key[..end] : each.Key, each => each.Value);
@@ -160,10 +173,10 @@ internal sealed class RowHistory(string directory, int cellMin)
     private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) => answers.Where(answer => Math.Abs(answer.Count - rows.Length) < cellMin);
 
     /// <summary>
-    /// Whether this row set differs by only a few rows from the rows of an earlier answer, or from the sum or difference of two
-    /// earlier answers.
+    /// Returns each earlier answer from whose rows these differ by only a few, and each two answers whose sum or difference
+    /// does.
     /// </summary>
-    private bool IsolatesFew(ulong[] rows, Answer[] earlier)
+    private IEnumerable<Answer[]> Isolating(ulong[] rows, Answer[] earlier)
     {
         // Compare the sizes first, which rules out almost all pairs without reading their files. Each differing row changes the
         // size difference by at most 2.
@@ -174,10 +187,11 @@ internal sealed class RowHistory(string directory, int cellMin)
         // Subtracting a row set from itself leaves only the third answer, which has been checked before.
         string own = DigestOf(rows);
         Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows).Where(answer => answer.Rows != own)];
-        return Near(rows, distinct).Any(answer => LeavesFew(rows, answer.Read(), []))
-            || distinct.Any(one => distinct.Where(other => other != one).Any(other =>
-                (IsClose((long)rows.Length - one.Count - other.Count) && LeavesFew(rows, one.Read(), other.Read()))
-                || (IsClose((long)one.Count - rows.Length - other.Count) && LeavesFew(one.Read(), rows, other.Read()))));
+        return Near(rows, distinct).Where(answer => LeavesFew(rows, answer.Read(), [])).Select(Answer[] (answer) => [answer])
+            .Concat(distinct.SelectMany(one => distinct.Where(other => other != one
+                && ((IsClose((long)rows.Length - one.Count - other.Count) && LeavesFew(rows, one.Read(), other.Read()))
+                    || (IsClose((long)one.Count - rows.Length - other.Count) && LeavesFew(one.Read(), rows, other.Read())))),
+                Answer[] (one, other) => [one, other]));
     }
 
     /// <summary>
@@ -204,7 +218,7 @@ internal sealed class RowHistory(string directory, int cellMin)
         lock (_gate)
         {
             IEnumerable<Answer> claimed = _claims.Where(claim => claim.Rows.Length >= cellMin)
-                .Select(claim => new Answer(() => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter)));
+                .Select(claim => new Answer(() => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter), claim.IsPooled));
             return [.. Recorded(Extension), .. Recorded(PooledExtension).Select(each => each with { IsPooled = true }),
                 .. claimed];
         }
@@ -227,8 +241,11 @@ internal sealed class RowHistory(string directory, int cellMin)
 
         public string? Filter => filter;
 
+        /// <summary>Whether other runs may not repeat these rows unchecked.</summary>
+        public bool IsPooled { get; init; }
+
         /// <summary>Durably records that the run uses these rows.</summary>
-        public void Record() => history.Add(rows, filter);
+        public void Record() => history.Add(rows, filter, IsPooled);
 
         public void Dispose() => history._gate.Read(() => history._claims.Remove(this));
     }
@@ -242,5 +259,6 @@ internal sealed record ColumnFigures(long Present, double Mean, double Squares, 
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(Dictionary<string, ColumnFigures>))]
 [JsonSerializable(typeof(AnsweredStudy))]
+[JsonSerializable(typeof(SignedRun))]
 [JsonSerializable(typeof(AnsweredCondition))]
 internal sealed partial class RowHistoryJson : JsonSerializerContext;

@@ -75,6 +75,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     /// <summary>Returns a run's latest record, or null if the site has answered no query of that run.</summary>
     public AnsweredStudy? LastOf(string run) => _gate.Read(() => All.Count == 0 ? null : _lastByRun.GetValueOrDefault(run));
 
+    /// <summary>Returns the latest study of the rows with this digest, or null.</summary>
+    public AnsweredStudy? LastOn(string digest) => _gate.Read(() => All.FindLast(each => each.Rows == digest));
+
     /// <summary>Durably records that the study's row counts are about to be disclosed.</summary>
     public void Begin(AnsweredStudy study)
     {
@@ -83,9 +86,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     }
 
     /// <summary>Whether the site must know the total over all sites to decide if these rows are safe.</summary>
-    public bool NeedsTotal(AnsweredStudy study, ulong[] fingerprints) => study.CountsOverAllSites
+    public bool NeedsTotal(AnsweredStudy study, ulong[] fingerprints) => !study.IsExact && (study.CountsOverAllSites
         || (study.IsMasked && cellMin > 1 && _gate.Read(() =>
-            DifferencesOf(study).RevealFew(Summed(study with { Total = null }, RowSet.Of(fingerprints)))));
+            DifferencesOf(study).RevealFew(Summed(study with { Total = null }, RowSet.Of(fingerprints))))));
 
     /// <summary>
     /// Chooses and durably records the rows that are safe, given the study's provisional <see cref="AnsweredStudy.Total"/>.
@@ -136,8 +139,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         }
     }
 
-    private bool IsExempt(AnsweredStudy study) =>
-        cellMin == 1 || All.Any(earlier => earlier.Rows == study.Rows && earlier.Total == study.Total && Covers(earlier, study));
+    /// <summary>Only a project's members have seen an exact answer, so others cannot repeat it unchecked.</summary>
+    private bool IsExempt(AnsweredStudy study) => cellMin == 1 || (study.IsExact && study.Total >= cellMin)
+        || All.Any(earlier => !earlier.IsExact && earlier.Rows == study.Rows && earlier.Total == study.Total && Covers(earlier, study));
 
     private static SummedRows Summed(AnsweredStudy study, RowSet own) => new(own, study.Total - own.Count, study.IsBySite);
 
@@ -204,10 +208,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     private void Append(AnsweredStudy study)
     {
         List<AnsweredStudy> all = All;
-        Directory.CreateDirectory(state);
-        using FileStream file = JsonLines.OpenForAppend(_path);
-        file.Write([.. JsonSerializer.SerializeToUtf8Bytes(study, RowHistoryJson.Default.AnsweredStudy), (byte)'\n']);
-        file.Flush(flushToDisk: true);
+        JsonLines.Append(_path, RowHistoryJson.Default.AnsweredStudy, study);
         Remember(all, study);
     }
 

@@ -1,3 +1,5 @@
+using FedActors.Core.Projects;
+
 namespace FedActors.Sites.Records;
 
 /// <summary>
@@ -12,6 +14,7 @@ internal sealed class Approvals(string state)
     private readonly string _directory = Path.Combine(state, "approvals");
     private readonly FileInfo _decisions = new(Path.Combine(state, "approvals", "decisions.jsonl"));
     private readonly Dictionary<string, Approval> _latest = [];
+    private readonly List<Approval> _ofProjects = [];
 
     // The length of the file when it was last read, and the end of its last complete line.
     private (long Length, long Complete) _read;
@@ -46,23 +49,17 @@ internal sealed class Approvals(string state)
     /// <summary>Returns the latest decision on a request, or null if there is none.</summary>
     public Approval? DecisionOn(Sha256Digest request)
     {
-        lock (_gate)
-        {
-            _decisions.Refresh();
-            long length = _decisions.Exists ? _decisions.Length : 0;
-            if (length < _read.Length)
-            {
-                _latest.Clear();
-                _read = default;
-            }
+        using Lock.Scope turn = _gate.EnterScope();
+        Refresh();
+        return _latest.GetValueOrDefault(request.ToString());
+    }
 
-            if (length > _read.Length)
-            {
-                ReadUpTo(length);
-            }
-
-            return _latest.GetValueOrDefault(request.ToString());
-        }
+    /// <summary>Returns the decisions on all versions of a project, oldest first.</summary>
+    public IReadOnlyList<Approval> OnProject(string name)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        Refresh();
+        return _ofProjects.FindAll(decision => decision.Project == name);
     }
 
     /// <summary>All decisions, oldest first.</summary>
@@ -75,10 +72,16 @@ internal sealed class Approvals(string state)
     /// <param name="by">The person who made the decision.</param>
     /// <param name="reason">The reason for the decision. It is never sent to the seed nodes.</param>
     /// <param name="at">The time of the decision; null for the time of writing, when it takes effect.</param>
-    public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null)
+    public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null) =>
+        Append(new(default, $"{request.Digest()}", request.Description.Run, verdict, by) { Reason = reason }, at);
+
+    /// <inheritdoc cref="Decide(SiteRequest, Verdict, string, string?, DateTimeOffset?)"/>
+    public Approval Decide(Project project, Verdict verdict, string by, string? reason, DateTimeOffset? at = null) =>
+        Append(new(default, $"{project.Digest()}", project.Name, verdict, by) { Reason = reason, Project = project.Name }, at);
+
+    private Approval Append(Approval decision, DateTimeOffset? at)
     {
         static byte[] LineOf(Approval decision) => [.. JsonSerializer.SerializeToUtf8Bytes(decision, SiteJson.Default.Approval), (byte)'\n'];
-        var decision = new Approval(default, request.Digest().ToString(), request.Description.Run, verdict, by) { Reason = reason };
         Directory.CreateDirectory(_directory);
         using FileStream turn = TakeLock();
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
@@ -90,6 +93,23 @@ internal sealed class Approvals(string state)
         file.Write(LineOf(decision));
         file.Flush(flushToDisk: true);
         return decision;
+    }
+
+    private void Refresh()
+    {
+        _decisions.Refresh();
+        long length = _decisions.Exists ? _decisions.Length : 0;
+        if (length < _read.Length)
+        {
+            _latest.Clear();
+            _ofProjects.Clear();
+            _read = default;
+        }
+
+        if (length > _read.Length)
+        {
+            ReadUpTo(length);
+        }
     }
 
     /// <summary>Reads only the new decisions, so that a decision costs the same however many came before.</summary>
@@ -104,6 +124,7 @@ internal sealed class Approvals(string state)
             if (JsonLines.Parse(line, SiteJson.Default.Approval) is { Request: not null } decision)
             {
                 _latest[decision.Request] = decision;
+                _ofProjects.AddRange(decision.Project is null ? [] : [decision]);
             }
         }
 

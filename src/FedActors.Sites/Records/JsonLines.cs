@@ -65,6 +65,15 @@ internal static class JsonLines
         }
     }
 
+    /// <summary>Durably appends values, and creates the file's directory if necessary.</summary>
+    public static void Append<T>(string path, JsonTypeInfo<T> type, params IEnumerable<T> values)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        using FileStream file = OpenForAppend(path);
+        file.Write([.. values.SelectMany(value => JsonSerializer.SerializeToUtf8Bytes(value, type).Append((byte)'\n'))]);
+        file.Flush(flushToDisk: true);
+    }
+
     public static T? Parse<T>(string line, JsonTypeInfo<T> type)
         where T : class
     {

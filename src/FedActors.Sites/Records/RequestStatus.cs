@@ -1,16 +1,30 @@
+using FedActors.Core.Projects;
+
 namespace FedActors.Sites.Records;
 
 /// <summary>An approval request and its current state.</summary>
+/// <param name="Request">The request of a run; null if this is a version of a project.</param>
 /// <param name="IsCurrent">Whether the request belongs to an active run.</param>
 /// <param name="Decision">The latest decision; null if there is none.</param>
-internal sealed record RequestStatus(SiteRequest Request, string Digest, bool IsCurrent, Approval? Decision)
+internal sealed record RequestStatus(SiteRequest? Request, string Digest, bool IsCurrent, Approval? Decision)
 {
     private const int ShortDigits = 12;
 
     /// <summary>If this request is undecided, the same run's most recently decided request; null if there is none.</summary>
     public RequestStatus? Earlier { get; init; }
 
-    public string Run => Request.Description.Run;
+    public Project? Project { get; init; }
+
+    /// <summary>The name of the run or the project.</summary>
+    public string Run => Project?.Name ?? Request!.Description.Run;
+
+    public string Kind => Project is null ? "run" : "project";
+
+    public string? DataSet => Request?.DataSet ?? Project?.DataSet;
+
+    public IReadOnlyList<(string Heading, string Text)> Summary => Request is null ? ProjectSummary.Of(Project!) : RequestSummary.Of(Request);
+
+    private IReadOnlyList<(string Heading, string Text)> LastingSummary => (this with { Request = Request?.Lasting() }).Summary;
 
     public string ShortDigest => Shorten(Digest);
 
@@ -35,11 +49,11 @@ internal sealed record RequestStatus(SiteRequest Request, string Digest, bool Is
     /// are ignored.
     /// </summary>
     public IReadOnlyList<(string Heading, string Before)> Changes() => Earlier is null ? []
-        : [.. RequestSummary.Of(Earlier.Request.Lasting()).Except(RequestSummary.Of(Request.Lasting()))];
+        : [.. Earlier.LastingSummary.Except(LastingSummary)];
 
     /// <summary>Returns a sentence that lists the <see cref="Changes"/>, or null if there is no earlier request.</summary>
     public string? ChangeNotice() => Earlier is null ? null
-        : $"An earlier request for this run, {Earlier.ShortDigest}, was {Earlier.State}. Changed since then: "
+        : $"An earlier request for this {Kind}, {Earlier.ShortDigest}, was {Earlier.State}. Changed since then: "
             + (Changes() is { Count: > 0 } changes ? string.Join(", ", changes.Select(change => change.Heading))
                 : "only technical details that this summary does not show") + ".";
 }

@@ -9,7 +9,9 @@ internal static class RequestSummary
     public static IReadOnlyList<(string Heading, string Text)> Of(SiteRequest request)
     {
         RunDescription run = request.Description;
-        string asker = run.RequestedBy is { } name ? $"the operator {name}" : "the administrators of the seed nodes";
+        string asker = run.Signed is { } text && SignedRequest.Verify(text) is { } signed
+            ? $"{signed.By}, in the project {signed.Terms.Name}"
+            : run.RequestedBy is { } name ? $"the operator {name}" : "the administrators of the seed nodes";
         return
         [
             ("Run", run.Purpose is { } purpose ? $"{run.Run}: {purpose}" : run.Run),
@@ -17,6 +19,8 @@ internal static class RequestSummary
             ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set"
                 : $"the data set {request.DataSet}"),
             .. run.Study is null ? OfTraining(request) : OfStudy(request),
+            .. request.CloseTo is not { } close ? Array.Empty<(string, string)>() : [("Close to", $"{string.Join(" and ", close)}. "
+                + $"Comparing the answers can reveal fewer than {request.CellMin} of this site's rows")],
         ];
     }
 

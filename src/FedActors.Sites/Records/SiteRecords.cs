@@ -1,3 +1,5 @@
+using FedActors.Core.Projects;
+
 namespace FedActors.Sites.Records;
 
 /// <summary>
@@ -13,6 +15,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     private readonly Approvals _approvals = new(state);
 
     public string State => state;
+
+    public SiteProjects Projects => field ??= new(state, _approvals);
 
     /// <summary>Returns the results that were kept at the site, oldest first.</summary>
     public IReadOnlyList<SiteResult> Results() => new SiteResults(state).All();
@@ -82,8 +86,11 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     /// Returns the reason why decisions on the given requests have no effect, or null if they take effect. Only current
     /// requests are considered.
     /// </summary>
-    public string? NoEffect(IEnumerable<RequestStatus> requests) => requests.Where(request => request.IsCurrent)
-        .Select(request => (string?)request.Request.DataSet).DefaultIfEmpty().Select(NoEffect).FirstOrDefault(why => why is not null);
+    public string? NoEffect(IEnumerable<RequestStatus> requests) => requests.Where(request => request.IsCurrent).DefaultIfEmpty()
+        .Select(request => request is null ? NoEffect() : NoEffectOf(request)).FirstOrDefault(why => why is not null);
+
+    /// <summary>Decisions on projects and on close questions take effect in any approval mode.</summary>
+    public string? NoEffectOf(RequestStatus status) => status.Request is { CloseTo: null } run ? NoEffect(run.DataSet) : null;
 
     /// <summary>Every request with the latest decision on it, oldest first.</summary>
     public IReadOnlyList<RequestStatus> Requests()
@@ -92,6 +99,7 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         IReadOnlyList<Approval> decisions = _approvals.Decisions();
         RequestStatus[] all =
         [
+            .. Projects.Requests(),
             .. _approvals.Requests().Select(WithDigest).ExceptBy(current.Select(each => each.Digest), each => each.Digest)
                 .Select(each => Status(each.Request, each.Digest, isCurrent: false)),
             .. current.Select(each => Status(each.Request, each.Digest, isCurrent: true)),
@@ -104,7 +112,14 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
             new(request, digest, isCurrent, decisions.LastOrDefault(decision => decision.Request == digest));
 
         RequestStatus? LastDecided(RequestStatus status) =>
-            all.Where(other => other.Decision is not null && other.Run == status.Run).MaxBy(other => other.Decision!.Time);
+            all.Where(other => other.Decision is not null && (other.Kind, other.Run) == (status.Kind, status.Run)).MaxBy(other => other.Decision!.Time);
+    }
+
+    /// <summary>Stores a version of a project, so that the steward can decide on it.</summary>
+    public RequestStatus Offer(Project project)
+    {
+        Projects.Offer(project);
+        return Requests().Single(status => status.Digest == $"{project.Digest()}");
     }
 
     /// <summary>Records a person's decision, unless <see cref="RequestStatus.Allows"/> forbids it.</summary>
@@ -112,6 +127,10 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     {
         Invariant.Require(status.Allows(verdict), "only an approval can be withdrawn");
         reason = string.IsNullOrWhiteSpace(reason) ? null : reason.Trim();
-        return status with { Decision = _approvals.Decide(status.Request, verdict, by.Trim(), reason, at) };
+        return status with
+        {
+            Decision = status.Request is { } run ? _approvals.Decide(run, verdict, by.Trim(), reason, at)
+                : _approvals.Decide(status.Project!, verdict, by.Trim(), reason, at),
+        };
     }
 }

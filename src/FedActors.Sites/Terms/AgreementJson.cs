@@ -13,4 +13,5 @@ namespace FedActors.Sites.Terms;
 [JsonSerializable(typeof(FederationStatistics))]
 [JsonSerializable(typeof(RunColumns))]
 [JsonSerializable(typeof(SiteRequest))]
+[JsonSerializable(typeof(SignedRequest))]
 internal sealed partial class AgreementJson : JsonSerializerContext;

@@ -9,6 +9,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>The operator who started the run; null for the run defined in the seed nodes' configuration.</summary>
     public string? RequestedBy { get; init; }
 
+    /// <summary>The <see cref="SignedRequest"/> of a run that has a project; otherwise null.</summary>
+    public string? Signed { get; init; }
+
     /// <summary>The run's <c>description</c> setting.</summary>
     public string? Purpose { get; init; }
 
@@ -48,6 +51,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
         return new RunDescription(options.Name, options.Data.RequestForSites, method, RunProtection.Of(options))
         {
             RequestedBy = run.StartedBy,
+            Signed = options.SignedRequest,
             Purpose = options.Description.Length > 0 ? options.Description : null,
             Schema = options.Data.Schema,
             AgreesOnColumns = options.SitesAgreeOnColumns,

@@ -23,8 +23,11 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     /// <summary>The details of the analyses; null for a training run.</summary>
     public StudyRequest? Study { get; init; }
 
+    /// <summary>The earlier questions whose rows differ by few from this run's; null if there are none.</summary>
+    public IReadOnlyList<string>? CloseTo { get; init; }
+
     /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>
-    public SiteRequest Lasting() => this with { Rows = null, Study = Study?.Lasting() };
+    public SiteRequest Lasting() => this with { Rows = null, CloseTo = null, Study = Study?.Lasting() };
 
     /// <summary>Returns the digest that an approval is bound to.</summary>
     public Sha256Digest Digest() =>

@@ -1,0 +1,45 @@
+using FedActors.Core.Projects;
+
+namespace FedActors.Cli.Local;
+
+/// <summary>The default project of <c>init</c>. One person already holds the given files, so exact answers disclose nothing new.</summary>
+internal static class InitProject
+{
+    private const string Name = "own-files";
+    private const int Years = 5;
+
+    public static string FileOf(LocalFederation federation) => Path.Combine(federation.OperatorKit, RunSigner.DefaultFile);
+
+    public static string Notice => $"Because you hold these files, their sites have approved the project {Name}: runs that you start get exact "
+        + $"answers, and close questions are only logged. `fedactors site withdraw {Name}` ends that.";
+
+    public static void Write(LocalFederation federation, string[] sites)
+    {
+        if (sites is [])
+        {
+            return;
+        }
+
+        ProjectMember owner = new RunSigner(SiteKit.Load(federation.OperatorKit), Name).Member;
+        DurableFile.Write(FileOf(federation), $"""
+            # After a change, register this file with `fedactors project add`.
+            name = {Name}
+            purpose = "Any study of the files that were given to fedactors init, by the person who holds them"
+            people = [{owner.Name}]
+            keys.{owner.Name} = "{owner.Key}"
+            sites = all, columns = all, methods = all
+            ends = "{DateTime.UtcNow.AddYears(Years):yyyy-MM-dd}"
+            close-questions = record
+            # A site that has not approved this project treats its runs as runs without a project.
+            optional = true
+
+            """);
+        File.AppendAllText(Path.Combine(federation.OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator)),
+            $"\n# The project of runs that name none.\noperator.project = {Name}\n");
+        Project project = ProjectFile.Read(ConfigurationLoader.Load(FileOf(federation), []), _ => null);
+        foreach (SiteRecords site in sites.Select(name => SiteRecords.Read(federation.NodeFileOf(name), [])))
+        {
+            site.Decide(site.Offer(project), Verdict.Approved, owner.Name, "fedactors init was given this site's data");
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using System.Security.Cryptography.X509Certificates;
+using FedActors.Analyses.Trees;
+using FedActors.Core.Projects;
+
+namespace FedActors.Sites.Terms;
+
+/// <summary>What a member of a project asks the sites for. Seed nodes relay it, but can neither make nor change it.</summary>
+/// <param name="Project">The project as JSON, which keeps its own serialisation rules.</param>
+/// <param name="Expires">When sites that have not accepted the run yet stop accepting it.</param>
+internal sealed record SignedRequest(string Federation, string Project, string By, DateTimeOffset Expires, RunDescription Run)
+{
+    public static readonly TimeSpan Lifetime = TimeSpan.FromDays(30);
+
+    [JsonIgnore]
+    public Project Terms => Core.Projects.Project.FromJson(Project);
+
+    /// <summary>Identifies the request. The signature cannot, because anyone can turn one ECDSA signature into another.</summary>
+    public string Digest() => $"{Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest))}";
+
+    /// <summary>Returns the request, the public key and the signature in base64, joined by dots.</summary>
+    public string Sign(X509Certificate2 certificate)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest);
+        using ECDsa? curve = certificate.GetECDsaPrivateKey();
+        using RSA? rsa = certificate.GetRSAPrivateKey();
+        byte[] signature = curve?.SignData(Labelled(body), HashAlgorithmName.SHA256)
+            ?? rsa!.SignData(Labelled(body), HashAlgorithmName.SHA256, RSASignaturePadding.Pss);
+        return string.Join('.', new[] { body, certificate.PublicKey.ExportSubjectPublicKeyInfo(), signature }.Select(Convert.ToBase64String));
+    }
+
+    /// <summary>Returns null unless a member of the enclosed project has signed the text. That project may be unapproved.</summary>
+    public static SignedRequest? Verify(string text)
+    {
+        try
+        {
+            return Array.ConvertAll(text.Split('.'), Convert.FromBase64String) is [var body, var key, var signature]
+                && IsSigned(Labelled(body), PublicKey.CreateFromSubjectPublicKeyInfo(key, out _), signature)
+                && JsonSerializer.Deserialize(body, AgreementJson.Default.SignedRequest) is { } request
+                && request.Terms.People.Contains(ProjectMember.Of(request.By, key)) ? request : null;
+        }
+        catch (Exception error) when (error is FormatException or JsonException or CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Whether a seed node's description asks for what was signed. The seed node settles the cohort and the quorum, and may add
+    /// masks. It may also continue analyses under a new name with fewer sites, which the site's ledger of requests limits.
+    /// </summary>
+    public bool Permits(RunDescription asked)
+    {
+        bool continues = asked.Run != Run.Run && asked is { Study: not null, Sites: not null };
+        RunDescription settled = Run with
+        {
+            Run = continues ? asked.Run : Run.Run, RequestedBy = continues ? asked.RequestedBy : By, Signed = asked.Signed,
+            Sites = Run.Sites is null || (continues && asked.Sites!.All(Run.Sites.Contains)) ? asked.Sites : Run.Sites,
+            Study = continues && ContinuesTrees(asked.Study!) ? Run.Study! with { Analyses = asked.Study!.Analyses } : Run.Study,
+            Protection = Run.Protection with
+            {
+                Cohort = asked.Protection.Cohort, UploadsMin = asked.Protection.UploadsMin, Masks = asked.Protection.Masks,
+                IsMasked = Run.Protection.IsMasked || asked.Protection.IsMasked,
+            },
+        };
+        return settled.Digest() == asked.Digest();
+    }
+
+    private static byte[] Labelled(byte[] body) => [.. "fedactors run request 1\n"u8, .. body];
+
+    private static bool IsSigned(byte[] text, PublicKey key, byte[] signature)
+    {
+        using ECDsa? curve = key.GetECDsaPublicKey();
+        using RSA? rsa = key.GetRSAPublicKey();
+        return curve?.VerifyData(text, signature, HashAlgorithmName.SHA256)
+            ?? rsa?.VerifyData(text, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pss) ?? false;
+    }
+
+    /// <summary>Whether the plan differs only in starting from the trees grown so far, and in adding no more.</summary>
+    private bool ContinuesTrees(StudyPlan asked)
+    {
+        static IEnumerable<(string, string)> Others(StudyPlan plan) => plan.Analyses[0].Settings
+            .Where(setting => setting.Key is not ("from" or "count")).SelectMany(setting => setting.Value, (each, value) => (each.Key, value));
+        static long? CountOf(StudyPlan plan) => !plan.Analyses[0].Settings.TryGetValue("count", out IReadOnlyList<string>? count)
+            ? new TreeOptions().Count : count is [var text] && long.TryParse(text, out long number) ? number : null;
+        return asked.TrainsTrees && Run.Study is { TrainsTrees: true } signed && Others(asked).SequenceEqual(Others(signed))
+            && CountOf(asked) <= CountOf(signed);
+    }
+}
