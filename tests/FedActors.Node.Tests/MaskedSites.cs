@@ -47,6 +47,16 @@ internal sealed class MaskedSites : IDisposable
     /// <summary>Whether each answer is lost once, after which all nodes and the seed node restart.</summary>
     public bool Restarts { get; init; }
 
+    /// <summary>Adds a signature to the descriptions of <see cref="Ask"/>.</summary>
+    public Func<RunDescription, RunDescription> Signs { get; set; } = run => run;
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    public SiteRecords[] Stewards => [.. Names.Select(name => SiteRecords.Read(_directory[$"{name}.conf"], []))];
+
+    /// <summary>Returns the review of a run at site c.</summary>
+    public SiteRun Review(RunDescription run, params string[] settings) => Review(Open("c", settings), run);
+
     public void Dispose()
     {
         _record.Dispose();
@@ -104,13 +114,14 @@ internal sealed class MaskedSites : IDisposable
     private static SiteRun Review(SiteContext site, RunDescription run) =>
         new RunReview(site, "", NullLogger.Instance).Examine(run.Run, run);
 
-    private SiteContext Open(string name) =>
-        new(NodeProgram.Read(_directory[$"{name}.conf"], []), "", _record, new(NullLogger.Instance), HasTrainer: false);
+    private SiteContext Open(string name, params string[] settings) => new(
+        NodeProgram.Read(_directory[$"{name}.conf"], settings) with { SiteName = name }, "", _record, new(NullLogger.Instance),
+        HasTrainer: false) { Time = Time };
 
     private (SiteRun, StudyAnswerer) Join(string name, FederationOptions run)
     {
         SiteContext site = Open(name);
-        SiteRun part = Review(site, RunDescription.Of(run));
+        SiteRun part = Review(site, Signs(RunDescription.Of(run)));
         StudyGuard guard = part.IsAccepted ? new(part, Names, site.Ledgers, NullLogger.Instance)
             : throw new QueryRefusedException(part.Refusal!.ForSite);
         return (part, new StudyAnswerer(run.Study!, run.Methods, part.Data!.Study!.Table, new StudySite(name)

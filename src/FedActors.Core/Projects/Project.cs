@@ -1,7 +1,3 @@
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Serialization;
-
 namespace FedActors.Core.Projects;
 
 /// <summary>What an ethics committee approves. Each site approves its digest once, and checks every run against it.</summary>

@@ -31,6 +31,8 @@ internal sealed record SitePageView(
 
     private string Filter => $"run={Uri.EscapeDataString(Query.Run ?? "")}{(Query.HidesRounds ? "&rounds=hide" : "")}";
 
+    private static string NameOf(RequestStatus status) => status.Project is null ? status.Run : $"project {status.Run}";
+
     public string Render()
     {
         RequestStatus[] current = [.. Requests.Where(request => request.IsCurrent).OrderBy(request => !request.IsPending)];
@@ -82,7 +84,7 @@ internal sealed record SitePageView(
     private static Html Summary(RequestStatus status)
     {
         Dictionary<string, string> before = status.Changes().ToDictionary();
-        IEnumerable<Html> parts = RequestSummary.Of(status.Request)
+        IEnumerable<Html> parts = status.Summary
             .Select(part => before.TryGetValue(part.Heading, out string? text)
             ? Of($"""<dt class="changed">{part.Heading} (changed)</dt><dd>{Items(part)}{Before(text)}</dd>""")
             : Of($"<dt>{part.Heading}</dt><dd>{Items(part)}</dd>"));
@@ -102,7 +104,7 @@ internal sealed record SitePageView(
 
     private Html Current(RequestStatus status) => $"""
         <section id="current-{status.ShortDigest}" class="{status.State}">
-          <div class="top"><h2>{(status.IsPending ? "Waiting for your decision" : "Current request")}: {status.Run}</h2>
+          <div class="top"><h2>{(status.IsPending ? "Waiting for your decision" : "Current request")}: {NameOf(status)}</h2>
             {Badge(status)}</div>
           {If(!status.IsPending, $"""<p class="soft">{status.Standing}</p>""")}
           {If(status.Earlier is not null, $"""<p class="changed">{status.ChangeNotice()}</p>""")}
@@ -112,7 +114,7 @@ internal sealed record SitePageView(
         """;
 
     private Html Earlier(RequestStatus status) => $"""
-        <details><summary>{Badge(status)} <b>{status.Run}</b> <code>{status.ShortDigest}</code>
+        <details><summary>{Badge(status)} <b>{NameOf(status)}</b> <code>{status.ShortDigest}</code>
         <span class="soft">{status.Standing}</span></summary>{Summary(status)}</details>
         {If(status.IsApproved && Token is not null, Form(status))}
         """;
