@@ -6,6 +6,7 @@ internal static class AdminPaths
     public const string Members = "/v1/members";
     public const string Runs = "/v1/runs";
     public const string Results = "/v1/results";
+    public const string Projects = "/v1/projects";
 
     /// <summary>
     /// The route for starting a concurrent run. Seed nodes of earlier releases lack this route, so they cannot queue such a run

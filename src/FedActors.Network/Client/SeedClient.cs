@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net;
 using System.Text.Json.Serialization.Metadata;
+using FedActors.Core.Projects;
 
 namespace FedActors.Network.Client;
 
@@ -65,6 +66,15 @@ internal sealed class SeedClient
     /// <summary>Returns a run's status. If the run has not ended, the seed node first waits briefly for a change.</summary>
     public Task<RunStatus> NextStatusAsync(string run, CancellationToken cancellation = default) =>
         AskAsync($"{AdminPaths.StatusOf(run)}?wait=true", AdminJson.Default.RunStatus, cancellation);
+
+    /// <summary>Returns the projects that the caller may see.</summary>
+    public Task<IReadOnlyList<Project>> ProjectsAsync(CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.Projects, ProjectJson.Default.IReadOnlyListProject, cancellation);
+
+    /// <summary>Creates a project, or replaces the project with the same name.</summary>
+    public Task<Project> SaveProjectAsync(Project project, CancellationToken cancellation = default) => AskAsync(
+        Seeds, HttpMethod.Post, AdminPaths.Projects, Encoding.UTF8.GetBytes(project.ToJson()), ProjectJson.Default.Project,
+        cancellation);
 
     public Task<RunRow> DeleteAsync(string run, CancellationToken cancellation = default) =>
         AskAsync(Seeds, HttpMethod.Post, AdminPaths.Delete(run), "{}"u8.ToArray(), AdminJson.Default.RunRow, cancellation);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using FedActors.Core.Projects;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
@@ -74,6 +75,20 @@ internal sealed class AdminEndpoint(ISeedView view)
             : Ask(context, () => view.Runs(filter) is { } rows ? (rows, null) : (null, NoSuchRun(filter.Before)),
                 AdminJson.Default.IReadOnlyListRunRow);
     }
+
+    internal Task<Problem?> Projects(HttpContext context)
+    {
+        PeerIdentity who = Peer.Of(context).Identity;
+        bool Sees(Project project) =>
+            who.Role == PeerRole.Node ? project.HasSite(who.Name) : who.Role != PeerRole.Researcher || project.HasMember(who.Name);
+        return Ask<IReadOnlyList<Project>>(
+            context, () => view.Projects().Where(Sees).ToArray(), ProjectJson.Default.IReadOnlyListProject);
+    }
+
+    internal async Task<Problem?> SaveProject(HttpContext context) =>
+        await Read(context, ProjectJson.Default.Project) is { Name.Length: > 0 } project && !project.People.Contains(null)
+            ? await Ask(context, () => (project, view.Save(project, NameOf(context))), ProjectJson.Default.Project)
+            : Malformed("The request body must be a project with a name, purpose, people and end date, and no unknown field.");
 
     internal Task<Problem?> Delete(HttpContext context) => Ask(
         context,

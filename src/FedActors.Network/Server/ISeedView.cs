@@ -1,3 +1,5 @@
+using FedActors.Core.Projects;
+
 namespace FedActors.Network.Server;
 
 /// <summary>
@@ -23,6 +25,11 @@ internal interface ISeedView
 
     /// <summary>Returns the matching runs, or null if <see cref="RunFilter.Before"/> names no run.</summary>
     IReadOnlyList<RunRow>? Runs(RunFilter filter);
+
+    IReadOnlyList<Project> Projects();
+
+    /// <summary>Creates or replaces a project. Returns the reason for a refusal, or null.</summary>
+    Problem? Save(Project project, string by);
 
     /// <summary>Deletes an ended run's models and results. Returns null if the run does not exist.</summary>
     RunRow? Delete(string run, string by, out Problem? problem);

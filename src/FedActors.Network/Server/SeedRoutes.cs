@@ -48,6 +48,8 @@ internal static class SeedRoutes
         app.MapGet(AdminPaths.Metrics, Handler(context => admin.Figures(context, metrics))).RequireAuthorization(Access.Operators);
         app.MapGet(AdminPaths.Status, Handler(admin.Status)).RequireAuthorization(Access.Operators);
         app.MapGet(AdminPaths.Members, Handler(admin.Members)).RequireAuthorization(Access.Operators);
+        app.MapGet(AdminPaths.Projects, Handler(admin.Projects)).RequireAuthorization(Access.Everyone);
+        app.MapPost(AdminPaths.Projects, Handler(admin.SaveProject)).RequireAuthorization(Access.Operators);
         app.MapGet(AdminPaths.Runs, Handler(admin.Runs)).RequireAuthorization(Access.Operators);
         app.MapPost(AdminPaths.Runs, Handler(context => admin.Start(context, isConcurrent: false))).RequireAuthorization(Access.Operators);
         app.MapPost(AdminPaths.StartNow, Handler(context => admin.Start(context, isConcurrent: true))).RequireAuthorization(Access.Operators);

@@ -1,3 +1,5 @@
+using FedActors.Core.Projects;
+
 namespace FedActors.Seed.Operations;
 
 /// <summary>
@@ -107,6 +109,11 @@ internal sealed class SeedView : ISeedView, IRunResults
         _models.Model(run, round, site, out problem);
 
     public bool Excludes(string run, string site) => Blobs.Excludes(run, site);
+
+    public IReadOnlyList<Project> Projects() => StoredProjects.All(Catalog.Store);
+
+    public Problem? Save(Project project, string by) => StoredProjects.TrySave(Catalog.Store, project) ? null
+        : Problems.BadSettings($"Another administrator has just changed project {project.Name}. Check it, and save it again.");
 
     public RunRow? Delete(string run, string by, out Problem? problem) => Control.Delete(run, by, out problem);
 

@@ -154,6 +154,9 @@ internal sealed class Approvals(string state)
 internal sealed record Approval(DateTimeOffset Time, string Request, string Run, Verdict Verdict, string By)
 {
     public string? Reason { get; init; }
+
+    /// <summary>The project that the decision concerns. In a decision on a whole project, the run is its name too.</summary>
+    public string? Project { get; init; }
 }
 
 internal enum Verdict { Approved, Rejected, Withdrawn }

@@ -168,7 +168,7 @@ internal sealed class SiteLog : IDisposable
         string verdict = SettingType.Kebab(decision.Verdict);
         return new(decision.Time, SiteLogEvent.Decision, "approval", $"{verdict} by {decision.By}{(decision.Reason is { } why ? $": {why}" : "")}")
         {
-            Run = decision.Run, Decision = verdict, Digest = decision.Request,
+            Run = decision.Run, Decision = verdict, Digest = decision.Request, Project = decision.Project, By = decision.By,
         };
     }
 }

@@ -10,6 +10,12 @@ internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, str
 {
     public string? Run { get; init; }
 
+    /// <summary>Set on requests, decisions and close questions. Other entries belong to the project of their run.</summary>
+    public string? Project { get; init; }
+
+    /// <summary>The person who asked for the run, or who made the decision.</summary>
+    public string? By { get; init; }
+
     public string? DataSet { get; init; }
 
     public int? Round { get; init; }
@@ -42,6 +48,9 @@ internal enum SiteLogEvent
 
     /// <summary>A placeholder for an unreadable line, such as one truncated by a crash.</summary>
     Damaged,
+
+    /// <summary>A run's rows differ by few from an earlier run's.</summary>
+    CloseQuestion,
 }
 
 [JsonSourceGenerationOptions(

@@ -75,6 +75,10 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public bool Excludes(string run, string site) => false;
 
+    public IReadOnlyList<Core.Projects.Project> Projects() => [];
+
+    public Problem? Save(Core.Projects.Project project, string by) => null;
+
     public RunRow? Delete(string run, string by, out Problem? problem)
     {
         problem = null;
