@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using FedActors.Analyses.Trees;
 using FedActors.Core.Projects;
 
 namespace FedActors.Sites.Terms;
@@ -81,7 +80,7 @@ internal sealed record SignedRequest(string Federation, string Project, string B
         static IEnumerable<(string, string)> Others(StudyPlan plan) => plan.Analyses[0].Settings
             .Where(setting => setting.Key is not ("from" or "count")).SelectMany(setting => setting.Value, (each, value) => (each.Key, value));
         static long? CountOf(StudyPlan plan) => !plan.Analyses[0].Settings.TryGetValue("count", out IReadOnlyList<string>? count)
-            ? new TreeOptions().Count : count is [var text] && long.TryParse(text, out long number) ? number : null;
+            ? new ModelOptions().Trees.Count : count is [var text] && long.TryParse(text, out long number) ? number : null;
         return asked.TrainsTrees && Run.Study is { TrainsTrees: true } signed && Others(asked).SequenceEqual(Others(signed))
             && CountOf(asked) <= CountOf(signed);
     }
