@@ -94,6 +94,14 @@ public sealed class TutorialTests : IDisposable
             blocks.SelectMany(block => block.Value.Split('\n')), line => Assert.Contains(line, output, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task In_the_consortium_only_the_project_and_the_auditor_see_a_run()
+    {
+        Assert.Contains("Linear regression of blood_pressure", await RunAsync(Tutorial.Commands(Page("consortium"))), StringComparison.Ordinal);
+        Assert.DoesNotContain("ageing", Read("runs/consortium/group/bruno.txt"), StringComparison.Ordinal);
+        Assert.Matches("anna.*ageing|ageing.*anna", Read("runs/consortium/group/audit.txt"));
+    }
+
     private static string Page(string name) => File.ReadAllText(Path.Combine(Cluster.Root, "docs", "tutorials", $"{name}.md"));
 
     private static string[] Steps(string name) => Regex.Split(Page(name), "(?m)^(?=## )");
