@@ -7,6 +7,7 @@ using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
 using FedActors.Core.Queries;
 using FedActors.Data.Requests;
+using FedActors.Network.Identity;
 using FedActors.Node.Exit;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -49,6 +50,9 @@ internal sealed class MaskedSites : IDisposable
 
     /// <summary>Adds a signature to the descriptions of <see cref="Ask"/>.</summary>
     public Func<RunDescription, RunDescription> Signs { get; set; } = run => run;
+
+    /// <summary>A kit whose roots and revocations the sites trust.</summary>
+    public string? Kit { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -116,7 +120,7 @@ internal sealed class MaskedSites : IDisposable
 
     private SiteContext Open(string name, params string[] settings) => new(
         NodeProgram.Read(_directory[$"{name}.conf"], settings) with { SiteName = name }, "", _record, new(NullLogger.Instance),
-        HasTrainer: false) { Time = Time };
+        HasTrainer: false) { Time = Time, Anchors = Kit is null ? null : SiteKit.Load(Kit).Anchors };
 
     private (SiteRun, StudyAnswerer) Join(string name, FederationOptions run)
     {

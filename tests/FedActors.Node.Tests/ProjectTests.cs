@@ -1,34 +1,68 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Contracts;
 using FedActors.Core.Projects;
+using FedActors.Network.Identity;
 
 namespace FedActors.Node.Tests;
 
 public sealed class ProjectTests : IDisposable
 {
     private static readonly DateTimeOffset Start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly X509Certificate2 Anna = NewKey(), Stranger = NewKey();
+    private static readonly X509Certificate2 Stranger = NewKey();
 
-    private static readonly Project Heart = new("heart", "Length of stay", [MemberOf(Anna)], new(2030, 6, 30))
+    private readonly TemporaryDirectory _directory = new();
+    private readonly CertificateAuthority _authority;
+    private readonly Clock _clock = new();
+    private readonly MaskedSites _sites;
+    private int _runs;
+
+    public ProjectTests()
+    {
+        _authority = CertificateAuthority.Init(_directory["ca"], "trial", CertificateAuthority.DefaultRootLifetime);
+        KitDirectory.Create(_directory["anna"], _authority.Issue(new IssueOrder { Role = PeerRole.Researcher, Name = "anna" }),
+            new KitSettings { Seeds = ["https://localhost:1"] });
+        _sites = new MaskedSites { Time = _clock, Kit = _directory["anna"] };
+    }
+
+    private X509Certificate2 Anna => field ??= SiteKit.Load(_directory["anna"]).Certificate;
+
+    private Project Heart => new("heart", "Length of stay", [MemberOf(Anna)], new(2030, 6, 30))
     {
         Sites = ["a", "b", "c"], DataSet = "default", Columns = ["age", "albumin", "arm", "days", "place"],
         Methods = ["describe", "glm"], RequiresMasks = true,
     };
 
-    private readonly Clock _clock = new();
-    private readonly MaskedSites _sites;
-    private int _runs;
+    public void Dispose()
+    {
+        _sites.Dispose();
+        _directory.Dispose();
+    }
 
-    public ProjectTests() => _sites = new MaskedSites { Time = _clock };
+    [Fact]
+    public void A_revoked_researcher_starts_no_run()
+    {
+        Decide(_sites, Heart, Verdict.Approved);
+        _authority.Revoke("anna", "left");
+        File.Copy(_directory["ca/revoked.crl"], _directory["anna/revoked.crl"], overwrite: true);
+        Assert.Contains("is revoked", DecisionOn(Sign(Describe(), Heart)).Flaw);
+    }
 
-    public void Dispose() => _sites.Dispose();
+    [Fact]
+    public void Close_conditions_are_noticed_before_either_run_has_answered()
+    {
+        Project project = Heart with { CloseQuestions = CloseQuestionRule.Ask };
+        Decide(_sites, project, Verdict.Approved);
+        Assert.Equal([Acceptance.Accepted, Acceptance.Waiting], Enumerable.Range(250, 2)
+            .Select(limit => DecisionOn(Sign(Describe($"data.derive.x = \"place > {limit}\""), project)).Decision).ToArray());
+    }
 
     [Theory]
     [InlineData("all-sites")]
     [InlineData("site")]
     public void Under_record_close_questions_are_exact_and_flagged_but_only_for_the_project(string scope)
     {
-        using var sites = new MaskedSites(scope) { Time = _clock };
+        using var sites = new MaskedSites(scope) { Time = _clock, Kit = _sites.Kit };
         Project project = Heart with { CloseQuestions = CloseQuestionRule.Record };
         Decide(sites, project, Verdict.Approved);
         sites.Signs = run => Sign(run, project);
@@ -87,16 +121,16 @@ public sealed class ProjectTests : IDisposable
         Decide(_sites, Heart, Verdict.Approved);
         RunDescription run = Sign(Describe(), Heart);
         var random = new Random(45);
-        IEnumerable<RunDescription> altered = Enumerable.Range(0, 40).Select(_ => random.Next(run.Signed!.Length)).Select(at =>
+        IEnumerable<RunDescription> altered = Enumerable.Range(0, 40).Select(_ => random.Next(run.Signed!.IndexOf('.') - 4)).Select(at =>
             run with { Signed = run.Signed!.Remove(at, 1).Insert(at, char.IsUpper(run.Signed[at]) ? "9" : "A") });
 
         Assert.All(
         [
-            Sign(Describe(), Heart, Stranger), run with { Data = run.Data with { Where = "age > 80" } }, run with { RequestedBy = "bruno" },
+            Sign(Describe(), Heart, Stranger), run with { Data = run.Data with { Where = "age > 80" } }, run with { RequestedBy = "bruno" }, run with { Run = "other" },
             run with { Protection = run.Protection with { IsMasked = false } }, run with { Sites = ["a", "c"] },
             run with { Study = Describe("analysis.formula = \"days ~ age\"").Study }, .. altered,
         ], forged => Assert.Contains("has signed", DecisionOn(forged).Flaw));
-        Assert.Equal(Acceptance.Waiting, DecisionOn(Sign(Describe(), Heart with { People = [MemberOf(Stranger)], IsOptional = true }, Stranger)).Decision);
+        Assert.Equal(Acceptance.Declined, DecisionOn(Sign(Describe(), Heart with { People = [MemberOf(Stranger)], IsOptional = true }, Stranger)).Decision);
         Assert.Contains("only signed runs", DecisionOn(Describe(), "node.policy.require-project=true").Flaw);
         Assert.Equal(Acceptance.Accepted, DecisionOn(run, "node.policy.require-project=true").Decision);
     }
@@ -105,17 +139,17 @@ public sealed class ProjectTests : IDisposable
     public void A_request_serves_one_run_and_its_continuations_with_fewer_sites()
     {
         Decide(_sites, Heart, Verdict.Approved);
-        RunDescription run = Sign(Describe(), Heart), late = Sign(Describe(), Heart), smaller = run with { Run = "next", Sites = ["a", "c"] };
+        RunDescription run = Sign(Describe(), Heart), late = Sign(Describe(), Heart), smaller = run with { Run = "study-7", Sites = ["a", "c"] };
         Assert.Equal(Acceptance.Accepted, DecisionOn(run).Decision);
-        _clock.Now += SignedRequest.Lifetime * 2;
-
-        Assert.Contains("expired", DecisionOn(late).Flaw);
-        Assert.Equal(Acceptance.Accepted, DecisionOn(run).Decision);
-        Assert.Contains("already used", DecisionOn(run with { Run = "again" }).Flaw);
         using SiteRun continued = _sites.Review(smaller);
         Assert.True(continued.IsAccepted);
         continued.Project!.End(RunOutcome.Finished);
-        Assert.All([run, smaller, run with { Run = "third", Sites = ["c"] }], replay => Assert.Contains("already used", DecisionOn(replay).Flaw));
+        Assert.All([smaller, smaller with { Run = "study-8" }, run with { Run = "study-8" }],
+            replay => Assert.Contains("already used", DecisionOn(replay).Flaw));
+
+        _clock.Now += SignedRequest.Lifetime * 2;
+        Assert.All([late, run with { Run = "study-9", Sites = ["c"] }], old => Assert.Contains("expired", DecisionOn(old).Flaw));
+        Assert.Equal(Acceptance.Accepted, DecisionOn(run).Decision);
     }
 
     [Fact]
@@ -180,7 +214,7 @@ public sealed class ProjectTests : IDisposable
 
     private static ProjectMember MemberOf(X509Certificate2 key) => ProjectMember.Of("anna", key.PublicKey.ExportSubjectPublicKeyInfo());
 
-    private static RunDescription Sign(RunDescription run, Project project, X509Certificate2? key = null) => run with
+    private RunDescription Sign(RunDescription run, Project project, X509Certificate2? key = null) => run with
     {
         RequestedBy = "anna", Signed = new SignedRequest("", project.ToJson(), "anna", Start + SignedRequest.Lifetime, run).Sign(key ?? Anna),
     };

@@ -30,7 +30,8 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         if ((project.People.Contains(Member) ? project.Excess(asked, run.Methods, now)
             : $"the project {name} does not list {ProjectSummary.Describe(Member)}") is not { } problem)
         {
-            var request = new SignedRequest(kit.Identity.Federation, project.ToJson(), Member.Name, now + SignedRequest.Lifetime, asked);
+            DateTimeOffset expires = run.Study is null ? DateTimeOffset.MaxValue : now + SignedRequest.Lifetime;
+            var request = new SignedRequest(kit.Identity.Federation, project.ToJson(), Member.Name, expires, asked);
             return placed with { Project = name, SignedRequest = request.Sign(kit.Certificate) };
         }
 

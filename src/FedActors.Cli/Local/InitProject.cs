@@ -11,7 +11,7 @@ internal static class InitProject
     public static string FileOf(LocalFederation federation) => Path.Combine(federation.OperatorKit, RunSigner.DefaultFile);
 
     public static string Notice => $"Because you hold these files, their sites have approved the project {Name}: runs that you start get exact "
-        + $"answers, and close questions are only logged. `fedactors site withdraw {Name}` ends that.";
+        + $"answers, and close questions are only logged. A run with project = {Project.None} holds back rows instead.";
 
     public static void Write(LocalFederation federation, string[] sites)
     {

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using FedActors.Core.Projects;
 
 namespace FedActors.Node.Admission;
@@ -87,11 +88,21 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
         {
             Decision = Acceptance.Declined, Cause = DeclineCause.Rejected,
             Flaw = $"the project {Terms.Name} " + (Terms.HasEnded(site.Time.GetUtcNow()) ? "has ended"
-                : refused == Sites.Records.Verdict.Rejected ? "was rejected at the site" : "is no longer approved at the site"),
+                : refused == Sites.Records.Verdict.Rejected ? "was rejected at the site" : "is no longer approved at the site")
+                + (Terms.IsOptional ? $"; to ask without it, set project = {Project.None}" : ""),
         },
     };
 
     private static RunRefusal Refuse(string why) => new(DeclineCause.Policy, why, why);
+
+    /// <summary>A run may outlast its signer's certificate, so expiry is ignored, and only new runs are checked.</summary>
+    private string? SignerProblem()
+    {
+        using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(request.Certificate!);
+        return Ledger.HasAccepted(request, run.Run)
+            || (site.Anchors?.Check(signer, expected: null, signer.NotBefore.AddSeconds(1)) is { IsTrusted: true, Identity.Name: var name } && name == By)
+            ? null : $"the certificate with which {By} has signed is revoked, or is not from the federation's authority";
+    }
 
     private RunRefusal? Validate()
     {
@@ -100,7 +111,8 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
             return options.SiteName is { } own && !Terms.HasSite(own)
                 ? new(DeclineCause.NotListed, "it is not in the run's project", "this site is not in the run's project")
                 : (Terms.Excess(run, options.Federation.Methods, site.Time.GetUtcNow())
-                    ?? Ledger.Refusal(request, run, site.Time.GetUtcNow())) is { } problem ? Refuse(problem) : null;
+                    ?? Ledger.Refusal(request, run, site.Time.GetUtcNow()) ?? SignerProblem()) is { } problem
+                    ? Refuse(problem) : null;
         }
         catch (Exception error) when (error is FormatException or AnalysisException)
         {

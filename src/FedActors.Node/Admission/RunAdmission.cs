@@ -53,6 +53,17 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
     /// <summary>Frees the run's place. If the run is offered again, it is reviewed afresh.</summary>
     public void Release() => lifecycle.Tell(new SiteInput.RunEnded(lane));
 
+    /// <summary>Handles an announced end, which belongs to a later run if the node was disconnected.</summary>
+    public void End(RunBrief brief)
+    {
+        if (brief.Outcome is RunOutcome.Finished or RunOutcome.Stopped && BriefedRun.NameOf(brief) == _present?.Run)
+        {
+            _present.Project?.End(brief.Outcome.Value);
+        }
+
+        End(brief.Outcome);
+    }
+
     /// <summary>Releases the data of an ended run and clears its approval request.</summary>
     /// <param name="outcome">Null if the node has not learned how the run ended.</param>
     public void End(RunOutcome? outcome)
@@ -60,10 +71,6 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
         if (_present is { } ended && outcome is null or RunOutcome.Finished or RunOutcome.Stopped)
         {
             site.Ledgers.Strategies(ended.Options).Retire(ended.Run);
-            if (outcome is { } final)
-            {
-                ended.Project?.End(final);
-            }
         }
 
         Dispose();

@@ -149,7 +149,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         string? filter = description?.Data.Where is { } where && guardsRows ? $"{RowFilter.Parse(where)}" : null;
         if (guardsRows && _project is { IsExact: true })
         {
-            string[] conditions = data.Expressions?.CloseTo(data.Lines) is { } condition ? [condition] : [];
+            string[] conditions = [.. data.Expressions?.CloseTo(data.Lines) ?? []];
             _claim = site.Ledgers.Rows(options).ClaimAll(data.Fingerprints, filter, out string[] digests);
             string[] close = [.. _project.QuestionsOn(digests), .. conditions];
             request = request! with { CloseTo = close is [] ? null : close };

@@ -8,6 +8,9 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public SiteProjects Projects => field ??= new(Options.State, Approvals);
 
+    /// <summary>The roots and revocations against which signers are checked. Without them, no signature counts.</summary>
+    public TrustAnchors? Anchors { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>

@@ -47,6 +47,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Null if the site treats the run as one without a project.</summary>
     public ProjectReview? Project { get; set; }
 
+    /// <summary>Whether a person's approval is needed, which holds every task to the run's description.</summary>
+    public bool NeedsApproval => Approval is not null || Project is not null;
+
     /// <summary>
     /// The reason why the site does not take part; null if the run is accepted or is only awaiting manual approval.
     /// </summary>

@@ -72,7 +72,7 @@ internal sealed class EveryRunGate(
             RunBrief? brief = await exit.TellAsync(decision, part, cancellation);
             if (brief is { Stage: RunStage.Ended })
             {
-                admission.End(brief.Outcome);
+                admission.End(brief);
                 ended(brief);
             }
 

@@ -142,7 +142,7 @@ internal sealed class SiteExit(
         // A site that would be unable to train with this schema must not influence the column scaling of the other sites.
         table.RequireFits(draft.Schema);
         TableProfile profile = table.ProfileBy(draft.Schema);
-        var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile, part.Project?.IsExact == true), cellMin, isMasked);
+        var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
         var release = new SumRelease("column-sums", "counts, means and standard deviations of the columns", isMasked);
         AddingTrainer trainer = SumsRun.PartOf(layout, sums, values => release.Values = values);
         return (new NodeTask(trainer, trainer.Shape), release);

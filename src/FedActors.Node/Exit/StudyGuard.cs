@@ -31,7 +31,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
 
     private AnsweredStudy Entry => _study.Entry with { Sites = Summed };
 
-    private bool MayChangeSites => part.Approval is not null || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
+    private bool MayChangeSites =>
+        part.Rules.Approval == ApprovalMode.Manual || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
 
     /// <summary>
     /// The terms under which the client may answer queries. The client also counts the distinct signed cohorts for which it has

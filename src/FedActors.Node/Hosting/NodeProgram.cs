@@ -130,7 +130,10 @@ internal static class NodeProgram
             using var lanes = new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
             {
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
-                Site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null),
+                Site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null)
+                {
+                    Anchors = kit.Anchors,
+                },
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
             });
             return lanes.Run(prepared);

@@ -21,7 +21,7 @@ internal static class LocalSchema
 
         Schema schema = agreed with { Label = SiteTable.LabelOf(agreed.Label, table, part.Rules.CellMin) };
         rows.RequireOffered(schema, isOfRun: true);
-        if (part is { Approval: not null, Request.Columns: { } approved } && schema.Columns.FirstOrDefault(
+        if (part is { NeedsApproval: true, Request.Columns: { } approved } && schema.Columns.FirstOrDefault(
             column => table.Profile.Find(column.Name) is not null && !DataRequest.Names(approved, column.Name)) is { } extra)
         {
             throw Unapproved($"the column \"{extra.Name}\"");
@@ -34,8 +34,7 @@ internal static class LocalSchema
     /// <exception cref="DataRequestException">The seed node requests more than the site approved.</exception>
     public static NodeOptions ForTraining(RunBrief brief, SiteRun part, ILogger log)
     {
-        if (part is not { Approval: null, Project: null }
-            && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
+        if (part.NeedsApproval && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
         {
             throw Unapproved("another model");
         }

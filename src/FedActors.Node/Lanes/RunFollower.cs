@@ -217,7 +217,7 @@ internal sealed class RunFollower(
                     new HostedRun(brief.Run) { Sum = release }).Exit;
                 break;
             case RunStage.Ended:
-                node.Admission.End(brief.Outcome);
+                node.Admission.End(brief);
                 node.StopIfWanted(brief);
                 break;
         }
@@ -318,7 +318,7 @@ internal sealed class RunFollower(
         bool isOfScript = part.HasOwnData || (own.Model.IsOfSiteCode && error.Data.Contains(typeof(TrainerProcesses)));
         RunRefusal reason = LocalSchema.RefusalOf(brief.Schema, part, error);
         bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
-            || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.Approval is not null;
+            || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.NeedsApproval;
         if (node.EndsNode && !nextRunMayFit)
         {
             using var patience = new CancellationTokenSource(MisfitPatience);

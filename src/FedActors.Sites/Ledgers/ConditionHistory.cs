@@ -20,7 +20,7 @@ internal sealed class ConditionHistory(string state, int cellMin)
     {
         using Lock.Scope turn = _gate.EnterScope();
         AnsweredCondition[] fresh = [.. conditions.Where(asked => !All.Exists(asked.Repeats))];
-        foreach (AnsweredCondition asked in conditions.Where(asked => asked.IsExact).Union(fresh))
+        foreach (AnsweredCondition asked in fresh)
         {
             if (All.Find(earlier => HaveCloseCounts(asked, earlier) && differInFew(asked, earlier)) is { } close)
             {
@@ -35,6 +35,16 @@ internal sealed class ConditionHistory(string state, int cellMin)
         }
 
         return null;
+    }
+
+    /// <summary>Returns every earlier condition that is close, and records these at once, so that concurrent runs see them.</summary>
+    public AnsweredCondition[] Flag(IReadOnlyList<AnsweredCondition> conditions, Func<AnsweredCondition, AnsweredCondition, bool> differInFew)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        AnsweredCondition[] close = [.. All.Where(earlier =>
+            conditions.Any(asked => asked.Run != earlier.Run && HaveCloseCounts(asked, earlier) && differInFew(asked, earlier)))];
+        Check(conditions, (_, _) => false, records: true);
+        return close;
     }
 
     /// <summary>

@@ -114,14 +114,14 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// values as missing. For such a column, the previously disclosed statistics are returned again, so that their difference
     /// reveals nothing.
     /// </summary>
-    public TableProfile Steady(ulong[] fingerprints, TableProfile profile, bool isExact = false)
+    public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
     {
         ulong[] rows = [.. fingerprints.Order()];
         string digest = DigestOf(rows);
         using Lock.Scope turn = _gate.EnterScope();
         ColumnProfile[] columns = [.. profile.Columns.Select(column => Dominance.Remove(column, cellMin))];
         foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows)
-            .Where(answer => !isExact && File.Exists(FiguresPath(answer.Rows))))
+            .Where(answer => File.Exists(FiguresPath(answer.Rows))))
         {
             ILookup<string, ColumnFigures> before = ReadFigures(answer.Rows)
                 .ToLookup(each => each.Key.LastIndexOf('\n') is >= 0 and var end ? each.Key[..end] : each.Key, each => each.Value);

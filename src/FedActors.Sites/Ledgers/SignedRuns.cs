@@ -9,16 +9,24 @@ internal sealed class SignedRuns(string state)
     private List<SignedRun> All => field ??= [.. JsonLines.Read(_path, RowHistoryJson.Default.SignedRun).OfType<SignedRun>()];
 
     /// <summary>Returns why the request cannot start or continue this run, or null.</summary>
-    public string? Refusal(SignedRequest request, RunDescription run, DateTimeOffset now) => LastOf(request.Digest()) switch
+    public string? Refusal(SignedRequest request, RunDescription run, DateTimeOffset now)
     {
-        null => now <= request.Expires ? null : $"its signed request expired on {request.Expires:yyyy-MM-dd}",
-        { Outcome: null } last when last.Run == run.Run && (last.Sites ?? []).SequenceEqual(run.Sites ?? []) => null,
+        List<SignedRun> uses = UsesOf(request.Digest());
+        bool HasSameSites(SignedRun use) => (use.Sites ?? []).SequenceEqual(run.Sites ?? []);
+        if (uses.FindLast(use => use.Run == run.Run) is { Outcome: null } open && HasSameSites(open))
+        {
+            return null;
+        }
 
-        // Each continuation has fewer sites, which bounds their number.
-        { Outcome: not RunOutcome.Finished } last when last.Run != run.Run && run.Sites is { } sites
-            && last.Sites?.ToHashSet().IsProperSupersetOf(sites) != false => null,
-        var last => $"its signed request was already used for run {last.Run}",
-    };
+        // Each continuation leaves out other sites, which bounds their number.
+        bool isNew = uses is [] || (!uses.Exists(use => use.Run == run.Run || HasSameSites(use))
+            && run.Sites is { } sites && uses[0].Sites?.ToHashSet().IsSupersetOf(sites) != false);
+        return !isNew ? "its signed request was already used. Start it again under another name"
+            : now > request.Expires ? $"its signed request expired on {request.Expires:yyyy-MM-dd}. Start it again under another name"
+            : null;
+    }
+
+    public bool HasAccepted(SignedRequest request, string run) => LastOf(request.Digest(), run) is not null;
 
     /// <summary>Describes the questions that have used the rows with this digest, the latest of each person.</summary>
     public IReadOnlyList<string> QuestionsOn(string rows, string except) => _gate.Read(() => All
@@ -27,7 +35,7 @@ internal sealed class SignedRuns(string state)
     public void Accept(SignedRun run)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        if (LastOf(run.Request) is not { } last || (last.Run, last.Rows) != (run.Run, run.Rows))
+        if (LastOf(run.Request, run.Run) is not { } last || last.Rows != run.Rows)
         {
             Append(run);
         }
@@ -37,13 +45,15 @@ internal sealed class SignedRuns(string state)
     public void End(SignedRequest request, string run, RunOutcome outcome)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        if (LastOf(request.Digest()) is { Outcome: null } last && last.Run == run)
+        if (LastOf(request.Digest(), run) is { Outcome: null } last)
         {
             Append(last with { Outcome = outcome });
         }
     }
 
-    private SignedRun? LastOf(string request) => _gate.Read(() => All.FindLast(each => each.Request == request));
+    private List<SignedRun> UsesOf(string request) => _gate.Read(() => All.FindAll(each => each.Request == request));
+
+    private SignedRun? LastOf(string request, string run) => UsesOf(request).FindLast(each => each.Run == run);
 
     private void Append(SignedRun run)
     {

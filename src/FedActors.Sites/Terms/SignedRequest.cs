@@ -8,7 +8,12 @@ namespace FedActors.Sites.Terms;
 /// <param name="Expires">When sites that have not accepted the run yet stop accepting it.</param>
 internal sealed record SignedRequest(string Federation, string Project, string By, DateTimeOffset Expires, RunDescription Run)
 {
+    /// <summary>Applies to analyses. A newcomer can join a training run until its project ends.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(30);
+
+    /// <summary>The signer's certificate, once <see cref="Verify"/> has succeeded.</summary>
+    [JsonIgnore]
+    public byte[]? Certificate { get; private init; }
 
     [JsonIgnore]
     public Project Terms => Core.Projects.Project.FromJson(Project);
@@ -16,7 +21,7 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     /// <summary>Identifies the request. The signature cannot, because anyone can turn one ECDSA signature into another.</summary>
     public string Digest() => $"{Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest))}";
 
-    /// <summary>Returns the request, the public key and the signature in base64, joined by dots.</summary>
+    /// <summary>Returns the request, the certificate and the signature in base64, joined by dots.</summary>
     public string Sign(X509Certificate2 certificate)
     {
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest);
@@ -24,7 +29,7 @@ internal sealed record SignedRequest(string Federation, string Project, string B
         using RSA? rsa = certificate.GetRSAPrivateKey();
         byte[] signature = curve?.SignData(Labelled(body), HashAlgorithmName.SHA256)
             ?? rsa!.SignData(Labelled(body), HashAlgorithmName.SHA256, RSASignaturePadding.Pss);
-        return string.Join('.', new[] { body, certificate.PublicKey.ExportSubjectPublicKeyInfo(), signature }.Select(Convert.ToBase64String));
+        return string.Join('.', new[] { body, certificate.RawData, signature }.Select(Convert.ToBase64String));
     }
 
     /// <summary>Returns null unless a member of the enclosed project has signed the text. That project may be unapproved.</summary>
@@ -32,10 +37,16 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     {
         try
         {
-            return Array.ConvertAll(text.Split('.'), Convert.FromBase64String) is [var body, var key, var signature]
-                && IsSigned(Labelled(body), PublicKey.CreateFromSubjectPublicKeyInfo(key, out _), signature)
+            if (Array.ConvertAll(text.Split('.'), Convert.FromBase64String) is not [var body, var raw, var signature])
+            {
+                return null;
+            }
+
+            using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(raw);
+            return IsSigned(Labelled(body), signer.PublicKey, signature)
                 && JsonSerializer.Deserialize(body, AgreementJson.Default.SignedRequest) is { } request
-                && request.Terms.People.Contains(ProjectMember.Of(request.By, key)) ? request : null;
+                && request.Terms.People.Contains(ProjectMember.Of(request.By, signer.PublicKey.ExportSubjectPublicKeyInfo()))
+                ? request with { Certificate = raw } : null;
         }
         catch (Exception error) when (error is FormatException or JsonException or CryptographicException)
         {
@@ -49,7 +60,8 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     /// </summary>
     public bool Permits(RunDescription asked)
     {
-        bool continues = asked.Run != Run.Run && asked is { Study: not null, Sites: not null };
+        bool continues = asked.Run != Run.Run && asked is { Study: not null, Sites: not null }
+            && StemOf(asked.Run) == StemOf(Run.Run);
         RunDescription settled = Run with
         {
             Run = continues ? asked.Run : Run.Run, RequestedBy = continues ? asked.RequestedBy : By, Signed = asked.Signed,
@@ -63,6 +75,8 @@ internal sealed record SignedRequest(string Federation, string Project, string B
         };
         return settled.Digest() == asked.Digest();
     }
+
+    private static string StemOf(string run) => run.TrimEnd([.. "-0123456789"]);
 
     private static byte[] Labelled(byte[] body) => [.. "fedactors run request 1\n"u8, .. body];
 
