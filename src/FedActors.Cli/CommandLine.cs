@@ -73,7 +73,7 @@ internal static class CommandLine
             PageCommand.Build(), StatusCommand.Build(), RunsCommand.Build(), ClusterTables.BuildRounds(),
             ClusterTables.BuildMembers(), CentresCommand.Build()),
         new("Use results", ResultsCommand.Build(), ModelCommand.Build(), PredictCommand.Build()),
-        new("Approve and audit", SiteCommand.Build(), ReceiptCommand.Build(), VerifyCommand.Build()),
+        new("Approve and audit", SiteCommand.Build(), AuditCommand.Build(), ReceiptCommand.Build(), VerifyCommand.Build()),
         new("Develop FedActors (run ./fedactors in a clone of the repository)",
             AbsentCommands.BuildForLauncher("test", "Build everything and run the tests."),
             AbsentCommands.BuildForLauncher("bench", "Run benchmarks, and compare the results with those of other tools."),

@@ -45,6 +45,11 @@ internal abstract class FederationStore : IDisposable
     /// <summary>A store from an earlier release lacks this table until it is opened for writing.</summary>
     public SqlDocuments Documents => field ??= new SqlDocuments(Database);
 
+    /// <summary>Whether the store has the table of <see cref="Documents"/> and <see cref="AuditLog"/>.</summary>
+    public bool HasDocuments { get; private protected set; }
+
+    public SqlAuditLog AuditLog => field ??= new SqlAuditLog(Database);
+
     public abstract IBlobStore Blobs { get; }
 
     public IReceiptStore Receipts => field ??= new SqlReceipts(Database);

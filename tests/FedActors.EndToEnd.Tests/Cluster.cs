@@ -100,6 +100,10 @@ internal sealed class Cluster : IDisposable
     /// <summary>The address of the only seed node's store.</summary>
     public string Store => $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}";
 
+    /// <summary>Issues a person's kit, and returns its directory.</summary>
+    public string Person(PeerRole role, string name) =>
+        _federation.Issue(new IssueOrder { Role = role, Name = name }, Address(1));
+
     /// <summary>The directory of an operator's kit.</summary>
     public string Operator() => _operator ??=
         _federation.Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" }, [.. Enumerable.Range(1, _shape.Seeds).Select(Address)]);

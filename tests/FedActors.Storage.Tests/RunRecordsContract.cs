@@ -31,6 +31,26 @@ public abstract class RunRecordsContract
     }
 
     [Fact]
+    public void Runs_are_listed_by_their_exact_project()
+    {
+        string[] projects = ["heart", "heart-2", "Zürich \"%"];
+        Array.ForEach(projects, name => StoreOfA.Records.TryAdd(
+            Run(name), new RunRecord(name, RunKind.Trees) { Project = name, Owner = "\"project\":\"heart\"" }));
+
+        Assert.All(
+            projects, name => Assert.Equal(name, Assert.Single(StoreOfB.Records.List(new() { Project = name })).Run.RunId));
+    }
+
+    [Fact]
+    public void Each_line_of_the_audit_log_follows_the_last_although_two_seeds_write_at_once()
+    {
+        FederationStore[] stores = [StoreOfA, StoreOfB];
+        Parallel.For(0, 210, line => stores[line % 2].AuditLog.Append(last => $"{last}x"));
+
+        Assert.Equal(Enumerable.Range(1, 210), StoreOfB.AuditLog.Lines().Select(line => line.Length));
+    }
+
+    [Fact]
     public void A_refused_run_leaves_nothing_behind()
     {
         StoreOfA.Runs.Open(Run("old"));

@@ -29,11 +29,18 @@ internal sealed class ClusterConnection : IDisposable
 
     /// <summary>Opens the kit without connecting.</summary>
     /// <param name="isForNodes">Whether a node's kit is accepted as well as an operator's kit.</param>
-    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) => Open(
+    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) =>
+        Open(FileOf(parsed, isForNodes), parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
+
+    /// <summary>Returns the records of a node's kit, whose certificate may have expired; null for other kits.</summary>
+    public static SiteRecords? SiteOf(ParseResult parsed) =>
+        ConfigurationFile.Require(FileOf(parsed, isForNodes: true)) is var file
+        && ConfigurationLoader.LoadPart(file, parsed.Settings).HasValue("node") ? SiteRecords.Read(file, parsed.Settings) : null;
+
+    private static string FileOf(ParseResult parsed, bool isForNodes) =>
         parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
             ?? throw new UsageException("this command needs an operator's kit: pass --kit DIR or --config FILE, or set "
-                + $"${Variable}. To create one, use fedactors provision issue --role operator."), isForNodes),
-        parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
+                + $"${Variable}. To create one, use fedactors provision issue --role operator."), isForNodes);
 
     public static ClusterConnection Open(string kit) => Open(InKit(kit, isForNodes: false), []);
 
@@ -67,8 +74,8 @@ internal sealed class ClusterConnection : IDisposable
     /// <summary>Sends a request, trying the leader first because it has the most complete state.</summary>
     public TAnswer Ask<TAnswer>(Func<SeedClient, Task<TAnswer>> question)
     {
-        SeedStatus status = Status();
-        IEnumerable<string> leader = status.LeaderAddress is { } address ? [address] : [];
+        // A site may not read the status.
+        IEnumerable<string> leader = Site is null && Status().LeaderAddress is { } address ? [address] : [];
         return Wait(question(new SeedClient(_transport, [.. leader.Concat(_seeds).Distinct(StringComparer.OrdinalIgnoreCase)])));
     }
 

@@ -26,12 +26,12 @@ internal sealed class DocumentedCommand(string name, string description, params 
         return this;
     }
 
-    public DocumentedCommand Asks(Action<ClusterConnection, ParseResult> answer)
+    public DocumentedCommand Asks(Action<ClusterConnection, ParseResult> answer, bool isForNodes = false)
     {
         Add([Cli.Arguments.Options.Json, .. ClusterConnection.Chosen]);
         return Does(parsed =>
         {
-            using ClusterConnection connection = ClusterConnection.Open(parsed);
+            using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes);
             answer(connection, parsed);
         });
     }

@@ -42,7 +42,7 @@ internal static class ResultsCommand
                 .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
             ];
             Print(parsed, study, written);
-        });
+        }, isForNodes: true);
     }
 
     /// <param name="written">The files that were written.</param>

@@ -11,6 +11,7 @@ internal static class RunsCommand
             Options.Text("--state", "STATE", $"Only runs in this state: {string.Join(", ", RunFilter.States)}.");
         Option<string?> kind = Options.Text("--kind", "KIND", $"Only runs of this kind: {string.Join(", ", RunFilter.Kinds)}.");
         Option<string?> owner = Options.Text("--owner", "NAME", "Only runs that this operator started.");
+        Option<string?> project = Options.Text("--project", "NAME", "Only runs of this project.");
         Option<string?> prefix = Options.Text("--name", "PREFIX", "Only runs whose names begin with this text.");
         Option<string?> before =
             Options.Text("--before", "NAME", "Only runs that were started before this one, which gives the next page.");
@@ -22,11 +23,13 @@ internal static class RunsCommand
             "runs", "List the runs in the cluster's store, with their outcomes or whom they wait for.",
             "fedactors runs --kit kits/olga",
             "fedactors runs --state waiting --kit kits/olga")
-        { state, kind, owner, prefix, before, limit, BuildDelete() }.Asks((connection, parsed) => List(connection, parsed.WantsJson, new RunFilter
+        { state, kind, owner, project, prefix, before, limit, BuildDelete() }
+        .Asks((connection, parsed) => List(connection, parsed.WantsJson, new RunFilter
         {
             State = parsed.GetValue(state),
             Kind = parsed.GetValue(kind),
             Owner = parsed.GetValue(owner),
+            Project = parsed.GetValue(project),
             Prefix = parsed.GetValue(prefix),
             Before = parsed.GetValue(before),
             Limit = parsed.GetValue(limit),
@@ -39,7 +42,7 @@ internal static class RunsCommand
         int wanted = filter.Limit ?? (wantsJson ? int.MaxValue : ShownDefault);
         List<RunRow> runs = Fetch(connection, filter with { HasSubRuns = isPlain && wantsJson }, wanted + 1L);
         bool isEarlier = runs is [_, ..] && runs.TrueForAll(run => run.Kind is null), hasMore = runs.Count > wanted && !isEarlier;
-        if (isEarlier && !isPlain)
+        if ((isEarlier && !isPlain) || (filter.Project is not null && runs.Exists(run => run.Project != filter.Project)))
         {
             throw new UsageException(
                 "the seed node runs an earlier release, which cannot filter runs. Upgrade it, or remove the options.");
@@ -78,16 +81,22 @@ internal static class RunsCommand
 
     private static void Print(RunRow[] runs, string otherwise)
     {
+        bool hasProjects = runs.Any(run => run.Project is not null);
         var table = new FittedTable(
+        [
             ("run", 0), ("rounds", 0), ("desired", 4), ("state", 0), ("concurrent", 3), ("kind", 1), ("owner", 2), ("began", 2),
-            ("configuration", 5));
+            ("configuration", 5), .. hasProjects ? [("project", 1)] : Array.Empty<(string, int)>(),
+        ]);
         foreach (RunRow run in runs)
         {
             table.Add(
+            [
                 run.RunId, $"{run.Committed}", run.Wish,
                 (run.Lifecycle ?? run.State ?? "-") + (run.IsDeleted ? " (deleted)" : ""),
                 run.IsConcurrent ? "yes" : "-", run.Kind ?? "-", run.Owner ?? "-", ClusterTables.Moment(run.CreatedAt),
-                run.Configuration[..Math.Min(12, run.Configuration.Length)]);
+                run.Configuration[..Math.Min(12, run.Configuration.Length)],
+                .. hasProjects ? [run.Project ?? "-"] : Array.Empty<string>(),
+            ]);
         }
 
         table.WriteOr(otherwise);

@@ -94,13 +94,18 @@ internal static class SiteLogCommand
         return SiteText.Values(entry).Select(line => $"    {line}").Prepend(head);
     }
 
-    private static IEnumerable<string> Json(IEnumerable<SiteLogEntry> entries) => entries
+    public static IEnumerable<string> Json(IEnumerable<SiteLogEntry> entries) => entries
         .Select((entry, i) => $"{(i > 0 ? "," : "")}\n{JsonSerializer.Serialize(entry, SiteJson.Default.SiteLogEntry)}")
         .Prepend("{\"entries\":[").Append("\n]}\n");
 
-    private static FileStream Create(string file, SiteRecords site)
+    public static FileStream Create(string file, SiteRecords? site)
     {
         OutputPlace.RequireFile("--csv", file);
+        if (site is null)
+        {
+            return File.Create(file);
+        }
+
         string state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(site.State)) + Path.DirectorySeparatorChar;
         return File.Exists(file) && Path.GetFullPath(file).StartsWith(state, StringComparison.Ordinal)
             && !file.EndsWith(".csv", StringComparison.Ordinal)
@@ -108,7 +113,7 @@ internal static class SiteLogCommand
             : File.Create(file);
     }
 
-    private static void Write(Stream stream, IEnumerable<string> pieces)
+    public static void Write(Stream stream, IEnumerable<string> pieces)
     {
         using var output = new StreamWriter(stream, bufferSize: BufferBytes);
         foreach (string piece in pieces)

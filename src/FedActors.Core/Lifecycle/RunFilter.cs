@@ -17,6 +17,8 @@ internal sealed record RunFilter
 
     public string? Owner { get; init; }
 
+    public string? Project { get; init; }
+
     /// <summary>The beginning of the run's name.</summary>
     public string? Prefix { get; init; }
 

@@ -204,8 +204,16 @@ internal sealed class RunLifecycle
 
     private void NoteExclusion(SiteVerdict verdict)
     {
+        bool accepts = verdict.Decision == Acceptance.Accepted && !IsEnding;
+        bool objects = verdict.Objects && verdict.Cause != DeclineCause.Busy;
+        IReadOnlyList<string> accepted = Record.Accepted ?? [];
+        if (Record.Project is not null && (accepted.Contains(verdict.Site) ? objects : accepts))
+        {
+            Record = Record with { Accepted = accepts ? [.. accepted, verdict.Site] : [.. accepted.Except([verdict.Site])] };
+        }
+
         bool was = Record.Excluded.Contains(verdict.Site);
-        if (was ? verdict.Decision == Acceptance.Accepted && !IsEnding : verdict.Objects && verdict.Cause != DeclineCause.Busy)
+        if (was ? accepts : objects)
         {
             IEnumerable<string> excluded = was ? Record.Excluded.Except([verdict.Site]) : Record.Excluded.Append(verdict.Site);
             Record = Record with { Excluded = [.. excluded] };

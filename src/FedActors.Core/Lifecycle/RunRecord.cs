@@ -31,6 +31,9 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     /// <summary>The sites that have declined the run or not approved it yet. They get neither its model nor its schema.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
+    /// <summary>The sites that have accepted the run and not withdrawn; null until one has, and without a project.</summary>
+    public IReadOnlyList<string>? Accepted { get; init; }
+
     /// <summary>Every occasion on which the run continued after it had ended.</summary>
     public IReadOnlyList<Reopening> Reopenings { get; init; } = [];
 

@@ -7,6 +7,8 @@ internal static class AdminPaths
     public const string Runs = "/v1/runs";
     public const string Results = "/v1/results";
     public const string Projects = "/v1/projects";
+    public const string Audit = "/v1/audit";
+    public const string OpenApi = "/v1/openapi.json";
 
     /// <summary>
     /// The route for starting a concurrent run. Seed nodes of earlier releases lack this route, so they cannot queue such a run
@@ -68,6 +70,7 @@ internal static class AdminPaths
     {
         static string Part(string name, object? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString($"{value}")}";
         return $"{Runs}?sub-runs={(filter.HasSubRuns ? "true" : "false")}{Part("state", filter.State)}{Part("kind", filter.Kind)}"
+            + Part("project", filter.Project)
             + $"{Part("owner", filter.Owner)}{Part("prefix", filter.Prefix)}{Part("before", filter.Before)}{Part("limit", filter.Limit)}";
     }
 }

@@ -11,6 +11,10 @@ internal abstract record RunLife
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Owner { get; init; }
 
+    /// <inheritdoc cref="RunRecord.Project"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Project { get; init; }
+
     /// <inheritdoc cref="RunRecord.Parent"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Parent { get; init; }
@@ -43,6 +47,7 @@ internal abstract record RunLife
         {
             Kind = RunFilter.WordFor(record.Kind),
             Owner = record.Owner,
+            Project = record.Project,
             Parent = record.Parent,
             Lifecycle = RunFilter.WordFor(record.State),
             Outcome = record.End is { } end ? RunFilter.WordFor(end) : null,

@@ -76,6 +76,9 @@ internal sealed class SeedClient
         Seeds, HttpMethod.Post, AdminPaths.Projects, Encoding.UTF8.GetBytes(project.ToJson()), ProjectJson.Default.Project,
         cancellation);
 
+    public Task<AuditPage> AuditAsync(int after) =>
+        AskAsync(After(AdminPaths.Audit, after), AdminJson.Default.AuditPage, default);
+
     public Task<RunRow> DeleteAsync(string run, CancellationToken cancellation = default) =>
         AskAsync(Seeds, HttpMethod.Post, AdminPaths.Delete(run), "{}"u8.ToArray(), AdminJson.Default.RunRow, cancellation);
 

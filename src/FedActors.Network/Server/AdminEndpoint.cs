@@ -26,12 +26,21 @@ internal sealed class AdminEndpoint(ISeedView view)
     /// <summary>The directory that holds uploaded initial models until they are written to the store.</summary>
     public string Uploads { get; init; } = Path.GetTempPath();
 
-    internal Task<Problem?> Status(HttpContext context) => Tell(context, view.Status(), AdminJson.Default.SeedStatus);
+    internal Task<Problem?> Status(HttpContext context) => Peer.Of(context).Identity.May(Operation.Audit)
+        ? Tell(context, view.Status(), AdminJson.Default.SeedStatus)
+        : Ask(context, () => For(context).Status(), AdminJson.Default.SeedStatus);
+
+    internal Task<Problem?> Audit(HttpContext context) => Number(context.Request.Query["after"], 0, 0, int.MaxValue) is { } after
+        ? Ask(context, () => view.Audit(after), AdminJson.Default.AuditPage)
+        : Task.FromResult<Problem?>(Malformed("The parameter \"after\" must be a line number, 0 or more."));
+
+    internal static Task<Problem?> Describe(HttpContext context, IEndpointRouteBuilder app) =>
+        TellBytes(context, Encoding.UTF8.GetBytes(OpenApi.Describe(OpenApi.RoutesOf(app)).ToJsonString()), "application/json");
 
     internal async Task<Problem?> RunStatus(HttpContext context)
     {
         (RunStatus?, Problem?) Read() =>
-            view.Status(RunOf(context), out Problem? problem) is { } status
+            For(context).Status(RunOf(context), out Problem? problem) is { } status
                 ? (status, null) : (null, problem ?? NoSuchRun(RunOf(context)));
 
         Task changed = view.RunsChanged;
@@ -49,7 +58,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal Task<Problem?> Members(HttpContext context)
     {
         string? run = context.Request.Query["run"];
-        return Ask(context, () => view.Members(run) is { } rows ? (rows, null) : (null, NoSuchRun(run)), AdminJson.Default.IReadOnlyListMemberRow);
+        return Ask(context, () => For(context).Members(run) is { } rows ? (rows, null) : (null, NoSuchRun(run)),
+            AdminJson.Default.IReadOnlyListMemberRow);
     }
 
     internal Task<Problem?> Runs(HttpContext context)
@@ -60,6 +70,7 @@ internal sealed class AdminEndpoint(ISeedView view)
             State = query["state"],
             Kind = query["kind"],
             Owner = query["owner"],
+            Project = query["project"],
             Prefix = query["prefix"],
             Before = query["before"],
             Limit = Number(query["limit"], int.MaxValue, 1, int.MaxValue),
@@ -72,15 +83,14 @@ internal sealed class AdminEndpoint(ISeedView view)
                 ? $"\"kind\" must be one of {string.Join(", ", RunFilter.Kinds)}"
             : null;
         return error is not null ? Task.FromResult<Problem?>(Malformed($"The parameter {error}."))
-            : Ask(context, () => view.Runs(filter) is { } rows ? (rows, null) : (null, NoSuchRun(filter.Before)),
+            : Ask(context, () => For(context).Runs(filter) is { } rows ? (rows, null) : (null, NoSuchRun(filter.Before)),
                 AdminJson.Default.IReadOnlyListRunRow);
     }
 
     internal Task<Problem?> Projects(HttpContext context)
     {
         PeerIdentity who = Peer.Of(context).Identity;
-        bool Sees(Project project) =>
-            who.Role == PeerRole.Node ? project.HasSite(who.Name) : who.Role != PeerRole.Researcher || project.HasMember(who.Name);
+        bool Sees(Project project) => who.May(Operation.SeeProject, new Subject(HasProject: true, project));
         return Ask<IReadOnlyList<Project>>(
             context, () => view.Projects().Where(Sees).ToArray(), ProjectJson.Default.IReadOnlyListProject);
     }
@@ -92,36 +102,56 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     internal Task<Problem?> Delete(HttpContext context) => Ask(
         context,
-        () => view.Delete(RunOf(context), NameOf(context), out Problem? problem) is { } row
+        () => For(context).Delete(RunOf(context), NameOf(context), out Problem? problem) is { } row
             ? (row, null) : (null, problem ?? NoSuchRun(RunOf(context))),
         AdminJson.Default.RunRow);
 
-    /// <summary>Refuses a site that does not take part in the run, and passes other requests on.</summary>
-    internal async Task<Problem?> UnlessExcluded(HttpContext context, Func<HttpContext, Task<Problem?>> answer)
+    /// <summary>Applies a route's policy to the run that the request names. Returns null if the caller may go on.</summary>
+    internal async ValueTask<Problem?> RefusalOfRun(HttpContext context, Operation operation)
     {
-        if (Peer.Of(context).Identity is not { Role: PeerRole.Node, Name: var site })
+        PeerIdentity who = Peer.Of(context).Identity;
+        if (operation is not (Operation.Read or Operation.FetchModel or Operation.FetchResult or Operation.Control)
+            || who.May(Operation.Audit))
         {
-            return await answer(context);
+            return null;
         }
 
-        var refusal = new Problem(403, Reasons.NotInCohort, $"{site} has declined this run or has not approved it, so it may not "
-            + "fetch the run's model or schema.", Retryable: false);
-        (_, Problem? problem) =
-            await _store.Ask<string>(() => (site, view.Excludes(RunOf(context), site) ? refusal : null), context.RequestAborted);
-        return problem ?? await answer(context);
+        string? run = context.GetRouteValue("run") is null ? (string?)context.Request.Query[WirePaths.RunQuery] : RunOf(context);
+        if (run is null)
+        {
+            return who.May(Operation.Read) ? null : Forbidden(Reasons.WrongRole, "A site must name the run with --run.");
+        }
+
+        (Subject? subject, Problem? problem) =
+            await _store.Ask<Subject>(() => (view.SubjectOf(run, who), null), context.RequestAborted);
+        return subject is null || who.May(operation, subject) ? problem
+            : !who.May(Operation.Read) ? RefusalOfSite(who.Name, operation, subject)
+            : !who.May(Operation.Read, subject) ? NoSuchRun(run)
+            : Forbidden(Reasons.WrongRole, $"Run {run} belongs to {subject.Owner}. Ask them or an administrator to change it.");
     }
+
+    private static Problem RefusalOfSite(string site, Operation operation, Subject run) =>
+        operation == Operation.FetchResult && !run.IsBinding
+            ? Forbidden(Reasons.WrongRole, "Sites get results only from the runs of a project that is not optional.")
+            : Forbidden(Reasons.NotInCohort, $"{site} has declined this run or has not approved it, so it may not fetch the "
+                + "run's model, schema or results.");
+
+    private static Problem Forbidden(string reason, string detail) => new(403, reason, detail, Retryable: false);
+
+    private ISeedView For(HttpContext context) => view.For(Peer.Of(context).Identity);
 
     internal Task<Problem?> Schema(HttpContext context) => Ask(context, () => view.Schema(RunOf(context)), AdminJson.Default.JsonDocument);
 
     internal Task<Problem?> Centres(HttpContext context) => Ask(context, () => view.Centres(RunOf(context)), AdminJson.Default.CentresSummary);
 
-    internal Task<Problem?> Statistics(HttpContext context) => Ask(context, () => view.Statistics(RunOf(context)), AdminJson.Default.JsonDocument);
+    internal Task<Problem?> Statistics(HttpContext context) => Ask(context, () => For(context).Statistics(RunOf(context)),
+        AdminJson.Default.JsonDocument);
 
     internal async Task<Problem?> Results(HttpContext context)
     {
         string? run = context.Request.Query[WirePaths.RunQuery];
         Task<Problem?> Answer() => Ask(
-            context, () => view.Result(run, out Problem? problem, context.Request.Query["partial"] == "true")
+            context, () => For(context).Result(run, out Problem? problem, context.Request.Query["partial"] == "true")
                 is { } result ? (result, null) : (null, problem ?? NoSuchRun(run)),
             AdminJson.Default.JsonDocument);
         Task changed = view.RunsChanged;
@@ -137,7 +167,9 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     internal async Task<Problem?> Restart(HttpContext context) =>
         await Read(context, AdminJson.Default.RestartOrder) is { Without: [_, ..] sites }
-            ? await Ask(context, () => (view.Restart(RunOf(context), sites, NameOf(context), out Problem? problem), problem), AdminJson.Default.RunRow)
+            ? await Ask(context,
+                () => (For(context).Restart(RunOf(context), sites, NameOf(context), out Problem? problem), problem),
+                AdminJson.Default.RunRow)
             : Malformed("The request body must be {\"without\": [\"SITE\"]} with at least one site.");
 
     internal async Task<Problem?> Rounds(HttpContext context)
@@ -155,7 +187,9 @@ internal sealed class AdminEndpoint(ISeedView view)
         int? round = text is null ? null : Number(text, 0, 0, int.MaxValue);
         ClientId? site = context.Request.Query["counted"] == "true" ? Peer.Of(context).Identity.Client : null;
         return text is null || round is not null
-            ? await Ask(context, () => (PlaceFor(Peer.Of(context).Identity.Role, view.Model(RunOf(context), round, site, out Problem? problem)), problem), AdminJson.Default.ModelPlace)
+            ? await Ask(context, () => (PlaceFor(Peer.Of(context).Identity.Role,
+                For(context).Model(RunOf(context), round, site, out Problem? problem)), problem),
+                AdminJson.Default.ModelPlace)
             : Malformed("The parameter \"round\" must be a round number, or 0 for the initial model.");
     }
 
@@ -199,11 +233,12 @@ internal sealed class AdminEndpoint(ISeedView view)
     }
 
     internal async Task<Problem?> Start(HttpContext context, bool isConcurrent) => await Read(context, AdminJson.Default.RunOrder) is { Settings: { } settings }
-        ? await Ask(context, () => (view.Start(settings, NameOf(context), out Problem? problem, isConcurrent), problem), AdminJson.Default.RunRow)
+        ? await Ask(context, () => (For(context).Start(settings, NameOf(context), out Problem? problem, isConcurrent), problem),
+            AdminJson.Default.RunRow)
         : Malformed("The request body must be {\"settings\": \"...\"} with the run's configuration as a string.");
 
     internal async Task<Problem?> Steer(HttpContext context) => await Read(context, AdminJson.Default.Steering) is { } change
-        ? await Ask(context, () => (view.Steer(RunOf(context), change, NameOf(context), out Problem? problem), problem),
+        ? await Ask(context, () => (For(context).Steer(RunOf(context), change, NameOf(context), out Problem? problem), problem),
             AdminJson.Default.Steering)
         : Malformed("The request body must be an object such as {\"uploadsMin\": 2, \"pacing\": {\"isAuto\": true}}.");
 
@@ -218,11 +253,15 @@ internal sealed class AdminEndpoint(ISeedView view)
         {
             return wish != RunWish.Run ? Malformed("membersMin and uploadsMin can only be set together with {\"wish\": "
                 + "\"run\"}.") : await Ask(
-                context, () => (view.Resume(RunOf(context), change, NameOf(context), out Problem? problem) ? order : null, problem), AdminJson.Default.WishOrder);
+                context, () => (For(context).Resume(RunOf(context), change, NameOf(context), out Problem? problem)
+                    ? order : null, problem),
+                    AdminJson.Default.WishOrder);
         }
 
         return wish is { } known
-            ? await Ask(context, () => (view.SetWish(RunOf(context), known, NameOf(context), out Problem? problem) ? order : null, problem), AdminJson.Default.WishOrder)
+            ? await Ask(context, () => (For(context).SetWish(RunOf(context), known, NameOf(context), out Problem? problem)
+                ? order : null, problem),
+                AdminJson.Default.WishOrder)
             : Malformed("The request body must be {\"wish\": \"run\"}, {\"wish\": \"pause\"} or {\"wish\": \"stop\"}.");
     }
 
@@ -232,7 +271,7 @@ internal sealed class AdminEndpoint(ISeedView view)
     /// </summary>
     internal async Task<Problem?> Health(HttpContext context)
     {
-        bool isToldAll = Peer.Of(context).Identity.Role != PeerRole.Node;
+        bool isToldAll = Peer.Of(context).Identity.May(Operation.Audit);
         SeedStatus status = view.Status();
         if (!status.Store.IsReachable)
         {

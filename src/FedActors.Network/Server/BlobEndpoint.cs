@@ -24,8 +24,11 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     /// <summary>Returns whether operators are denied access to a blob.</summary>
     public Func<Sha256Digest, bool>? IsWithheld { get; init; }
 
+    /// <summary>Returns whether a blob belongs to a run whose models a researcher may fetch.</summary>
+    public Func<Sha256Digest, PeerIdentity, bool>? IsVisible { get; init; }
+
     /// <summary>Returns whether a site is denied access to a blob in the store.</summary>
-    public Func<Sha256Digest, string, bool>? IsWithheldFromNodes { get; init; }
+    public Func<Sha256Digest, PeerIdentity, bool>? IsWithheldFromNodes { get; init; }
 
     /// <summary>Returns whether the store no longer has a blob, in which case caches must not serve it.</summary>
     public Func<Sha256Digest, bool>? IsDeleted { get; init; }
@@ -44,6 +47,11 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
                 + "lower-case hexadecimal digits.", Retryable: false);
         }
 
+        if (Peer.Of(context).Identity is { Role: PeerRole.Researcher } person && IsVisible?.Invoke(digest, person) != true)
+        {
+            return Unknown(digest);
+        }
+
         if (PeerUrn.IsPerson(Peer.Of(context).Identity.Role) && IsWithheld?.Invoke(digest) == true)
         {
             return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is withheld, because its raw totals may include "
@@ -58,7 +66,7 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             }
         }
 
-        if (Peer.Of(context).Identity is { Role: PeerRole.Node } node && IsWithheldFromNodes?.Invoke(digest, node.Name) == true)
+        if (Peer.Of(context).Identity is { Role: PeerRole.Node } node && IsWithheldFromNodes?.Invoke(digest, node) == true)
         {
             return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is derived from the data of other sites, and "
                 + "this site may not download it.", Retryable: false);

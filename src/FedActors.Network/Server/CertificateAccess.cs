@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Microsoft.AspNetCore.Authorization.Infrastructure;
 using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Timeouts;
@@ -17,6 +16,9 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
 {
     // Only holders of a trusted certificate are added, which bounds the size of this dictionary.
     private readonly ConcurrentDictionary<(PeerRole Role, string Name), (ClaimsPrincipal User, IdentityQuota Quota)> _known = new();
+
+    /// <summary>Checks the run that a request names. Null if the server has no routes for runs.</summary>
+    public AdminEndpoint? Admin { get; init; }
 
     public Task Identify(HttpContext context, RequestDelegate next)
     {
@@ -46,12 +48,12 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
     {
         if (authorizeResult.Succeeded)
         {
-            return Answer(next, context);
+            return Answer(next, context, Access.OperationOf(policy));
         }
 
         if (context.Features.Get<Peer>() is { Identity: var who })
         {
-            IEnumerable<string> allowed = policy.Requirements.OfType<RolesAuthorizationRequirement>().SelectMany(requirement => requirement.AllowedRoles);
+            IEnumerable<PeerRole> allowed = Permissions.RolesFor(Access.OperationOf(policy));
             return context.Refuse(new Problem(403, Reasons.WrongRole, $"{context.Request.Path} is restricted to "
                 + $"{string.Join(" and ", allowed)}; {who.Name} has the role {who.Role}.", Retryable: false));
         }
@@ -62,7 +64,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
     }
 
     /// <summary>Limits each identity's concurrent requests, so that one misbehaving node cannot starve the others.</summary>
-    private static async Task Answer(RequestDelegate next, HttpContext context)
+    private async Task Answer(RequestDelegate next, HttpContext context, Operation operation)
     {
         Peer peer = Peer.Of(context);
         bool isHeld = context.GetEndpoint()?.Metadata.GetMetadata<DisableRequestTimeoutAttribute>() is not null;
@@ -78,7 +80,9 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
 
         try
         {
-            await next(context);
+            // This part of the policy reads the store, so it counts against the quota.
+            Problem? refusal = Admin is null ? null : await Admin.RefusalOfRun(context, operation);
+            await (refusal is null ? next(context) : context.Refuse(refusal));
         }
         finally
         {
@@ -91,20 +95,35 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         new IdentityQuota(limits, time, offered));
 }
 
-/// <summary>The authorisation policies, which are based on the role in the certificate. Every route has a policy.</summary>
+/// <summary>The authorisation policies. Each names the operation that <see cref="Permissions"/> must allow.</summary>
 internal static class Access
 {
-    /// <summary>Allows any holder of a federation certificate. This is also the fallback policy.</summary>
-    public static readonly AuthorizationPolicy Everyone = new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build();
+    /// <summary>Allows any holder of a federation certificate.</summary>
+    public static readonly AuthorizationPolicy Everyone = To(Operation.Connect);
 
-    public static readonly AuthorizationPolicy Nodes = For(PeerRole.Node);
+    public static readonly AuthorizationPolicy Nodes = To(Operation.TakePart);
 
-    public static readonly AuthorizationPolicy Seeds = For(PeerRole.Seed);
+    public static readonly AuthorizationPolicy Seeds = To(Operation.StandBy);
 
     /// <summary>Allows the roles that can be cluster members.</summary>
-    public static readonly AuthorizationPolicy Members = For(PeerRole.Seed, PeerRole.Node);
+    public static readonly AuthorizationPolicy Members = To(Operation.JoinCluster);
 
-    public static readonly AuthorizationPolicy Operators = For(PeerRole.Operator, PeerRole.Seed);
+    public static readonly AuthorizationPolicy Operators = To(Operation.Administer);
 
-    private static AuthorizationPolicy For(params PeerRole[] roles) => new AuthorizationPolicyBuilder().RequireRole(roles.Select(role => role.ToString())).Build();
+    public static AuthorizationPolicy To(Operation operation) => new([new Rule(operation)], []);
+
+    public static Operation OperationOf(AuthorizationPolicy policy) => ((Rule)policy.Requirements.Single()).Operation;
+
+    private sealed record Rule(Operation Operation) : IAuthorizationRequirement, IAuthorizationHandler
+    {
+        public Task HandleAsync(AuthorizationHandlerContext context)
+        {
+            if (context.Resource is HttpContext request && request.Features.Get<Peer>()?.Identity.May(Operation) == true)
+            {
+                context.Succeed(this);
+            }
+
+            return Task.CompletedTask;
+        }
+    }
 }

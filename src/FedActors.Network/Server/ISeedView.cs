@@ -34,8 +34,13 @@ internal interface ISeedView
     /// <summary>Deletes an ended run's models and results. Returns null if the run does not exist.</summary>
     RunRow? Delete(string run, string by, out Problem? problem);
 
-    /// <summary>Whether the site has declined the run or has not approved it.</summary>
-    bool Excludes(string run, string site);
+    /// <summary>Returns the view whose lists, defaults and messages contain only what the caller may see.</summary>
+    ISeedView For(PeerIdentity caller);
+
+    /// <summary>Returns the facts that decide the caller's access to a run. A sub-run has those of its parent.</summary>
+    Subject SubjectOf(string run, PeerIdentity caller);
+
+    AuditPage Audit(int after);
 
     /// <summary>Returns the committed rounds starting at the given round, or null if there is no such run.</summary>
     IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax);

@@ -10,9 +10,11 @@ internal sealed class PageEndpoint(IPageSource source)
     public void Map(IEndpointRouteBuilder app)
     {
         app.MapGet(AdminPaths.Page, Html).RequireAuthorization(Access.Everyone);
-        app.MapGet(AdminPaths.PageData, Data).RequireAuthorization(Access.Everyone);
-        app.MapGet(AdminPaths.PageNextRun, NextRun).RequireAuthorization(Access.Operators);
-        app.MapGet(AdminPaths.PageReport, Report).RequireAuthorization(Access.Operators);
+        app.MapGet(AdminPaths.PageData, Data).RequireAuthorization(Access.To(Operation.Watch));
+        app.MapGet(AdminPaths.PageNextRun, NextRun).RequireAuthorization(Access.To(Operation.Read))
+            .WithMetadata(new RouteShape(typeof(JsonDocument), null, "run"));
+        app.MapGet(AdminPaths.PageReport, Report).RequireAuthorization(Access.To(Operation.Read))
+            .WithMetadata(new RouteShape(typeof(JsonDocument), null, "run"));
     }
 
     private Task Html(HttpContext context)
@@ -36,7 +38,18 @@ internal sealed class PageEndpoint(IPageSource source)
         }
 
         var asked = new PageQuery(query["show"], query["run"], (int)after, heard, query["measure"]);
-        await Tell(context, await source.ReadAsync(Peer.Of(context).Identity, asked, context.RequestAborted), "application/json");
+        byte[] data;
+        try
+        {
+            data = await source.ReadAsync(Peer.Of(context).Identity, asked, context.RequestAborted);
+        }
+        catch (IOException)
+        {
+            await context.Refuse(StoreQuestions.Unavailable("The seed node cannot reach its store to read the projects."));
+            return;
+        }
+
+        await Tell(context, data, "application/json");
     }
 
     private async Task NextRun(HttpContext context)
@@ -45,7 +58,7 @@ internal sealed class PageEndpoint(IPageSource source)
         try
         {
             string? run = context.Request.Query["run"];
-            settings = await Task.Run(() => source.NextSettings(run), context.RequestAborted);
+            settings = await Task.Run(() => source.NextSettings(Peer.Of(context).Identity, run), context.RequestAborted);
         }
         catch (IOException)
         {
@@ -63,7 +76,7 @@ internal sealed class PageEndpoint(IPageSource source)
         try
         {
             string run = context.Request.Query["run"].ToString();
-            files = await Task.Run(() => source.Report(run), context.RequestAborted);
+            files = await Task.Run(() => source.Report(Peer.Of(context).Identity, run), context.RequestAborted);
         }
         catch (IOException)
         {
@@ -103,17 +116,16 @@ internal interface IPageSource
 
     /// <summary>Returns the configuration that the dashboard proposes for the next run. Reads the store.</summary>
     /// <param name="run">The run whose settings to copy; null for the queue's current run.</param>
-    string NextSettings(string? run);
+    string NextSettings(PeerIdentity who, string? run);
 
     /// <summary>
     /// Returns the report's files by name as JSON, or null unless the run is a finished analysis run. Reads the store.
     /// </summary>
-    byte[]? Report(string run);
+    byte[]? Report(PeerIdentity who, string run);
 
     /// <summary>Returns the dashboard's current data as JSON.</summary>
     /// <param name="who">
-    /// The viewer. An operator or seed node sees everything; a node sees its own site and the information shared with all
-    /// sites.
+    /// The viewer. A node sees its own site and what all sites share; a researcher sees the runs of their projects.
     /// </param>
     Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation);
 }

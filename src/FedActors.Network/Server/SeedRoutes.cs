@@ -1,3 +1,4 @@
+using FedActors.Core.Projects;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -44,31 +45,42 @@ internal static class SeedRoutes
     private static void MapAdmin(IEndpointRouteBuilder app, AdminEndpoint admin, NetworkMetrics metrics)
     {
         const string Run = $"{AdminPaths.Runs}/{{run}}/";
-        app.MapGet(AdminPaths.Health, Handler(admin.Health)).RequireAuthorization(Access.Everyone);
-        app.MapGet(AdminPaths.Metrics, Handler(context => admin.Figures(context, metrics))).RequireAuthorization(Access.Operators);
-        app.MapGet(AdminPaths.Status, Handler(admin.Status)).RequireAuthorization(Access.Operators);
-        app.MapGet(AdminPaths.Members, Handler(admin.Members)).RequireAuthorization(Access.Operators);
-        app.MapGet(AdminPaths.Projects, Handler(admin.Projects)).RequireAuthorization(Access.Everyone);
-        app.MapPost(AdminPaths.Projects, Handler(admin.SaveProject)).RequireAuthorization(Access.Operators);
-        app.MapGet(AdminPaths.Runs, Handler(admin.Runs)).RequireAuthorization(Access.Operators);
-        app.MapPost(AdminPaths.Runs, Handler(context => admin.Start(context, isConcurrent: false))).RequireAuthorization(Access.Operators);
-        app.MapPost(AdminPaths.StartNow, Handler(context => admin.Start(context, isConcurrent: true))).RequireAuthorization(Access.Operators);
-        app.MapPut($"{AdminPaths.FirstModels}/{{**digest}}", Handler(admin.FirstModel)).RequireAuthorization(Access.Operators);
-        app.MapGet($"{Run}model", Handler(context => admin.UnlessExcluded(context, admin.Model)))
-            .RequireAuthorization(Access.Everyone);
-        app.MapGet($"{Run}schema", Handler(context => admin.UnlessExcluded(context, admin.Schema)))
-            .RequireAuthorization(Access.Everyone);
-        app.MapGet($"{Run}status", Handler(admin.RunStatus)).RequireAuthorization(Access.Operators);
-        app.MapGet($"{Run}rounds", Handler(admin.Rounds)).RequireAuthorization(Access.Operators);
-        app.MapGet($"{Run}statistics", Handler(admin.Statistics)).RequireAuthorization(Access.Operators);
-        app.MapGet(AdminPaths.Results, Handler(admin.Results)).RequireAuthorization(Access.Operators);
-        app.MapPost($"{Run}restart", Handler(admin.Restart)).RequireAuthorization(Access.Operators);
-        app.MapPost($"{Run}delete", Handler(admin.Delete)).RequireAuthorization(Access.Operators);
-        app.MapPost($"{Run}steering", Handler(admin.Steer)).RequireAuthorization(Access.Operators);
-        app.MapGet($"{Run}scenario", Handler(admin.Scenario)).RequireAuthorization(Access.Operators);
-        app.MapPost($"{Run}wish", Handler(admin.Wish)).RequireAuthorization(Access.Operators);
-        app.MapGet($"{Run}centres", Handler(admin.Centres)).RequireAuthorization(Access.Operators);
-        app.MapPut($"{Run}centres", Handler(admin.Report)).RequireAuthorization(Access.Everyone);
+        Get<HealthReport>(AdminPaths.Health, Operation.Connect, admin.Health);
+        Get<JsonDocument>(AdminPaths.OpenApi, Operation.Connect, context => AdminEndpoint.Describe(context, app));
+        Add("GET", AdminPaths.Metrics, Operation.Audit, context => admin.Figures(context, metrics), new(null));
+        Get<AuditPage>(AdminPaths.Audit, Operation.Audit, admin.Audit, "after");
+        Get<SeedStatus>(AdminPaths.Status, Operation.Read, admin.Status);
+        Get<IReadOnlyList<MemberRow>>(AdminPaths.Members, Operation.Read, admin.Members, "run");
+        Get<IReadOnlyList<Project>>(AdminPaths.Projects, Operation.SeeProject, admin.Projects);
+        Post<Project, Project>(AdminPaths.Projects, Operation.Administer, admin.SaveProject);
+        Get<IReadOnlyList<RunRow>>(
+            AdminPaths.Runs, Operation.Read, admin.Runs, "state", "kind", "owner", "project", "prefix", "before", "limit",
+            "sub-runs");
+        Post<RunOrder, RunRow>(AdminPaths.Runs, Operation.Start, context => admin.Start(context, isConcurrent: false));
+        Post<RunOrder, RunRow>(AdminPaths.StartNow, Operation.Start, context => admin.Start(context, isConcurrent: true));
+        Add("PUT", $"{AdminPaths.FirstModels}/{{**digest}}", Operation.Start, admin.FirstModel, new(typeof(KeptModel)));
+        Get<ModelPlace>($"{Run}model", Operation.FetchModel, admin.Model, "round", "counted");
+        Get<JsonDocument>($"{Run}schema", Operation.FetchModel, admin.Schema);
+        Get<RunStatus>($"{Run}status", Operation.Read, admin.RunStatus, "wait");
+        Get<IReadOnlyList<RoundRow>>($"{Run}rounds", Operation.Read, admin.Rounds, "from", "count");
+        Get<JsonDocument>($"{Run}statistics", Operation.Read, admin.Statistics);
+        Get<JsonDocument>(AdminPaths.Results, Operation.FetchResult, admin.Results, "run", "wait", "partial");
+        Post<RestartOrder, RunRow>($"{Run}restart", Operation.Control, admin.Restart);
+        Add("POST", $"{Run}delete", Operation.Control, admin.Delete, new(typeof(RunRow)));
+        Post<Steering, Steering>($"{Run}steering", Operation.Control, admin.Steer);
+        Get<RunOrder>($"{Run}scenario", Operation.Read, admin.Scenario);
+        Post<WishOrder, WishOrder>($"{Run}wish", Operation.Control, admin.Wish);
+        Get<CentresSummary>($"{Run}centres", Operation.Read, admin.Centres);
+        Add("PUT", $"{Run}centres", Operation.Report, admin.Report, new(typeof(CentreReport), typeof(CentreReport)));
+
+        void Get<TAnswer>(string path, Operation operation, Func<HttpContext, Task<Problem?>> answer, params string[] query) =>
+            Add("GET", path, operation, answer, new(typeof(TAnswer), null, query));
+
+        void Post<TBody, TAnswer>(string path, Operation operation, Func<HttpContext, Task<Problem?>> answer) =>
+            Add("POST", path, operation, answer, new(typeof(TAnswer), typeof(TBody)));
+
+        void Add(string method, string path, Operation operation, Func<HttpContext, Task<Problem?>> answer, RouteShape shape) =>
+            app.MapMethods(path, [method], Handler(answer)).RequireAuthorization(Access.To(operation)).WithMetadata(shape);
     }
 
     /// <summary>

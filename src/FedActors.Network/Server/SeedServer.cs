@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -40,6 +41,8 @@ internal sealed class SeedServer : IAsyncDisposable
     }
 
     public IReadOnlyList<IPEndPoint> Endpoints { get; private set; } = [];
+
+    public IEnumerable<RouteEndpoint> Routes => OpenApi.RoutesOf(_app);
 
     /// <summary>The names of the standbys that monitor this seed node.</summary>
     public IReadOnlyList<string> Watchers => _watchers.Names;
@@ -109,7 +112,10 @@ internal sealed class SeedServer : IAsyncDisposable
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>();
         builder.Services.AddSingleton(_options.Log);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = _options.Limits.StopTimeout);
-        var access = new CertificateAccess(_options.Kit.Anchors, _options.Limits, _options.Time, () => _options.Lanes.Offered);
+        var access = new CertificateAccess(_options.Kit.Anchors, _options.Limits, _options.Time, () => _options.Lanes.Offered)
+        {
+            Admin = _options.Admin,
+        };
         builder.Services.AddSingleton(_refusals).AddSingleton<IAuthorizationMiddlewareResultHandler>(access).AddRoutingCore();
         builder.Services.AddAuthorization(policies => policies.FallbackPolicy = Access.Everyone);
         WebApplication app = builder.Build();

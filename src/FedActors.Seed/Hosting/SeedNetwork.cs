@@ -27,7 +27,7 @@ internal sealed class SeedNetwork : IDisposable
             Blobs = new BlobEndpoint(store, _metrics)
             {
                 IsWithheld = view.Blobs.HoldsRawTotals, IsWithheldFromNodes = view.Blobs.IsWithheldFrom,
-                IsDeleted = view.Blobs.IsDeleted,
+                IsDeleted = view.Blobs.IsDeleted, IsVisible = view.Blobs.IsVisibleTo,
             },
             Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
             Routes = new PageEndpoint(new Page.PageSource(view, kit, time)).Map,
@@ -41,6 +41,8 @@ internal sealed class SeedNetwork : IDisposable
     }
 
     public LaneFactory Lanes { get; }
+
+    public IEnumerable<Microsoft.AspNetCore.Routing.RouteEndpoint> Routes => _server.Routes;
 
     public LaneRouter Router { get; }
 

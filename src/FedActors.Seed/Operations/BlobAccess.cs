@@ -3,11 +3,9 @@ namespace FedActors.Seed.Operations;
 /// <summary>Decides who may download a blob, from the runs that the blob belongs to.</summary>
 internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKept)
 {
-    /// <summary>Whether the site has declined the run, or the run's parent, or has not approved it.</summary>
-    public bool Excludes(string run, string site) =>
-        state.Find(run) is { HasEnded: false, Decisions: { } live } ? live.Excludes(site)
-        : runs.RecordOf(run) is { } record
-            && (record.Parent is { } parent ? Excludes(parent, site) : record.Excluded.Contains(site));
+    /// <summary>Whether a blob belongs to a run whose models the person may fetch.</summary>
+    public bool IsVisibleTo(Sha256Digest blob, PeerIdentity person) =>
+        Owners(blob).Where(new Caller(person, state, runs).MayFetch).Any(run => IsKeptBy(run, blob));
 
     /// <summary>
     /// Whether a blob holds totals to which the disclosure threshold has not been applied: sums of columns or scores, or a
@@ -22,19 +20,19 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
     /// Whether a blob describes other sites' rows in a way that this site may not see: a computation's result, checkpoint or
     /// earlier trees, or anything from runs that the site takes no part in.
     /// </summary>
-    public bool IsWithheldFrom(Sha256Digest blob, string site)
+    public bool IsWithheldFrom(Sha256Digest blob, PeerIdentity site)
     {
-        if (state.Runs.Any(run => (run.Asks(blob) || run.HasTrained(blob)) && !Excludes(run.RunId, site)))
+        var caller = new Caller(site, state, runs);
+        if (state.Runs.Any(run => (run.Asks(blob) || run.HasTrained(blob)) && caller.MayFetch(run.RunId)))
         {
             return false;
         }
 
         RoundRecord[] candidates = [.. Candidates(blob)];
-        bool Keeps(RoundRecord last) =>
-            runs.Store.Records.BlobsOf(last.RunId).Contains(blob) || runs.Store.BlobsOf(last.RunId, modelsKept).Contains(blob);
+        bool Keeps(RoundRecord last) => IsKeptBy(last.RunId, blob);
 
         // Runs with the same settings share their initial model, which this run's sites have not influenced.
-        ILookup<bool, RoundRecord> byExclusion = candidates.ToLookup(last => Excludes(last.RunId, site));
+        ILookup<bool, RoundRecord> byExclusion = candidates.ToLookup(last => !caller.MayFetch(last.RunId));
         return candidates.Any(last => QueryBlob.IsOfComputation(last) && (last.ServerVectors == blob
                 || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(last.RunId)?.StartingWeights == blob))
             || (byExclusion[true].Any(last => Keeps(last) && !IsInitial(runs.Find(last.RunId), blob))
@@ -46,11 +44,13 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
     private static bool IsInitial(RegisteredRun? run, Sha256Digest blob) =>
         run?.InitialModel == blob || run?.WholeModel == blob || run?.StartingWeights == blob;
 
-    /// <summary>
-    /// Returns the last round of each run that the blob may belong to. The unarchived runs are read first, so that a run that is
-    /// being archived is not missed.
-    /// </summary>
+    private bool IsKeptBy(string run, Sha256Digest blob) =>
+        runs.Store.Records.BlobsOf(run).Contains(blob) || runs.Store.BlobsOf(run, modelsKept).Contains(blob);
+
+    /// <summary>Returns the last round of each run that the blob may belong to.</summary>
     private IEnumerable<RoundRecord> Candidates(Sha256Digest blob) =>
-        runs.Store.UnarchivedRuns().Union(runs.Store.Records.Keeping(blob))
-        .Select(run => StoredEnds.LastOf(runs.Store, run)).OfType<RoundRecord>();
+        Owners(blob).Select(run => StoredEnds.LastOf(runs.Store, run)).OfType<RoundRecord>();
+
+    // The unarchived runs are read first, so that a run that is being archived is not missed.
+    private IEnumerable<string> Owners(Sha256Digest blob) => runs.Store.UnarchivedRuns().Union(runs.Store.Records.Keeping(blob));
 }

@@ -35,6 +35,13 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         }).ToArray());
     }
 
+    /// <summary>Lists the sites without their part in any run.</summary>
+    public IReadOnlyList<MemberRow> WithoutRun(IEnumerable<ClusterRow> cluster) => [.. Of(null, cluster)!.Select(site => site with
+    {
+        State = site.State == "away" ? "away" : "connected", Examples = null, Task = null, Since = null, Asked = null,
+        Counted = null,
+    })];
+
     private static MemberRow Row(RegisteredSite site, Lane? asked, Lane[] lanes, Participation? part, string? clusterStatus)
     {
         ClientId client = site.Site.Client;

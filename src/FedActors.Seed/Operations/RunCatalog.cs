@@ -68,7 +68,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     public string NextSettings(string? run = null) => OptionsOf(run ?? state.Current.RunId) is { } options
         ? NextRun.Settings(options, name => Find(name) is not null) : "";
 
-    private RunRow RowOf(RunEntry entry)
+    public RunRow RowOf(RunEntry entry)
     {
         RegisteredRun run = entry.Run;
         var row = new RunRow(run.RunId, RunFilter.WordFor(run.Wish), entry.Committed, run.CreatedAt, $"{run.Configuration}",

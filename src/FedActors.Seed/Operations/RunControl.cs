@@ -12,6 +12,10 @@ internal sealed class RunControl(
     /// <summary>The run registry to which runs' desired states are written. Defaults to the store's registry.</summary>
     public IRunRegistry? Registry { get; init; }
 
+    public required Caller Caller { get; init; }
+
+    private Auditing Audit => new(runs, log);
+
     /// <inheritdoc cref="RunStarter.Start"/>
     public RunRow? Start(string settings, string by, bool isConcurrent, out Problem? problem)
     {
@@ -22,7 +26,7 @@ internal sealed class RunControl(
             return null;
         }
 
-        RunRow? started = starter.Start(settings, by, isConcurrent, out problem);
+        RunRow? started = Caller.Filter(starter.Start(settings, by, Caller, isConcurrent, out problem));
         leader?.PollNow();
         return started;
     }
@@ -82,6 +86,7 @@ internal sealed class RunControl(
         }
 
         runs.Store.Steering.Change(run, change);
+        Audit.Command(run, by, $"set {change}");
         log.Event(LogLevel.Information, "wish", $"{by} asked run {run} to continue with {change}", ("run", run),
             ("wish", $"{change}"), ("by", by));
         return SetWish(run, RunWish.Run, by, out problem);
@@ -107,6 +112,7 @@ internal sealed class RunControl(
         }
 
         runs.Store.Steering.Change(run, change);
+        Audit.Command(run, by, $"set {change}");
         log.Event(
             LogLevel.Information, "wish", $"{by} set {change} for run {run}", ("run", run), ("wish", $"{change}"), ("by", by));
         leader?.PollNow();
@@ -147,6 +153,7 @@ internal sealed class RunControl(
             ? AtLeader(run, keeper => keeper.Resume(run, by)) : null);
         if (problem is null)
         {
+            Audit.Command(run, by, wish == RunWish.Run ? "resume" : RunFilter.WordFor(wish));
             log.Event(
                 LogLevel.Information, "wish", $"{by} asked run {run} to {wish.ToString().ToLowerInvariant()}",
                 ("run", run), ("wish", wish.ToString()), ("by", by));
@@ -167,7 +174,13 @@ internal sealed class RunControl(
             { End: null } => Problems.BadSettings($"Run {run} has not ended. {RunAdvice.For(run, "`fedactors stop --yes` ends it.")}"),
             _ => AtLeader(run, keeper => keeper.Delete(run, by)),
         };
-        return record is null || problem is not null ? null : runs.RowOf(run);
+        if (record is null || problem is not null)
+        {
+            return null;
+        }
+
+        Audit.Command(run, by, "delete");
+        return Caller.Filter(runs.RowOf(run));
     }
 
     private RegisteredRun? Find(string run)
@@ -207,10 +220,10 @@ internal sealed class RunControl(
         string advice = isResumable ? RunAdvice.For(run.RunId, "`fedactors resume` continues it")
             : (isStopped ? null : RunAdvice.Further(record!))
                 ?? "It cannot be resumed; to start another run, change the name in the run file";
-        string others =
-            string.Join(", ", runs.Active().Select(other => other.Name).Except([run.RunId]).Take(20)) is { Length: > 0 } active
+        IEnumerable<string> seen = runs.Active().Select(other => other.Name).Except([run.RunId]).Where(Caller.Sees);
+        string others = string.Join(", ", seen.Take(20)) is { Length: > 0 } active
             ? $" Active runs: {active}; select one with --run." : "";
-        return new Problem(
-            409, Reasons.RunEnded, $"Run {run.RunId} {(isResumable ? "has failed" : "is over")}: {how.TrimEnd('.')}. {advice}.{others}", Retryable: false);
+        string detail = $"Run {run.RunId} {(isResumable ? "has failed" : "is over")}: {how.TrimEnd('.')}. {advice}.{others}";
+        return Caller.Filter(new Problem(409, Reasons.RunEnded, detail, Retryable: false));
     }
 }

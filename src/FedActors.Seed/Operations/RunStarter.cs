@@ -10,7 +10,7 @@ internal sealed class RunStarter(
 
     /// <summary>Registers a run, or returns null if it is rejected.</summary>
     /// <param name="isConcurrent">True to start the run immediately, alongside other runs; false to queue it.</param>
-    public RunRow? Start(string settings, string by, bool isConcurrent, out Problem? problem)
+    public RunRow? Start(string settings, string by, Caller caller, bool isConcurrent, out Problem? problem)
     {
         if (!state.IsLoaded)
         {
@@ -31,12 +31,20 @@ internal sealed class RunStarter(
             return null;
         }
 
+        if (!caller.MayStartIn(run.Project))
+        {
+            problem = new Problem(
+                403, Reasons.WrongRole, $"{by} is in no project named {run.Project}. Check the name, or ask an administrator.",
+                Retryable: false);
+            return null;
+        }
+
         lock (_gate)
         {
             SubmitOwn();
 
             // Only the leader starts a concurrent run, because a leader of an earlier release would queue it.
-            problem = (isConcurrent ? Problems.NotLeading(state) ?? TooMany(run.Name) : null)
+            problem = (isConcurrent ? Problems.NotLeading(state) ?? TooMany(run.Name, caller) : null)
                 ?? (TryAdd(run, roster, isConcurrent)
                 ? null : Problems.BadSettings($"a run named {run.Name} already exists; give this one another name."));
         }
@@ -46,6 +54,7 @@ internal sealed class RunStarter(
             return null;
         }
 
+        new Auditing(runs, log).Start(run, by);
         string when = isConcurrent
             ? "it is now running concurrently with the other runs"
             : "it will begin when the runs ahead of it have ended or are waiting";
@@ -54,7 +63,7 @@ internal sealed class RunStarter(
         return runs.RowOf(run.Name) with
         {
             Sites = run.Run.Sites is [] ? null : run.Run.Sites,
-            Warnings = StartWarnings.Of(run, sites).ToArray() is [_, ..] warnings ? warnings : null,
+            Warnings = StartWarnings.Of(run, sites, caller.SeesAll).ToArray() is [_, ..] warnings ? warnings : null,
         };
     }
 
@@ -92,14 +101,15 @@ internal sealed class RunStarter(
     /// <summary>
     /// Refuses a run that cannot begin now. Waiting and paused runs hold no place, and the queued runs share one.
     /// </summary>
-    private Problem? TooMany(string run)
+    private Problem? TooMany(string run, Caller caller)
     {
         string[] placed = [.. runs.Active().Where(other => other.State is LifecycleState.Running or LifecycleState.Queued)
             .DistinctBy(other => other.IsConcurrent ? other.Name : null).Select(other => other.Name)];
+        string seen = string.Join(", ", placed.Select(other => caller.Sees(other) ? other : "other people's runs").Distinct());
         return placed.Length < runsMax ? null : new Problem(
             409, Reasons.TooManyRuns,
             $"Run {run} was not started: the limit of {runsMax} active runs (seed-node.limits.runs-max) has been reached "
-            + $"({string.Join(", ", placed)}). Wait until one has ended, stop one with `fedactors stop --run NAME --yes`, queue this "
+            + $"({seen}). Wait until one has ended, stop one with `fedactors stop --run NAME --yes`, queue this "
             + "one by leaving out --now, or raise the limit on every seed node.",
             Retryable: false);
     }

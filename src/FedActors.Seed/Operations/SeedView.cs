@@ -15,6 +15,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     private readonly MemberList _members;
     private readonly RunModels _models;
     private readonly RunStarter _starter;
+    private PeerIdentity? _caller;
 
     public SeedView(SeedOptions options, SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time)
     {
@@ -72,8 +73,28 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <summary>Null unless this seed node is the leader.</summary>
     public IRunKeeper? Leader { get; set; }
 
+    public Auditing Auditing => new(Catalog, _log);
+
+    /// <summary>The seed node itself, which sees everything, unless this view comes from <see cref="For"/>.</summary>
+    private Caller Caller => CallerOf(_caller ?? _kit.Identity);
+
     private RunControl Control =>
-        new(State, Catalog, _starter, Sites, Above?.Address, Leader, _log) { Registry = Registry };
+        new(State, Catalog, _starter, Sites, Above?.Address, Leader, _log) { Registry = Registry, Caller = Caller };
+
+    public ISeedView For(PeerIdentity caller)
+    {
+        // The copy shares all services, and lasts for one request.
+        var view = (SeedView)MemberwiseClone();
+        view._caller = caller;
+        return view;
+    }
+
+    public Caller CallerOf(PeerIdentity who) => new(who, State, Catalog);
+
+    public Subject SubjectOf(string run, PeerIdentity caller) => CallerOf(caller).SubjectOf(run);
+
+    public AuditPage Audit(int after) => Catalog.Store.AuditLog.Page(after) is [.., var last] page
+        ? new([.. page.Select(each => each.Line)], last.Number) : new([], after);
 
     public SeedStatus Status()
     {
@@ -83,7 +104,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         int connected = cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0;
         SeedStatus status =
             State.Status(_kit.Identity.Name, HostSoftware.Name, _startedAt, connected, _store.Kind, OtherAlarms());
-        return status with
+        return Caller.Filter(status) with
         {
             Cluster = cluster,
             RegionOf = Above?.Address,
@@ -93,27 +114,51 @@ internal sealed class SeedView : ISeedView, IRunResults
     }
 
     public RunStatus? Status(string run, out Problem? problem) =>
-        (problem = Problems.NotLeading(State)) is null ? Catalog.StatusOf(run) : null;
+        (problem = Problems.NotLeading(State)) is null ? Caller.Filter(Catalog.StatusOf(run)) : null;
 
     /// <summary>Returns the conditions that need an operator's attention.</summary>
     public IReadOnlyList<Alarm> Alarms() => [.. State.Alarms, .. OtherAlarms()];
 
     public string? CertificateFlaw() => _kit.Validate(_time.GetUtcNow());
 
-    public IReadOnlyList<MemberRow>? Members(string? run = null) => _members.Of(run, Cluster?.Invoke() ?? []);
+    public IReadOnlyList<MemberRow>? Members(string? run = null)
+    {
+        (Caller caller, IReadOnlyList<ClusterRow> cluster) = (Caller, Cluster?.Invoke() ?? []);
+        IReadOnlyList<MemberRow>? sites = caller.SeesAll ? _members.Of(run, cluster)
+            : (run ?? caller.CurrentRun()) is { } seen ? _members.Of(seen, cluster) : _members.WithoutRun(cluster);
+        return sites?.Select(caller.Filter).ToArray();
+    }
 
-    public IReadOnlyList<RunRow>? Runs(RunFilter filter) =>
-        filter.Before is { } before && Catalog.Find(before) is null ? null : Catalog.Rows(filter);
+    public IReadOnlyList<RunRow>? Runs(RunFilter filter)
+    {
+        Caller caller = Caller;
+        return filter.Before is { } before && (Catalog.Find(before) is null || !caller.Sees(before)) ? null
+            : caller.SeesAll ? Catalog.Rows(filter)
+            : [.. caller.Newest(filter).Take(filter.Limit ?? int.MaxValue).Reverse()
+                .Select(run => caller.Filter(Catalog.RowOf(run))!)];
+    }
 
-    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) =>
-        _models.Model(run, round, site, out problem);
-
-    public bool Excludes(string run, string site) => Blobs.Excludes(run, site);
+    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem)
+    {
+        // The sites that train a model receive it in every round, so only other readers are worth an entry.
+        ModelPlace? place = _models.Model(run, round, site, out problem);
+        return problem is null
+            && (_caller?.Role != PeerRole.Node || Caller.SubjectOf(run) is { IsBinding: true, HasAccepted: false })
+            ? Fetched(place, run, "model", place?.Digest) : place;
+    }
 
     public IReadOnlyList<Project> Projects() => StoredProjects.All(Catalog.Store);
 
-    public Problem? Save(Project project, string by) => StoredProjects.TrySave(Catalog.Store, project) ? null
-        : Problems.BadSettings($"Another administrator has just changed project {project.Name}. Check it, and save it again.");
+    public Problem? Save(Project project, string by)
+    {
+        if (!StoredProjects.TrySave(Catalog.Store, project))
+        {
+            return Problems.BadSettings($"Another administrator has just changed project {project.Name}; check it first.");
+        }
+
+        Auditing.Save(project, by);
+        return null;
+    }
 
     public RunRow? Delete(string run, string by, out Problem? problem) => Control.Delete(run, by, out problem);
 
@@ -124,10 +169,18 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public JsonDocument? Schema(string run) => Results.Schema(run);
 
-    public JsonDocument? Statistics(string run) => Results.Statistics(run);
+    public JsonDocument? Statistics(string run) => Fetched(Results.Statistics(run), run, "statistics");
 
-    public JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false) =>
-        Studies.Document(run, out problem, allowsPartial);
+    public JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false)
+    {
+        run ??= Studies.Newest(Caller);
+        JsonDocument? result = Studies.Document(run, out problem, allowsPartial);
+
+        // The reason names other sites and their decisions, which a site does not see.
+        problem = problem is not null && _caller?.Role == PeerRole.Node
+            ? problem with { Detail = $"Run {run} has no result of analyses at present." } : Caller.Filter(problem);
+        return Fetched(result, run!, "result");
+    }
 
     public Steering? Steer(string run, Steering change, string by, out Problem? problem) =>
         Control.Steer(run, change, by, out problem);
@@ -155,6 +208,16 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public bool Resume(string run, Steering change, string by, out Problem? problem) =>
         Control.Resume(run, change, by, out problem);
+
+    private T? Fetched<T>(T? answer, string run, string kind, string? digest = null)
+    {
+        if (answer is not null && _caller is not null)
+        {
+            Auditing.Fetch(run, _caller.Name, kind, digest);
+        }
+
+        return answer;
+    }
 
     private IEnumerable<Alarm> OtherAlarms()
     {

@@ -6,7 +6,7 @@ namespace FedActors.Seed.Operations;
 /// </summary>
 internal static class StartWarnings
 {
-    public static IEnumerable<string> Of(FederationOptions run, SiteDirectory sites)
+    public static IEnumerable<string> Of(FederationOptions run, SiteDirectory sites, bool usesOtherRuns = true)
     {
         SiteRoster roster = sites.Roster();
         foreach (string site in run.Run.Sites.Where(site => run.Study is not null && !sites.HasConnected(site)))
@@ -21,6 +21,11 @@ internal static class StartWarnings
                 ? "" : $" Revoked: {string.Join(", ", roster.Revoked.Order(StringComparer.Ordinal))}.";
             yield return $"the run needs {Figures.Count(needed, "site")}{(run.Run.Encryption is null ? "" : " for its quorum and masks")}, "
                 + $"but the seed node knows {roster.Valid.Count()}, so the run will wait for more.{revoked}";
+        }
+
+        if (!usesOtherRuns)
+        {
+            yield break;
         }
 
         (ILookup<string, string> known, DataRequest data) = (sites.Columns(), run.Data.RequestForSites);

@@ -36,10 +36,10 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
     }
 
     /// <inheritdoc cref="ISeedView.Result"/>
+    /// <param name="run">Null if there is no analysis run.</param>
     public JsonDocument? Document(string? run, out Problem? problem, bool allowsPartial = false)
     {
         problem = null;
-        run ??= Newest();
         if (run is null)
         {
             problem = new Problem(404, Reasons.NotFound,
@@ -68,9 +68,9 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
         return null;
     }
 
-    private string? Newest() => runs.Store.Records.Newest(new RunFilter())
+    public string? Newest(Caller caller) => caller.Newest(new RunFilter())
         .FirstOrDefault(entry => StoredColumns.OptionsOf(entry.Run) is { Study: not null } or { Validation: not null })?.Run.RunId
-        ?? (runs.OwnRun is { Study: not null } or { Validation: not null } ? runs.OwnRun.Name : null);
+        ?? (caller.SeesAll && runs.OwnRun is { Study: not null } or { Validation: not null } ? runs.OwnRun.Name : null);
 
     private StudyResult WithWarningsOfTraining(StudyResult result, string run, RegisteredRun scores)
     {

@@ -14,15 +14,28 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
 
     public string Policy => _file.Policy;
 
-    public string NextSettings(string? run) => view.Catalog.NextSettings(run);
+    public string NextSettings(PeerIdentity who, string? run) =>
+        (run ?? view.CallerOf(who).CurrentRun()) is { } seen ? view.Catalog.NextSettings(seen) : "";
 
-    public byte[]? Report(string run) => view.Studies.Find(run) is not { } study ? null : JsonSerializer.SerializeToUtf8Bytes(
-        new PageReport(StudyReport.Files(study.Result, study.Facts).ToDictionary()), PageJson.Default.PageReport);
+    public byte[]? Report(PeerIdentity who, string run)
+    {
+        if (view.Studies.Find(run) is not { } study)
+        {
+            return null;
+        }
+
+        view.Auditing.Fetch(run, who.Name, "result");
+        return JsonSerializer.SerializeToUtf8Bytes(
+            new PageReport(StudyReport.Files(study.Result, study.Facts).ToDictionary()), PageJson.Default.PageReport);
+    }
 
     public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation)
     {
-        RunPage page = await PageOfAsync(query.Show, isOperator: who.Role != PeerRole.Node, cancellation);
-        return _beat.AddTo(await page.ReadAsync(who, query, cancellation), time.GetUtcNow());
+        Caller caller = view.CallerOf(who);
+        string? show = who.Role != PeerRole.Researcher || (query.Show is { } asked && caller.Sees(asked)) ? query.Show
+            : caller.CurrentRun();
+        RunPage page = await PageOfAsync(show, isOperator: who.Role != PeerRole.Node, cancellation);
+        return _beat.AddTo(await page.ReadAsync(caller, query, cancellation), time.GetUtcNow());
     }
 
     /// <summary>

@@ -24,19 +24,21 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     public Task RefreshAsync(CancellationToken cancellation) => PresentAsync(cancellation);
 
     /// <inheritdoc cref="IPageSource.ReadAsync"/>
-    public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation) =>
-        AnswerOf(await PresentAsync(cancellation), who, query.Run, query.After, query.Heard, query.Measure);
+    public async Task<byte[]> ReadAsync(Caller caller, PageQuery query, CancellationToken cancellation) =>
+        AnswerOf(await PresentAsync(cancellation), caller, query.Run, query.After, query.Heard, query.Measure);
 
-    private byte[] AnswerOf(Look look, PeerIdentity who, string? run, int after, long heard, string? measure)
+    private byte[] AnswerOf(Look look, Caller caller, string? run, int after, long heard, string? measure)
     {
         (int Round, long Heard) known = run is not null && run == look.Status.Run?.RunId ? (after, heard) : default;
-        (string, int, long, string?) reader = (who.Role == PeerRole.Node ? who.Name : "", known.Round, known.Heard, measure);
+        PeerIdentity who = caller.Identity;
+        (string, int, long, string?) reader = (who.May(Operation.Administer) ? "" : $"{who}", known.Round, known.Heard, measure);
         if (look.Answers.TryGetValue(reader, out byte[]? answer))
         {
             return answer;
         }
 
-        answer = JsonSerializer.SerializeToUtf8Bytes(who.Role == PeerRole.Node ? ForNode(look, who, known, measure) : ForOperator(look, known, measure), PageJson.Default.PageData);
+        PageData data = who.Role == PeerRole.Node ? ForNode(look, who, known, measure) : ForOperator(look, who, known, measure);
+        answer = JsonSerializer.SerializeToUtf8Bytes(PageFilter.Apply(data, caller, shown.Record), PageJson.Default.PageData);
         if (look.Answers.Count < AnswersMax)
         {
             look.Answers[reader] = answer;
@@ -159,13 +161,13 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     private (ModelMetrics Metrics, int Round)? SummedOf(Look look) =>
         shown.SitesHidden is not null && look.Result is { Metrics: { } metrics, MetricsRound: { } round } ? (metrics, round) : null;
 
-    private PageData ForOperator(Look look, (int Round, long Heard) after, string? wanted)
+    private PageData ForOperator(Look look, PeerIdentity who, (int Round, long Heard) after, string? wanted)
     {
         (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, null);
         string run = look.Status.Run?.RunId ?? "";
         return Base(look, "", after, measures, measure, isOperator: true) with
         {
-            MayWish = true,
+            MayWish = who.May(Operation.Start),
             Run = look.Status.Run,
             IsInactive = IsInactive,
             Runs = look.Inactive.ListWith(ActiveRuns(look)),
@@ -173,7 +175,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             Queued = look.Queued,
             RegionOf = look.Status.RegionOf,
             Alarms =
-                [.. view.Alarms().Select(PageAlarm.Of), .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[],
+                [.. who.May(Operation.Audit) ? view.Alarms().Select(PageAlarm.Of) : [],
+                .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[],
                 .. ParticipationReport.Findings(look.Shares).Where(site => site is { IsLeftOut: true, Missed: > 1 }).Take(3)
                 .Select(PageAlarm.Of)],
             MetricsProblem = look.Status.Run?.Measured?.Problem,

@@ -76,7 +76,13 @@ internal static class StartedRuns
     {
         try
         {
-            var root = new ConfigSection(HoconDocument.ParseText(settings, source));
+            // A researcher must not read the seed node's files through a run's settings.
+            var parsing = new Hocon.Syntax.HoconParseOptions
+            {
+                ReadFile = _ => throw new MalformedInputException(
+                    source, "a started run cannot include the seed node's files. Write the settings into the run instead."),
+            };
+            var root = new ConfigSection(HoconDocument.ParseText(settings, source, parsing));
             FederationOptions options = !root.HasValue(AnalysisAssembly.Name) ? FederationReader.ReadAlone(root)
                 : throw root.Error(
                     AnalysisAssembly.Name, "this setting refers to executable code, which a seed node loads only from its own "

@@ -16,14 +16,18 @@ internal sealed class RunScope
 
     /// <summary>Makes this the run of the given lane. The caller must hold the leadership term open.</summary>
     /// <param name="tell">Sends an input to the life cycle.</param>
-    public RunScope(LeaderTerm term, Lane lane, PlannedRun plan, RunRecord record, Action<LifecycleInput> tell)
+    /// <param name="isBinding">Whether the run has a project that is not optional.</param>
+    public RunScope(
+        LeaderTerm term, Lane lane, PlannedRun plan, RunRecord record, Action<LifecycleInput> tell, bool isBinding = false)
     {
         (Term, Lane, Plan, Options, _tell) = (term, lane, plan, plan.Options, tell);
         (Progress, Stalls) = (term.Seed.State.Add(Options, record), new StallReporter(Name, lane, tell));
         Aggregator = new RunAggregator(term, lane, Progress, Stalls);
         (Progress.Sessions, Progress.Waiting) = (lane.Sessions, () => lane.Tables.Waiting);
-        Progress.Decisions = new SiteDecisions(TimeProvider.System, record.Excluded)
+        Progress.Decisions = new SiteDecisions(TimeProvider.System, record.Excluded, record.Accepted)
         {
+            HasProject = record.Project is not null,
+            IsBinding = isBinding,
             Changed = OnDecision,
             Cleared = () => tell(new LifecycleInput.Redescribed(Name)),
         };
@@ -128,8 +132,11 @@ internal sealed class RunScope
 
     /// <summary>Records a sub-run before its first round.</summary>
     public void AddSubRun(string name, RunKind kind, int? round = null) => Term.Save(
-        new RunRecord(name,
-            kind) { Parent = Name, ParentRound = round, Owner = Record.Owner, State = Record.State, Since = Term.Seed.Clock() });
+        new RunRecord(name, kind)
+        {
+            Parent = Name, ParentRound = round, Owner = Record.Owner, Project = Record.Project, State = Record.State,
+            Since = Term.Seed.Clock(),
+        });
 
     /// <summary>Waits for the step and for pending writes. The next run must find all of this run's privacy charges.</summary>
     public async Task DrainAsync()

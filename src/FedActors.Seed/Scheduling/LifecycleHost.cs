@@ -176,6 +176,7 @@ internal sealed class LifecycleHost : IRunKeeper
             ? Store.Records.EndedBefore(_seed.Clock() + -kept, DeletedAtOnceMax) : [])
         {
             Delete(old, "seed-node.retention");
+            SeedAudit.Write(Store, SeedAudit.Entry(SiteLogEvent.Request, "command", old, "seed-node.retention", "delete"));
         }
 
         if (_seed.Options.ExitWhenRunEnds && !IsRegion && _runs.IsEmpty && !_stop.IsRequested && _offered.AwaitEnd() is { } exit)

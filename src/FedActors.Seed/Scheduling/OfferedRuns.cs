@@ -19,6 +19,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
             || record with { State = before.State, Since = before.Since } != before)
         {
             term.Save(record);
+            SeedAudit.WriteChanges(_seed.Store, before, record, run.Scope?.Progress.Decisions?.Accepted);
         }
 
         run.Record = record;
@@ -39,12 +40,15 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         }
     }
 
-    public void Open(LoadedRun run) => term.WhileLeading(() =>
+    public void Open(LoadedRun run) => Open(
+        run, isBinding: run.Record.Project is { } name && new Subject(true, StoredProjects.Find(_seed.Store, name)).IsBinding);
+
+    private void Open(LoadedRun run, bool isBinding) => term.WhileLeading(() =>
     {
         (string name, string? by, bool isDefault) = (run.Record.Name, run.Record.Owner, run.Record.Address == RunAddress.Default);
         try
         {
-            run.Scope = new RunScope(term, isDefault ? lanes.Default : lanes.Named(name), run.Plan, run.Record, tell);
+            run.Scope = new RunScope(term, isDefault ? lanes.Default : lanes.Named(name), run.Plan, run.Record, tell, isBinding);
         }
         catch (Exception error)
         {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
 
 namespace FedActors.Seed.State;
@@ -39,6 +40,11 @@ internal static partial class RunAdvice
             _ => status,
         };
     }
+
+    /// <summary>Removes the name of the run that holds a privacy budget or a site, which may be another project's.</summary>
+    [return: NotNullIfNotNull(nameof(text))]
+    public static string? WithoutOtherRuns(string? text) => text is null ? null
+        : OtherRun().Replace(text, found => found.Groups["advice"].Success ? "that run has ended" : "another run");
 
     public static string SteerCommand(string run) => $"fedactors steer --run {Quoted(run)}";
 
@@ -128,6 +134,10 @@ internal static partial class RunAdvice
 
     private static string Quoted(string run) => run.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.')
         ? run : $"'{run.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    [GeneratedRegex("(?<=for )run .*(?=, which spends the same privacy budget)|(?<=^busy: in )run .*(?=, and limited to)"
+        + "|(?<=this run begins when )(?<advice>.* ends that run now)")]
+    private static partial Regex OtherRun();
 
     [GeneratedRegex("`fedactors (resume|steer|stop|members|results|model export)(?! --run)")]
     private static partial Regex CommandOfRun();

@@ -4,7 +4,7 @@ namespace FedActors.Seed.Tables;
 /// Collects the sites' decisions on one run, which their nodes repeat while they do not take part. Thread-safe.
 /// </summary>
 /// <param name="excluded">The sites that an earlier leader knew not to take part.</param>
-internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excluded = null)
+internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excluded = null, IEnumerable<string>? accepted = null)
 {
     private const int NamedMax = 5, ReasonLengthMax = 400;
 
@@ -13,11 +13,19 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, (SiteVerdict Verdict, long At)> _said = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _excluded = [.. excluded ?? []];
+    private readonly HashSet<string> _excluded = [.. excluded ?? []], _accepted = [.. accepted ?? []];
     private volatile IReadOnlyList<string> _only = [];
 
     /// <summary>Called with each decision that differs from the site's last one. The handler must not block.</summary>
     public Action<SiteVerdict>? Changed { get; init; }
+
+    /// <summary>Whether the run's record lists every acceptance.</summary>
+    public bool HasProject { get; init; }
+
+    /// <summary>Whether a site must accept the run before it gets the schema.</summary>
+    public bool IsBinding { get; init; }
+
+    public IReadOnlyList<string> Accepted => _gate.Read(_accepted.ToArray);
 
     /// <summary>Called when all sites must decide again.</summary>
     public Action? Cleared { get; init; }
@@ -48,6 +56,8 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
             _said[verdict.Site] = (verdict, time.GetTimestamp());
             _ = verdict.Objects
                 ? _excluded.Add(verdict.Site) : verdict.Decision == Acceptance.Accepted && _excluded.Remove(verdict.Site);
+            _ = verdict.Decision == Acceptance.Accepted ? _accepted.Add(verdict.Site)
+                : verdict is { Objects: true, Cause: not DeclineCause.Busy } && _accepted.Remove(verdict.Site);
             if (verdict != before)
             {
                 Changed?.Invoke(verdict);
@@ -58,13 +68,15 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     /// <summary>Takes a site's joining as its acceptance. Nodes without a table do not report that separately.</summary>
     public void Join(string site)
     {
-        if (_gate.Read(() => _said.ContainsKey(site) || _excluded.Contains(site)))
+        if (_gate.Read(() => (_accepted.Add(site) && HasProject) || _said.ContainsKey(site) || _excluded.Contains(site)))
         {
             Hear(new SiteVerdict(site, Acceptance.Accepted));
         }
     }
 
-    public bool Excludes(string site) => _gate.Read(() => _excluded.Contains(site));
+    public bool Excludes(string site) => _gate.Read(() => _excluded.Contains(site) || (IsBinding && !_accepted.Contains(site)));
+
+    public bool HasAccepted(string site) => _gate.Read(() => _accepted.Contains(site));
 
     public void Clear()
     {

@@ -38,7 +38,11 @@ internal static class JsonLines
     /// </param>
     public static IEnumerable<T?> Read<T>(
         string path, JsonTypeInfo<T> type, long lastBytes = long.MaxValue, (long Position, byte[] Bytes)? buffered = null)
-        where T : class
+        where T : class => Lines(path, lastBytes, buffered).Select(line => Parse(line, type));
+
+    /// <summary>Returns the lines that <see cref="Read"/> parses.</summary>
+    public static IEnumerable<string> Lines(
+        string path, long lastBytes = long.MaxValue, (long Position, byte[] Bytes)? buffered = null)
     {
         if (!File.Exists(path))
         {
@@ -53,15 +57,24 @@ internal static class JsonLines
             lines.ReadLine();
         }
 
+        string begun = "";
         while (lines.ReadLine() is { } line)
         {
-            yield return Parse(line, type);
+            // A process that died while it emptied the buffer has left the rest of the last line there.
+            if (buffered is { } cut && lines.EndOfStream && LogBuffer.Missing(cut, file.Position).Length is > 0 and var missing
+                && missing < cut.Bytes.Length && cut.Bytes[^(missing + 1)] != '\n')
+            {
+                begun = line;
+                break;
+            }
+
+            yield return line;
         }
 
         string rest = buffered is { } held ? Encoding.UTF8.GetString(LogBuffer.Missing(held, file.Position)) : "";
-        foreach (string line in rest.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        foreach (string line in (begun + rest).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            yield return Parse(line, type);
+            yield return line;
         }
     }
 

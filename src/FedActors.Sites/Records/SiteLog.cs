@@ -15,27 +15,29 @@ internal sealed class SiteLog : IDisposable
     private readonly Stream _file;
     private readonly LogBuffer? _buffer;
     private readonly List<SiteLogEntry> _pending = [];
-    private readonly ArrayBufferWriter<byte> _lines = new();
+    private readonly ArrayBufferWriter<byte> _lines = new(), _entry = new();
     private readonly Utf8JsonWriter _json;
+    private Sha256Digest _head;
     private long _burstEnd;
     private bool _isCutOff, _isDisposed;
 
     public SiteLog(Stream file, LogBuffer? buffer = null) =>
-        (_file, _buffer, _json) = (file, buffer, new Utf8JsonWriter(_lines, new JsonWriterOptions { SkipValidation = true }));
+        (_file, _buffer, _json) = (file, buffer, new Utf8JsonWriter(_entry, new JsonWriterOptions { SkipValidation = true }));
 
     /// <summary>Opens the log in a node's state directory. The calling process must hold the directory's lock.</summary>
     public static SiteLog Open(string state)
     {
         string path = PathIn(state);
         FileStream file = JsonLines.OpenForAppend(path, LogBuffer.Read(path));
+        Sha256Digest head = HashChain.HeadOf(path);
         try
         {
-            return new(file, new LogBuffer(path));
+            return new(file, new LogBuffer(path)) { _head = head };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // Some file systems do not support memory mapping. Entries are then written directly to the log.
-            return new(file);
+            return new(file) { _head = head };
         }
     }
 
@@ -127,12 +129,15 @@ internal sealed class SiteLog : IDisposable
 
     private void WritePending(bool mayBuffer)
     {
+        // The chain advances only if the lines are written.
+        Sha256Digest head = _head;
         _lines.ResetWrittenCount();
         foreach (SiteLogEntry entry in _pending)
         {
+            _entry.ResetWrittenCount();
             _json.Reset();
             JsonSerializer.Serialize(_json, entry, SiteJson.Default.SiteLogEntry);
-            _lines.Write("\n"u8);
+            head = HashChain.Link(head, _entry.WrittenSpan, _lines);
         }
 
         _pending.Clear();
@@ -143,6 +148,7 @@ internal sealed class SiteLog : IDisposable
 
         if (mayBuffer && _buffer?.TryAdd(_lines.WrittenSpan, _file.Position) == true)
         {
+            _head = head;
             return;
         }
 
@@ -160,7 +166,7 @@ internal sealed class SiteLog : IDisposable
 
         _isCutOff = true;
         _file.Write(_lines.WrittenSpan);
-        (_isCutOff, _burstEnd) = (false, Environment.TickCount64 + BurstMilliseconds);
+        (_head, _isCutOff, _burstEnd) = (head, false, Environment.TickCount64 + BurstMilliseconds);
     }
 
     private static SiteLogEntry EntryOf(Approval decision)

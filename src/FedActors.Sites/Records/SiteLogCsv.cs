@@ -19,6 +19,8 @@ internal static class SiteLogCsv
         ("digest", entry => entry.Digest),
         ("masked", entry => entry.Masked is { } masked ? masked ? "true" : "false" : null),
         ("values", entry => entry.Values is { } values ? SiteText.Json(values) : null),
+        ("project", entry => entry.Project),
+        ("by", entry => entry.By),
     ];
 
     /// <summary>Returns the header and the entries, each with its line terminator.</summary>

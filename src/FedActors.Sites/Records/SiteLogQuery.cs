@@ -53,6 +53,22 @@ internal sealed record SiteLogQuery
         return SiteLog.Read(state).Where(Matches).TakeLast(last);
     }
 
+    /// <summary>Gives each entry the project under which its run was last requested. Names of runs can recur.</summary>
+    public static IEnumerable<SiteLogEntry> WithProjects(IEnumerable<SiteLogEntry> entries)
+    {
+        Dictionary<string, string?> projects = [];
+        foreach (SiteLogEntry entry in entries)
+        {
+            string run = MainRun(entry.Run ?? "");
+            if (entry is { Event: SiteLogEvent.Request, Kind: "run" } && entry.Run == run)
+            {
+                projects[run] = entry.Project;
+            }
+
+            yield return entry with { Project = entry.Project ?? projects.GetValueOrDefault(run) };
+        }
+    }
+
     private bool Matches(SiteLogEntry entry) => !(entry.Time < Since) && (entry.Event == SiteLogEvent.Damaged
         || ((Run is null || (entry.Run is { } run && (run == Run || MainRun(run) == Run)))
             && !(HidesRounds && IsOfRound(entry))));

@@ -80,10 +80,11 @@ internal sealed class PostgresStore : FederationStore
         StoreSettings.RequireVersion(Name, Setting(session, "schema"), StoreSchema.Version);
         RequireTables(session, schema);
         HasRecords = HasTable(session, schema, "run_records");
-        if (!_options.ReadOnly && !(HasRecords && HasTable(session, schema, "documents")))
+        HasDocuments = HasTable(session, schema, "documents");
+        if (!_options.ReadOnly && !(HasRecords && HasDocuments))
         {
             session.Execute(StoreSchema.Postgres);
-            HasRecords = true;
+            HasRecords = HasDocuments = true;
         }
 
         if (_options is { Federation: { } federation, ReadOnly: false })

@@ -102,11 +102,14 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
             return value is null ? "" : $" and {condition.Replace("?", $"${values.Count}", StringComparison.Ordinal)}";
         }
 
+        // The project has no column. Quotes within the record's texts are escaped, so only its own field can match.
+        string? project = filter.Project is { } name ? $"\"project\":\"{JsonEncodedText.Encode(name)}\"" : null;
         string conditions = (filter.HasSubRuns ? "1 = 1" : "parent is null")
             + (filter.State == "active"
                 ? " and runs.run_id in (select run_id from run_records where active = 1) and state in ('queued', 'waiting', 'running', 'paused')"
                 : Where(filter.State, "state = ?"))
             + Where(filter.Kind, "kind = ?") + Where(filter.Owner, "owner = ?")
+            + Where(project, "replace(record, ?, '') <> record")
             + Where(filter.Prefix, "substr(runs.run_id, 1, length(?)) = ?")
             + Where(filter.Before, "ordinal < (select ordinal from runs as later where later.run_id = ?)");
         List<RunEntry> rows = database.Do("listing the runs", session => session.Rows(

@@ -108,9 +108,9 @@ internal sealed class SqliteStore : FederationStore
             StoreSettings.RequireVersion(Name, version, StoreSchema.Version);
         }
 
-        HasRecords = !_options.ReadOnly
-            || _database.Do("reading the schema",
-                session => session.Scalar("select 1 from sqlite_schema where name = 'run_records'")) is not null;
+        bool Has(string table) => !_options.ReadOnly || _database.Do(
+            "reading the schema", session => session.Scalar("select 1 from sqlite_schema where name = $1", table)) is not null;
+        (HasRecords, HasDocuments) = (Has("run_records"), Has("documents"));
         if (!_options.ReadOnly)
         {
             _database.Together("creating the tables", session => session.Execute(StoreSchema.Sqlite));

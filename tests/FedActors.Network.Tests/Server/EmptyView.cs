@@ -73,7 +73,11 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return [new("run-1", "run", 4, DateTimeOffset.UnixEpoch, "c", "m")];
     }
 
-    public bool Excludes(string run, string site) => false;
+    public ISeedView For(PeerIdentity caller) => this;
+
+    public Subject SubjectOf(string run, PeerIdentity caller) => new();
+
+    public AuditPage Audit(int after) => new([], after);
 
     public IReadOnlyList<Core.Projects.Project> Projects() => [];
 

@@ -1,0 +1,90 @@
+using FedActors.Core.Projects;
+
+namespace FedActors.Seed.Operations;
+
+/// <summary>What the sender of one request may see. Projects are read for each request, so a change applies at once.</summary>
+internal sealed class Caller(PeerIdentity who, SeedState state, RunCatalog runs)
+{
+    private readonly Dictionary<string, Project?> _projects = [];
+
+    public PeerIdentity Identity => who;
+
+    public bool SeesAll => who.May(Operation.Audit);
+
+    public bool Sees(string run) => SeesAll || who.May(Operation.Watch, SubjectOf(run));
+
+    public bool MayFetch(string run) =>
+        // Nodes ask in every round, so a site that takes part is answered without reading the store.
+        (who.Role == PeerRole.Node && LiveDecisions(run) is { } live && !live.Excludes(who.Name))
+        || who.May(Operation.FetchModel, SubjectOf(run));
+
+    public bool MayStartIn(string? project) => who.May(Operation.Start, SubjectOf(project, who.Name));
+
+    public Subject SubjectOf(string run)
+    {
+        RunRecord? record = (state.Find(run) is { HasEnded: false } active ? active.Record : null) ?? runs.RecordOf(run);
+        SiteDecisions? live = LiveDecisions(run);
+        return record?.Parent is { } parent ? SubjectOf(parent) : SubjectOf(record?.Project, record?.Owner) with
+        {
+            HasAccepted = live?.HasAccepted(who.Name) ?? record?.Accepted?.Contains(who.Name) ?? false,
+            IsExcluded = live?.Excludes(who.Name) ?? record?.Excluded.Contains(who.Name) ?? false,
+        };
+    }
+
+    /// <summary>Enumerates the matching runs that a person sees, newest first.</summary>
+    public IEnumerable<RunEntry> Newest(RunFilter filter) => runs.Store.Records.Newest(filter).Where(entry =>
+        entry.Record is { Parent: null } run
+            ? who.May(Operation.Read, SubjectOf(run.Project, run.Owner)) : Sees(entry.Run.RunId));
+
+    /// <summary>Returns the run that would be the queue's current run if the hidden runs did not exist.</summary>
+    public string? CurrentRun()
+    {
+        static bool IsQueued(RunEntry entry) => entry.Record is { IsConcurrent: false };
+        return state.Current.RunId is var current && Sees(current) ? current
+            : (Newest(new() { State = "active" }).LastOrDefault(IsQueued) ?? Newest(new()).FirstOrDefault(IsQueued))?.Run.RunId;
+    }
+
+    public SeedStatus Filter(SeedStatus status)
+    {
+        if (SeesAll)
+        {
+            return status;
+        }
+
+        RunStatus? current = state.IsLeading && CurrentRun() is { } name ? Filter(runs.StatusOf(name)) : null;
+        IEnumerable<RunStatus> others = (status.Runs ?? []).Where(run => run.RunId != current?.RunId && Sees(run.RunId));
+        return status with
+        {
+            Run = current, Members = current?.Members, Alarms = [], IsIdle = state.IsLoaded && current is null,
+            Runs = [.. others.Select(Filter).Prepend(current).OfType<RunStatus>()], Store = status.Store with { Trouble = null },
+        };
+    }
+
+    public RunStatus? Filter(RunStatus? run) =>
+        run is null ? null : run with { Detail = Filter(run.Detail), Next = Filter(run.Next), WaitsFor = Filter(run.WaitsFor) };
+
+    public RunRow? Filter(RunRow? run) =>
+        run is null ? null : run with { Detail = Filter(run.Detail), Next = Filter(run.Next), WaitsFor = Filter(run.WaitsFor) };
+
+    public MemberRow Filter(MemberRow site) => SeesAll ? site : site with
+    {
+        State = RunAdvice.WithoutOtherRuns(site.State), Refused = null, RefusedFor = null,
+        ConcurrentRuns = site.ConcurrentRuns?.Where(run => Sees(run.RunId)).ToArray() is [_, ..] seen ? seen : null,
+    };
+
+    public Problem? Filter(Problem? problem) => problem is null ? null : problem with { Detail = Filter(problem.Detail)! };
+
+    private string? Filter(string? text) => SeesAll ? text : RunAdvice.WithoutOtherRuns(text);
+
+    private RunWait? Filter(RunWait? wait) =>
+        wait is { Reason: "privacy-budget" } ? wait with { Parties = [.. wait.Parties.Where(Sees)] } : wait;
+
+    private SiteDecisions? LiveDecisions(string run) =>
+        state.Find(run) is { HasEnded: false } active && active.Record?.End is null ? active.Decisions : null;
+
+    private Subject SubjectOf(string? project, string? owner) => project is null ? new(Owner: owner) : new(
+        HasProject: true,
+        _projects.TryGetValue(project, out Project? known)
+            ? known : _projects[project] = StoredProjects.Find(runs.Store, project),
+        owner);
+}

@@ -1,0 +1,286 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Core.Edges;
+using FedActors.Core.Identity;
+using FedActors.Core.Leadership;
+using FedActors.Core.Lifecycle;
+using FedActors.Core.Projects;
+using FedActors.Core.Rounds;
+using FedActors.Core.Training;
+using FedActors.Daemon.Logging;
+using FedActors.Network.Admin;
+using FedActors.Network.Client;
+using FedActors.Network.Identity;
+using FedActors.Network.Server;
+using FedActors.Network.Wire;
+using FedActors.Seed.Hosting;
+using FedActors.Seed.Operations;
+using FedActors.Seed.Registration;
+using FedActors.Seed.State;
+using FedActors.Storage;
+using FedActors.Storage.Opening;
+using Microsoft.AspNetCore.Authorization;
+using Shared;
+
+namespace FedActors.Seed.Tests.Operations;
+
+/// <summary>
+/// A leader's real routes. Project heart has anna, carl and the site north. Everything of bruno's project is called "kidney".
+/// </summary>
+public sealed class AccessTests : IDisposable
+{
+    private static readonly string[] Callers = ["seed-1", "olga", "anna", "ida", "north"];
+    private static readonly string[] Runs = ["annas", "carls", "kidney-run"];
+
+    private static readonly Project Heart =
+        new("heart", "a purpose", [new("anna", ""), new("carl", "")], new DateOnly(2099, 1, 1)) { Sites = ["north", "south"] };
+
+    private readonly TestFederation _federation = new();
+    private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
+    private readonly SeedIncarnation _self = new("seed-1", Guid.NewGuid());
+    private readonly SeedState _state = new(() => new Instant(0), Options("kidney-run"));
+    private readonly Dictionary<string, PeerTransport> _transports = [];
+    private readonly StoreConnection _store;
+    private readonly SeedNetwork _network;
+    private readonly Epoch _epoch;
+
+    public AccessTests()
+    {
+        _federation.Seed();
+        _federation.Operator();
+        Array.ForEach(["north", "south", "west"], site => _federation.Node(site));
+        Array.ForEach(["anna", "dora"], name => _federation.Issue(new IssueOrder { Role = PeerRole.Researcher, Name = name }));
+        _federation.Issue(new IssueOrder { Role = PeerRole.Auditor, Name = "ida" });
+        var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
+        _store = new StoreConnection("store", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
+        Assert.True(_store.TryOpen());
+        SeedOptions options = SeedSettings.Defaults with
+        {
+            Federation = Options("kidney-run"), Listen = "127.0.0.1:0", State = Path.Combine(_federation.Path, "state"),
+            Limits = new() { RunsMax = 3, RequestsPerSecond = 1e6 },
+        };
+        SiteKit kit = _federation.Load("seed-1");
+        var view = new SeedView(options, _state, _store, kit, _log, TimeProvider.System);
+        _network = SeedNetwork.Start(options, _store, kit, view, _state, _log);
+        _epoch = Store.Lease.Claim(new LeaseClaim(_self, _network.Address, TimeSpan.FromHours(1))).Epoch;
+        _state.Lead("seed-1", _network.Address, _epoch);
+        StoredProjects.TrySave(Store, Heart);
+        StoredProjects.TrySave(Store, Heart with { Name = "kidney", People = [new("bruno", "")], Sites = ["west"] });
+        Add(new("annas", RunKind.Training) { Owner = "anna", Project = "heart", Accepted = ["north"], IsConcurrent = true });
+        Add(new("carls", RunKind.Training) { Owner = "carl", Project = "heart", Accepted = ["north"], IsConcurrent = true });
+        Add(new("kidney-run", RunKind.Training) { Owner = "bruno", Project = "kidney", Accepted = ["west"] });
+    }
+
+    private FederationStore Store => _store.Store;
+
+    public void Dispose()
+    {
+        IDisposable[] all = [.. _transports.Values, _network, _state, _store, _log, _federation];
+        Array.ForEach(all, each => each.Dispose());
+    }
+
+    [Fact]
+    public void Every_endpoint_has_a_rule() => Assert.All(_network.Routes, route => Assert.True(
+        route.Metadata.GetMetadata<IAllowAnonymous>() is not null
+        || (route.Metadata.GetMetadata<AuthorizationPolicy>() is { } policy && Enum.IsDefined(Access.OperationOf(policy))),
+        $"{route.DisplayName} needs a policy from Access, or AllowAnonymous."));
+
+    [Fact]
+    public async Task The_OpenAPI_description_has_the_routes_of_the_manual_and_its_references_resolve()
+    {
+        static string Key(string method, string path) =>
+            $"{method.ToUpperInvariant()} {Regex.Replace(path, @"\{.*\}", "{}")}";
+        string text = (await Send("ida", "GET", AdminPaths.OpenApi)).Body;
+        JsonNode api = JsonNode.Parse(text)!;
+
+        Assert.Equal(
+            Table().Select(row => Key(row.Method, row.Path)).Order(),
+            api["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().Select(one => Key(one.Key, path.Key))).Order());
+        Assert.Equal("""["seed","operator","researcher"]""", api["paths"]!["/v1/runs"]!["post"]!["x-roles"]!.ToJsonString());
+        Assert.NotNull(api["components"]!["schemas"]!["RunRow"]!["properties"]!["project"]);
+        Assert.All(Regex.Matches(text, "\"#/([^\"]*)"), reference =>
+            Assert.NotNull(reference.Groups[1].Value.Split('/').Aggregate((JsonNode?)api, (node, step) => node?[step])));
+    }
+
+    [Fact]
+    public async Task Every_role_gets_from_every_route_what_the_manual_says()
+    {
+        List<string> wrong = [];
+        foreach ((string path, string method, string[] cells) in Table())
+        {
+            foreach ((string who, string cell, string run) in
+                Callers.Zip(cells).SelectMany(pair => Runs.Select(run => (pair.First, pair.Second, run))))
+            {
+                bool isAllowed = cell switch
+                {
+                    "yes" or "filtered" => true,
+                    "no" => false,
+                    "own" => run == "annas",
+                    "project" or "accepted" => run != "kidney-run",
+                    _ => throw new InvalidDataException($"The table has the unknown cell '{cell}'."),
+                };
+                (int status, string body) = await Try(who, method, path, run);
+                bool isRefused = status is 403 or 405 || body.Contains("There is no run named", StringComparison.Ordinal)
+                    || (status == 404 && path.StartsWith(WirePaths.Blobs, StringComparison.Ordinal));
+                bool leaks = who == "anna" && isAllowed && body.Contains("kidney", StringComparison.Ordinal) && path != "/";
+                if (isRefused == isAllowed || leaks || status is 500 or 429
+                    || body.Contains(Reasons.StoreUnavailable, StringComparison.Ordinal))
+                {
+                    wrong.Add($"{who} {method} {path} for {run}: expected '{cell}', found {status} {body}");
+                }
+            }
+        }
+
+        Assert.True(wrong is [], string.Join('\n', wrong));
+    }
+
+    [Fact]
+    public async Task A_hidden_run_gets_the_same_answers_as_an_absent_one()
+    {
+        IEnumerable<(string Path, string Method)> routes = Table().Where(row => row.Cells[2] is "project" or "own")
+            .Select(row => (row.Path, row.Method)).Append(("/v1/runs?before={run}", "GET"));
+        foreach ((string path, string method) in routes)
+        {
+            (int status, string body) = await Try("anna", method, path, "kidney-run");
+            body = body.Replace("kidney", "absent", StringComparison.Ordinal)
+                .Replace(BlobOf("kidney-run").Short, BlobOf("absent-run").Short, StringComparison.Ordinal);
+            Assert.Equal(await Try("anna", method, path, "absent-run"), (status, body));
+        }
+    }
+
+    [Fact]
+    public async Task Lists_defaults_and_messages_name_no_run_of_another_project()
+    {
+        var waiting = new LifecycleState.Waiting(WaitReason.PrivacyBudget, ["kidney-run"]);
+        Add(new("waits", RunKind.Training) { Owner = "anna", IsConcurrent = true }, waiting);
+        Add(new("over", RunKind.Training) { Owner = "anna", IsConcurrent = true },
+            LifecycleState.Ended.Of(RunEndReason.RoundsDone, "done"));
+        Add(new("kidney-study", RunKind.Analysis) { Owner = "bruno" }, new LifecycleState.Queued(),
+            "analysis { kind = glm, family = binomial, formula = \"died ~ age\" }");
+        string[] lists =
+        [
+            "/v1/status", "/v1/runs", "/v1/runs?limit=1", "/v1/runs?project=kidney", "/v1/projects", "/v1/results", "/healthz",
+            "/v1/page", "/v1/page?show=kidney-run", "/v1/page?show=waits", "/v1/page/next-run", "/v1/runs/waits/status",
+        ];
+        (string, string, string?)[] requests =
+        [
+            .. lists.Select(path => ("GET", path, (string?)null)), ("POST", "/v1/runs/over/wish", """{"wish":"pause"}"""),
+            ("POST", AdminPaths.StartNow, """{"settings":"name = more, data.source = declared"}"""),
+        ];
+        foreach ((string method, string path, string? body) in requests)
+        {
+            Assert.Contains("kidney", (await Send("olga", method, path, body)).Body, StringComparison.Ordinal);
+            foreach (string who in (string[])["anna", "dora"])
+            {
+                (int status, string answer) = await Send(who, method, path, body);
+                Assert.True(status < 500 && !answer.Contains("kidney", StringComparison.Ordinal), $"{who} {path}: {answer}");
+            }
+        }
+
+        Assert.Equal(["annas", "carls", "waits", "over"], await Listed("anna", new()));
+        Assert.Equal(["over"], await Listed("anna", new() { Limit = 1 }));
+        Assert.Equal(["annas", "carls"], await Listed("ida", new() { Project = "heart" }));
+        Assert.Empty(await Listed("dora", new()));
+    }
+
+    [Fact]
+    public async Task Sub_runs_follow_their_parent_and_a_researcher_who_leaves_a_project_loses_its_runs()
+    {
+        Add(new("part", RunKind.Fold) { Parent = "carls" });
+        Add(new("kidney-part", RunKind.Fold) { Parent = "kidney-run", Owner = "anna" });
+        Assert.Equal(["annas", "carls", "part"], await Listed("anna", new() { HasSubRuns = true }));
+
+        await Client("olga").SaveProjectAsync(Heart with { People = [new("carl", "")] }, TestContext.Current.CancellationToken);
+        Assert.Empty(await Listed("anna", new() { HasSubRuns = true }));
+    }
+
+    [Fact]
+    public async Task A_started_run_cannot_include_a_file_of_the_seed_node()
+    {
+        string file = Path.Combine(_federation.Path, "own.conf");
+        File.WriteAllText(file, "description = kidney");
+        ProblemException refused = await Assert.ThrowsAsync<ProblemException>(() => Client("anna").StartAsync(
+            $"name = more, data.source = declared\ninclude \"{file}\"", TestContext.Current.CancellationToken));
+        Assert.Contains("cannot include", refused.Problem.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, false, "north", "north")]
+    [InlineData(true, false, "north south", "north south")]
+    [InlineData(false, true, "north south west", "")]
+    public async Task A_site_gets_what_it_accepted_or_what_its_project_shares(
+        bool shares, bool isOptional, string models, string results)
+    {
+        StoredProjects.TrySave(Store, Heart with { SharesResults = shares, IsOptional = isOptional });
+        foreach (string site in (string[])["north", "south", "west"])
+        {
+            bool getsModel = models.Split(' ').Contains(site);
+            Assert.Equal(getsModel ? 200 : 403, (await Send(site, "GET", AdminPaths.Schema("annas"))).Status);
+            Assert.Equal(getsModel ? 200 : 403, (await Send(site, "GET", $"{WirePaths.Blobs}{BlobOf("annas")}")).Status);
+            Assert.Equal(getsModel, JsonNode.Parse((await Send(site, "GET", "/v1/page?show=annas")).Body)!["run"] is not null);
+            Assert.Equal(results.Split(' ').Contains(site), (await Send(site, "GET", "/v1/results?run=annas")).Status != 403);
+            Assert.Equal(site == "west" ? "kidney" : "heart",
+                Assert.Single(await Client(site).ProjectsAsync(TestContext.Current.CancellationToken)).Name);
+        }
+    }
+
+    private static IEnumerable<(string Path, string Method, string[] Cells)> Table() =>
+        from line in File.ReadLines(Path.Combine(AppContext.BaseDirectory, "../../../../docs/PROTOCOL.md"))
+            .SkipWhile(line => !line.StartsWith("| Route | Method | Seed node |", StringComparison.Ordinal))
+            .TakeWhile(line => line.Length > 0).Skip(2)
+        let cells = line.Split('|', StringSplitOptions.TrimEntries)
+        from path in cells[1].Split(", ")
+        from method in cells[2].Split(", ")
+        select (path.Trim('`').Split('?')[0], method == "WebSocket" ? "GET" : method, cells[3..8]);
+
+    private static FederationOptions Options(string name, string more = "") =>
+        FederationReader.ReadText($"name = {name}, data.source = declared\n{more}", "run.conf");
+
+    private static Sha256Digest BlobOf(string run) => Sha256Digest.Of(Encoding.UTF8.GetBytes(run));
+
+    private void Add(RunRecord record, LifecycleState? state = null, string settings = "")
+    {
+        FederationOptions options = Options(record.Name, settings);
+        record = record with { State = state ?? new LifecycleState.Running(RunStep.Train), Address = RunAddress.Named };
+        Store.Records.TryAdd(StartedRuns.Registration(options), record);
+        _state.Add(options, record).Resume(_epoch, null, RunWish.Run);
+        if (state is null)
+        {
+            Store.Blobs.Put(BlobOf(record.Name), file => file.Write(Encoding.UTF8.GetBytes(record.Name)));
+            RoundRecord first = Records.Make(1, _epoch, null, run: record.Name) with { NextModel = BlobOf(record.Name) };
+            Assert.Equal(CommitOutcome.Committed, Store.OpenJournal(_self).Append(first));
+        }
+    }
+
+    /// <summary>Names the run in every way that a route accepts. A start names the run's project.</summary>
+    private Task<(int Status, string Body)> Try(string who, string method, string path, string run)
+    {
+        string project = run.Split('-') is [var first, _] ? first : "heart";
+        path = path.Replace("{run}", run, StringComparison.Ordinal)
+            .Replace("{sha256}", $"{BlobOf(run)}", StringComparison.Ordinal);
+        string query = path is AdminPaths.Members or AdminPaths.Results or AdminPaths.PageNextRun or AdminPaths.PageReport
+            ? $"?run={run}" : path == AdminPaths.PageData ? $"?show={run}" : "";
+        string body = path is AdminPaths.Runs or AdminPaths.StartNow
+            ? $$"""{"settings":"name = annas, data.source = declared, project = {{project}}"}""" : "null";
+        return Send(who, method, path + query, method is "POST" or "PUT" ? body : null);
+    }
+
+    private async Task<(int Status, string Body)> Send(string who, string method, string path, string? body = null)
+    {
+        SeedAnswer answer = await Client(who).PassOnAsync(
+            new HttpMethod(method), path, body is null ? null : Encoding.UTF8.GetBytes(body),
+            TestContext.Current.CancellationToken);
+        return (answer.Status, Encoding.UTF8.GetString(answer.Body));
+    }
+
+    private async Task<IEnumerable<string>> Listed(string who, RunFilter filter) =>
+        (await Client(who).RunsAsync(filter, TestContext.Current.CancellationToken)).Select(run => run.RunId);
+
+    private SeedClient Client(string who) => new(
+        _transports.GetValueOrDefault(who) ?? (_transports[who] = new PeerTransport(new SiteCredentials(_federation.Load(who)))),
+        [_network.Address]);
+}
