@@ -47,8 +47,12 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Null if the site treats the run as one without a project.</summary>
     public ProjectReview? Project { get; set; }
 
-    /// <summary>Whether a person's approval is needed, which holds every task to the run's description.</summary>
-    public bool NeedsApproval => Approval is not null || Project is not null;
+    /// <summary>
+    /// Whether the run depends on a person's approval, which holds every task to the run's description. It does not if the site
+    /// would take the same run without its project.
+    /// </summary>
+    public bool NeedsApproval => Approval is not null || Rules.RequiresProject
+        || Project is { Terms: not { IsOptional: true, RequiresMasks: false, RequiresPrivacy: false } };
 
     /// <summary>
     /// The reason why the site does not take part; null if the run is accepted or is only awaiting manual approval.
