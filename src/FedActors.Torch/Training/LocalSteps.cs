@@ -52,6 +52,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
             }
 
             Step();
+            NativeHeap.TrimIfGrown();
             if (!turn.GoesOn())
             {
                 break;
