@@ -11,6 +11,7 @@ internal sealed class Leverage
 {
     // The largest share of a combination's sum of squares that a few rows may hold.
     private const double ShareMax = 0.99;
+    private const double Tolerance = 1e-10;
 
     private readonly double[][] _columns;
 
@@ -20,15 +21,31 @@ internal sealed class Leverage
     private int Rows => _columns[0].Length;
 
     /// <summary>Returns the packed cross products, which are additive over sites.</summary>
-    public double[] Products()
+    public double[] Products() => ProductsOf(Enumerable.Range(0, Rows));
+
+    /// <summary>
+    /// Replaces the missing values of some rows by their least-squares predictions from the other rows, which add no leverage.
+    /// </summary>
+    public Leverage Imputing(HashSet<int> rows)
     {
-        var products = new OuterProducts(_columns.Length);
-        for (int row = 0; row < Rows; row++)
+        if (rows.Count == 0)
         {
-            products.Add(RowOf(row), 1);
+            return this;
         }
 
-        return products.Packed();
+        double[] products = ProductsOf(Enumerable.Range(0, Rows).Where(row => !rows.Contains(row)));
+        double[][] filled = [.. _columns.Select(column => column.ToArray())];
+        foreach (int row in rows)
+        {
+            bool[] isMissing = Array.ConvertAll(_columns, column => double.IsNaN(column[row]));
+            var known = new SymmetricSystem(products, _columns.Length, Tolerance, dropped: isMissing);
+            foreach ((int column, double predicted) in PackedMatrix.Times(products, known.Solve(RowOf(row))).Index())
+            {
+                filled[column][row] = isMissing[column] ? predicted : filled[column][row];
+            }
+        }
+
+        return new(Rows, filled[1..]);
     }
 
     /// <summary>
@@ -38,7 +55,7 @@ internal sealed class Leverage
     /// <param name="products">The cross products of the rows that the sums cover.</param>
     public bool SinglesOut(double[] products, int cellMin)
     {
-        var system = new SymmetricSystem(products, _columns.Length, tolerance: 1e-10);
+        var system = new SymmetricSystem(products, _columns.Length, Tolerance);
         return cellMin > 1 && Enumerable.Range(0, Rows).Any(row =>
         {
             double[] own = RowOf(row), solved = system.Solve(own);
@@ -52,6 +69,17 @@ internal sealed class Leverage
                 few.Take(i + 1).Select((other, j) => (i == j ? ShareMax : 0) - PackedMatrix.Dot(other, solved)))];
             return new SymmetricSystem(rest, few.Length, tolerance: 0).IsDropped.Contains(true);
         }
+    }
+
+    private double[] ProductsOf(IEnumerable<int> rows)
+    {
+        var products = new OuterProducts(_columns.Length);
+        foreach (int row in rows)
+        {
+            products.Add(RowOf(row), 1);
+        }
+
+        return products.Packed();
     }
 
     private double[] RowOf(int row) => Array.ConvertAll(_columns, column => ModelFrame.IsUsable(column[row]) ? column[row] : 0);

@@ -39,6 +39,20 @@ internal sealed class Screening
     public bool IsComplete(ScreeningTotals? totals) =>
         totals?.Counts?.Length == CountsLength && totals.Products?.Length == ProductsLength;
 
+    /// <summary>
+    /// Prepares the check of a site's components. If few rows lack the same inputs, the table sets them apart and the
+    /// expressions do not, so those rows are checked by the values that they have.
+    /// </summary>
+    /// <param name="components">The values of each of <see cref="Components"/>.</param>
+    public Leverage LeverageOf(int rows, double[][] components, int cellMin)
+    {
+        double[][] inputs = [.. components.Where((_, at) => Components[at].Kind == NodeKind.Column)];
+        return new Leverage(rows, components).Imputing([.. Enumerable.Range(0, rows)
+            .Where(row => inputs.Any(input => double.IsNaN(input[row])))
+            .GroupBy(row => string.Concat(inputs.Select(input => double.IsNaN(input[row]) ? '1' : '0')))
+            .Where(alike => Threshold.IsFew(alike.Count(), cellMin)).SelectMany(alike => alike)]);
+    }
+
     /// <summary>The counts come first, because the products would disclose the rows of a rare condition.</summary>
     public SumLayout AddTo(SumLayout layout, ScreeningTotals? known) => known is not { IsOpen: true } ? layout
         : known.Counts is null ? layout.Fixed(Field, CountsLength) : layout.Exact(Field, ProductsLength);
