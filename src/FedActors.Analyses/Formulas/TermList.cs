@@ -73,6 +73,7 @@ internal sealed class TermList
             {
                 "/" or "%in%" => "For nesting, write a + a:b; to divide, write I(x/10).",
                 "|" or "||" => "Random effects are not supported; to give each site its own intercept, add site as a term.",
+                "::" => "Write the function without its package.",
                 _ => "Use +, -, : and *, and put a condition inside I().",
             });
         }

@@ -35,7 +35,7 @@ internal static class DataShowCommand
 
         TableOptions options = Read(settings);
         options = options with { Label = label ?? options.Label };
-        Table table = Table.Open(path, options);
+        Table table = Derivation.Converted(Table.Open(path, options));
         if (options.Label is not null)
         {
             // Reject misspelt column names here; otherwise the printed settings would fail in the run.
@@ -46,7 +46,7 @@ internal static class DataShowCommand
         {
             // A numeric label with a different value in nearly every row is a regression target.
             options = options with { IsRegression = true };
-            table = Table.Open(path, options);
+            table = Derivation.Converted(Table.Open(path, options));
         }
 
         foreach (string line in TableScreen.Of(table.Profile, options, settings))
@@ -89,20 +89,30 @@ internal static class DataShowCommand
         }
     }
 
-    /// <exception cref="UsageException">One of the settings is not in the <c>data.csv</c> section.</exception>
-    public static TableOptions Read(IReadOnlyList<string> settings) => Data(settings, "csv").Csv.Table;
+    /// <exception cref="UsageException">One of the settings is in neither <c>data.csv</c> nor <c>data.derive</c>.</exception>
+    public static TableOptions Read(IReadOnlyList<string> settings)
+    {
+        string[] derived = [.. settings.Where(setting => IsSaidOf("derive", [setting]))];
+        return Data([.. settings.Where(setting => !derived.Contains(setting))], "csv").Csv.Table with
+        {
+            Conversions = derived is [] ? null : RequestSettings.DefinitionsOf(Parse(derived).Section("data")),
+        };
+    }
 
     private static DataOptions Data(IReadOnlyList<string> settings, string section)
     {
         if (settings.FirstOrDefault(setting => !setting.StartsWith($"data.{section}.", StringComparison.Ordinal)) is { } other)
         {
-            throw new UsageException($"--set is '{other}'; only data.{section}.* settings apply to "
+            throw new UsageException($"--set is '{other}'; only data.{section}.* "
+                + $"{(section == "csv" ? "and data.derive.* " : "")}settings apply to "
                 + $"{section switch { "csv" => "a table", "text" => "text files", _ => "images" }}.");
         }
 
-        HoconObject root = HoconDocument.ParseText("", "(command line)", new HoconParseOptions { Overrides = settings });
-        return FederationReader.ReadAlone(new ConfigSection(root)).Data;
+        return FederationReader.ReadAlone(Parse(settings)).Data;
     }
+
+    private static ConfigSection Parse(IReadOnlyList<string> settings) =>
+        new(HoconDocument.ParseText("", "(command line)", new HoconParseOptions { Overrides = settings }));
 
     /// <summary>Whether a column has so many distinct numeric values that they are unlikely to be class labels.</summary>
     public static bool IsMeasured(ColumnProfile? label) =>

@@ -141,8 +141,14 @@ internal static class ModelExportCommand
             isXGBoost ? $"{module} reads tables for this model; see the Python example in docs/TREES.md" : null);
     }
 
-    private static void NoteDerived(Schema? schema) => ErrorLine.Warn(schema?.Derived is not { } derived ? []
-        : [$"this format cannot carry data.derive, so compute these columns before you call the model: {DerivedColumn.Describe(derived)}"]);
+    private static void NoteDerived(Schema? schema)
+    {
+        Dictionary<string, string> features = DerivedColumn.Parse(schema?.Derived)
+            .Where(derived => DataRequest.Names(schema!.Columns.Select(column => column.Name), derived.Name))
+            .ToDictionary(derived => derived.Name, derived => $"{derived.Expression}");
+        ErrorLine.Warn(features.Count == 0 ? [] : ["this format cannot carry data.derive, so compute these columns before you "
+            + $"call the model: {DerivedColumn.Describe(features)}"]);
+    }
 
     private static UsageException NotTrees() =>
         new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");

@@ -41,13 +41,20 @@ internal static class TableScreen
             yield return "    regression = true";
         }
 
-        foreach (string setting in settings.Where(setting => !setting.StartsWith("data.csv.label=", StringComparison.Ordinal) && !setting.StartsWith("data.csv.regression=", StringComparison.Ordinal)))
+        foreach (string setting in settings.Where(setting => setting.StartsWith("data.csv.", StringComparison.Ordinal)
+            && !setting.StartsWith("data.csv.label=", StringComparison.Ordinal)
+            && !setting.StartsWith("data.csv.regression=", StringComparison.Ordinal)))
         {
             int equals = setting.IndexOf('=', StringComparison.Ordinal);
             yield return $"    {setting["data.csv.".Length..equals]} = {ValueOf(setting[(equals + 1)..])}";
         }
 
         yield return "  }";
+        foreach ((string derived, string definition) in options.Conversions?.ToArray() ?? [])
+        {
+            yield return $"  derive.{Quoted(derived)} = {Quoted(definition)}";
+        }
+
         yield return "}";
         if (options.IsRegression)
         {

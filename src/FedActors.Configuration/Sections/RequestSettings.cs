@@ -58,6 +58,13 @@ internal static class RequestSettings
             .CountsNever().In(Stored)
         .Then(Complete);
 
+    /// <summary>Reads and validates <c>derive</c> alone, for a command that has no run.</summary>
+    public static IReadOnlyDictionary<string, string>? DefinitionsOf(ConfigSection data)
+    {
+        var request = new DataRequest { Derive = ReadDefinitions(data, "derive") };
+        return request.Validate() is var (setting, problem) ? throw data.Error(setting, problem) : request.Derive;
+    }
+
     private static JsonObject JsonOf(IReadOnlyDictionary<string, string>? definitions) =>
         new((definitions?.ToArray() ?? []).Select(each => KeyValuePair.Create(each.Key, (JsonNode?)each.Value)));
 

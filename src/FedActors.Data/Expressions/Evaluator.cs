@@ -83,12 +83,14 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
     private double[] Repeat(double value) => [.. Enumerable.Repeat(value, rows)];
 
     private Series Numbers(Expression user, Expression node) => Of(node) is { Type: not SeriesType.Category } numbers ? numbers
-        : throw user.Fault($"{user} needs numbers, but {node} is {(node.Kind == NodeKind.Text ? "text" : "a category")}.");
+        : throw user.Fault($"{user} needs numbers, but {node} is " + (node.Kind == NodeKind.Text
+            ? "text. Write a date as as.Date(\"2024-02-01\"), and a column without quotes."
+            : $"a category. A comparison such as ({node} == \"yes\") counts as 1 or 0."));
 
     private Series Date(Expression node) => node.Kind == NodeKind.Text && FilterValue.Days(node.Text) is { } days
         ? new(SeriesType.Date, Repeat(days))
-        : Of(node) is { Type: SeriesType.Date } dates
-            ? dates : throw node.Fault($"expected a date such as \"2024-02-01\", found {node}.");
+        : Of(node) is ({ Type: SeriesType.Date } or { IsUntyped: true }) and var dates ? new(SeriesType.Date, dates.Values)
+        : throw node.Fault($"expected a date such as \"2024-02-01\", found {node}.");
 
     private Series Cut(Expression node, Intervals intervals) =>
         new(SeriesType.Category, Array.ConvertAll(Numbers(node, intervals.Input).Values, intervals.LevelOf), intervals.Levels);
@@ -129,6 +131,7 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
     {
         (double[] test, Series[] branches) = (Condition(node.Parts[0]), [Of(node.Parts[1]), Of(node.Parts[2])]);
         Series[] typed = [.. branches.Where((_, at) => node.Parts[at + 1] is not { Kind: NodeKind.Constant, Text: "NA" })];
+        typed = typed.All(branch => branch.IsUntyped) ? typed : [.. typed.Where(branch => !branch.IsUntyped)];
         SeriesType type = typed.Select(branch => branch.Type).Distinct().Order().ToArray() switch
         {
             [var same] => same,
@@ -138,7 +141,8 @@ internal sealed class Evaluator(int rows, Func<Expression, Series?> source)
         string[]? levels = type is SeriesType.Number or SeriesType.Date ? null
             : [.. typed.SelectMany(branch => branch.Levels!).Distinct().Order(StringComparer.Ordinal)];
         double[][] values = [.. branches.Select(
-            branch => levels is null ? branch.Values : Recode(branch, level => Array.IndexOf(levels, level)))];
+            branch => levels is null || branch.IsUntyped ? branch.Values
+                : Recode(branch, level => Array.IndexOf(levels, level)))];
         return new(type, [.. test.Select((holds, row) => double.IsFinite(holds) ? values[1 - (int)holds][row] : holds)], levels);
     }
 }

@@ -6,7 +6,7 @@ namespace FedActors.Data.Expressions;
 internal sealed class ExpressionParser
 {
     public const int LengthMax = 4000, NodesMax = 1000;
-    private const int NestingMax = 30, NotPrecedence = 3, UnaryPrecedence = 8;
+    private const int NestingMax = 30, NotPrecedence = 3, ComparisonPrecedence = 4, UnaryPrecedence = 8;
 
     // An operator is listed before any shorter operator that is a prefix of it, so that the longest match is found first.
     private static readonly (string Text, int Precedence)[] Operators =
@@ -41,6 +41,7 @@ internal sealed class ExpressionParser
         Expression tree = parser.Binary(0);
         return parser._at == text.Length ? tree : throw parser.Unexpected("an operator or the end",
             parser.Next == ')' ? " This closing parenthesis has no matching opening parenthesis."
+                : parser.Next == ',' ? " Write decimals with a point, and join terms with +."
                 : " Join terms with +; put a name with spaces in `backquotes`.");
     }
 
@@ -76,6 +77,11 @@ internal sealed class ExpressionParser
         {
             int position = _at + 1;
             _at += text.Length;
+            if (left.IsComparison && precedence == ComparisonPrecedence)
+            {
+                throw new ExpressionException(position, "comparisons cannot be chained. Write a range as x > 40 & x < 65.");
+            }
+
             bool isPower = text is "^" or "**";
             Expression right = Binary(isPower ? precedence - 1 : precedence);
             left = new(NodeKind.Operator, isPower ? "^" : text, position, left, text is "==" or "!=" ? AsConstant(right) : right);
@@ -197,5 +203,14 @@ internal sealed class ExpressionParser
     }
 
     private ExpressionException Unexpected(string expected, string fix) => new ExpressionException(
-        _at + 1, $"expected {expected}, found {(_at < _text.Length ? $"\"{Next}\"" : "the end")}.{fix}");
+        _at + 1, $"expected {expected}, found {(_at < _text.Length ? $"\"{Next}\"" : "the end")}.{NotationAdvice() ?? fix}");
+
+    /// <summary>Recognises the notation of SQL and of simple filters.</summary>
+    private string? NotationAdvice() => string.Concat(_text.Skip(_at).TakeWhile(IsNamePart)).ToLowerInvariant() switch
+    {
+        "and" or "or" or "not" or "between" => " In an expression, write & for \"and\", | for \"or\" and ! for \"not\".",
+        "in" => " In an expression, write x %in% c(1, 2).",
+        "is" => " In an expression, write is.na(x).",
+        _ => Next == '=' ? " To compare, write ==." : null,
+    };
 }

@@ -56,13 +56,17 @@ internal static class Grammar
         : node.IsCall("is.na", "ifelse") || node.IsOperator("%in%", "&", "|") ? [] : node.Parts.SelectMany(RequiredColumns);
 
     /// <summary>Describes the values that the expression accepts, for error messages.</summary>
-    public static string Requirement(Expression expression) => expression.Descendants.FirstOrDefault(IsNonlinear)?.Text switch
+    public static string Requirement(Expression expression) =>
+        string.Join(", and ", expression.Descendants.Where(IsNonlinear).Select(DomainOf).OfType<string>().Distinct()
+            .DefaultIfEmpty("its values must be finite and below 1e30 in magnitude"));
+
+    private static string? DomainOf(Expression node) => node.Text switch
     {
         "log" or "log2" or "log10" => "a logarithm needs values above 0",
         "log1p" => "log1p needs values above -1",
         "sqrt" => "a square root needs values of 0 or more",
         "/" => "a divisor must not be 0",
-        _ => "its values must be finite and below 1e30 in magnitude",
+        _ => null,
     };
 
     public static Expression Compare(Expression left, string sign, Expression right) =>
@@ -87,9 +91,11 @@ internal static class Grammar
             $"the function {node.Text}() is not supported. {AlternativeTo(node.Text)}",
         NodeKind.Call when node.Text != "cut" && (node.IsCall(Unary) ? 1 : node.Text == "ifelse" ? 3 : 2) is var count
             && (node.Parts.Count != count || node.Parts.Any(part => part.ArgumentName is not null)) =>
-            $"{node.Text}() takes exactly {(count == 1 ? "one unnamed argument" : $"{count} unnamed arguments")}.",
+            $"{node.Text}() takes exactly {(count == 1 ? "one unnamed argument" : $"{count} unnamed arguments")}."
+                + (node.IsCall("I", "ifelse") && node.Parts[0].ArgumentName is not null ? " To compare, write ==." : ""),
         NodeKind.Operator when node.Text == "^" && !IsSmallNumber(node.Parts[1]) =>
-            $"an exponent must be a number from -{ExponentMax} to {ExponentMax}.",
+            $"an exponent must be a number from -{ExponentMax} to {ExponentMax}."
+                + (node.Parts[1].Columns.Any() ? " For a^x, write exp(x * log(a))." : ""),
         NodeKind.Operator when node.IsMembership => node.Parts[1].Items.All(item => item.Literal is not null) ? null
             : "expected a list of values after %in%, such as c(1, 2) or c(\"icu\", \"surgery\").",
         NodeKind.Operator when node.IsComparison => node.Parts[1] is not { Kind: NodeKind.Constant, Text: "NA" } ? null

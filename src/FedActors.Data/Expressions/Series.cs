@@ -9,6 +9,9 @@ internal enum SeriesType { Number, Date, Logical, Category }
 /// <param name="Levels">The levels of a category or a condition; otherwise null.</param>
 internal sealed record Series(SeriesType Type, double[] Values, IReadOnlyList<string>? Levels = null)
 {
+    /// <summary>Whether this is a column without any value, which could have any type.</summary>
+    public bool IsUntyped { get; init; }
+
     public static Series Logical(double[] values) => new(SeriesType.Logical, values, ["FALSE", "TRUE"]);
 
     /// <summary>Applies a function to the rows in which both arguments are present and defined.</summary>

@@ -91,6 +91,13 @@ internal sealed record DataRequest
         return Where is not null && !RowFilter.TryParse(Where, out _, out string? problem) ? ("where", problem) : null;
     }
 
+    /// <summary>Warns of the inputs of a derived label that the request leaves among the features.</summary>
+    public IEnumerable<string> LeakWarnings() => DerivedColumn.Parse(Derive).Where(column => Names([Label ?? ""], column.Name))
+        .SelectMany(label => label.Expression.Columns).Select(input => input.Text).DistinctBy(Wording.Key)
+        .Where(input => Columns.Count == 0 && !Names([Label!, .. Ignored], input))
+        .Select(input => $"the label {Label} is computed from {input}, which would leak it as a feature. List {input} in "
+            + "data.ignored, or choose the features with data.columns.");
+
     public bool Equals(DataRequest? other) => other is not null
         && (Set, Label, Regression, TestShare, Where, Shuffled) == (other.Set, other.Label, other.Regression, other.TestShare, other.Where, other.Shuffled)
         && Columns.SequenceEqual(other.Columns) && Ignored.SequenceEqual(other.Ignored)

@@ -9,7 +9,7 @@ internal sealed class Derivation
     public Derivation(Table table, IReadOnlyList<DerivedColumn> columns)
     {
         var evaluator = new TableEvaluator(table, "data.derive", columns.Select(column => column.Expression));
-        _columns = [.. columns.Select(column => (column, evaluator.Of(column.Expression)))];
+        _columns = [.. columns.Select(column => (column, evaluator.Compute(column)))];
         Notes = [.. columns.Select(column => $"data.derive computes {column.Name} = {column.Expression}"), .. evaluator.Notes];
         string[] names = [.. columns.Select(column => column.Name)];
         string[] Listed(IEnumerable<string> before, SeriesType type) => [.. before.Where(name => !DataRequest.Names(names, name)),
@@ -28,6 +28,10 @@ internal sealed class Derivation
 
     public IReadOnlyList<string> Notes { get; }
 
+    /// <summary>Applies the table's <see cref="TableOptions.Conversions"/>.</summary>
+    public static Table Converted(Table table) =>
+        new RequestedColumns(table, new() { Derive = table.Options.Conversions }, isOfRun: false).Derive()?.Table ?? table;
+
     /// <summary>
     /// Computes the derived columns of a model. A table that lacks their inputs may bring the columns themselves.
     /// </summary>
@@ -35,7 +39,8 @@ internal sealed class Derivation
     public static Table ForModel(Table table, Schema schema)
     {
         List<DerivedColumn> computable = [];
-        foreach (DerivedColumn derived in DerivedColumn.Parse(schema.Derived))
+        foreach (DerivedColumn derived in DerivedColumn.Parse(schema.Derived)
+            .Where(column => !table.Options.Converts(column.Name)))
         {
             if (derived.Expression.Columns.FirstOrDefault(input => table.Profile.Find(input.Text) is null) is not { } absent)
             {

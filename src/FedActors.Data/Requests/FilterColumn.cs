@@ -35,7 +35,8 @@ internal sealed class FilterColumn
         bool isDate = _profile.Kind == ColumnKind.Date;
         Func<CellRows, double?> read = Numbers(isDate ? ColumnKind.Date : ColumnKind.Number);
         double unit = isDate ? FilterValue.Instant(1) : 1;
-        return (new(isDate ? SeriesType.Date : SeriesType.Number, []), row => read(row) / unit ?? double.NaN);
+        return (new(isDate ? SeriesType.Date : SeriesType.Number, []) { IsUntyped = _profile.Present == 0 },
+            row => read(row) / unit ?? double.NaN);
     }
 
     public Func<CellRows, bool?> IsMissing() => HasWords

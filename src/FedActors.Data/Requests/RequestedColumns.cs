@@ -110,7 +110,10 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     private DataRequestException NotOffered(string name, string setting)
     {
         string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];
-        string near = Wording.Nearest(name, offered) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
+        string near = Wording.Nearest(name, offered) is { } nearest ? $" Did you mean \"{nearest}\"?"
+            : setting is not ("where" or "derive") ? ""
+            : name.AsSpan().ContainsAny("+-/") ? " For arithmetic, put spaces around the operator."
+            : " If it is a value, put it in quotes.";
         string problem = table.Profile.Find(name) is not null ? "but this site excludes that column with data.csv.ignored, "
             + "data.csv.key or data.csv.group."
             : $"but there is no such column; the table has {Cells.List(offered)}.{near}";

@@ -39,12 +39,15 @@ internal sealed class TableEvaluator
         + $"\"{list.Column}\"");
 
     /// <exception cref="DataRequestException">The expression does not fit the types of the columns.</exception>
-    public Series Of(Expression expression) => Guard(() => _evaluator.Of(expression));
+    public Series Of(Expression expression) => Guard(_setting, () => _evaluator.Of(expression));
+
+    /// <inheritdoc cref="Of"/>
+    public Series Compute(DerivedColumn column) => Guard($"{_setting}: {column.Name}", () => _evaluator.Of(column.Expression));
 
     /// <summary>Returns the line numbers of the rows for which a condition is true, and neither false nor unknown.</summary>
     public long[] LinesWhere(Expression condition)
     {
-        double[] holds = Guard(() => _evaluator.Condition(condition));
+        double[] holds = Guard(_setting, () => _evaluator.Condition(condition));
         return [.. _table.Lines.Where((_, row) => holds[row] == 1)];
     }
 
@@ -54,7 +57,7 @@ internal sealed class TableEvaluator
 
     private static string KeyOf(Expression node) => string.Join('\0', node.Descendants.Select(part => part.Text));
 
-    private T Guard<T>(Func<T> evaluate)
+    private T Guard<T>(string place, Func<T> evaluate)
     {
         try
         {
@@ -62,7 +65,7 @@ internal sealed class TableEvaluator
         }
         catch (ExpressionException error)
         {
-            throw new DataRequestException(_table.Profile.Source, $"{_setting}: {error.Message}", $"{_setting}: {error.Message}");
+            throw new DataRequestException(_table.Profile.Source, $"{place}: {error.Message}", $"{place}: {error.Message}");
         }
     }
 

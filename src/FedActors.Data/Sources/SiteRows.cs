@@ -199,6 +199,7 @@ internal sealed class SiteRows : IDisposable
         var columns = new RequestedColumns(table, request, isOfRun);
         TableOptions options = columns.Options();
         notes.AddRange(columns.Notes);
+        notes.AddRange((request with { Label = options.Label, Ignored = options.Ignored }).LeakWarnings());
         long[] lines = table.Lines;
         if (request.Where is { } where)
         {

@@ -48,15 +48,16 @@ internal sealed class TablePredictor : IPredictor
 
     /// <summary>Opens a table using the schema's column kinds and missing-value markers.</summary>
     public static Table OpenTable(string path, Schema schema, TableOptions options) =>
-        Derivation.ForModel(Open(path, schema, options), schema);
+        Derivation.ForModel(Derivation.Converted(Open(path, schema, options)), schema);
 
     private static Table Open(string path, Schema schema, TableOptions options) => Table.Open(path, options.By(schema) with
     {
         Label = schema.Label.Name,
         IsRegression = !schema.Label.IsClass,
-        Categories = schema.Columns.Where(column => column.HasCategories)
+        Categories = schema.Columns.Where(column => column.HasCategories && !options.Converts(column.Name))
             .ToDictionary(each => each.Name, each => each.Categories),
-        Numeric = [.. options.Numeric, .. schema.Columns.Where(column => column.Kind == ColumnKind.Number).Select(column => column.Name)],
+        Numeric = [.. options.Numeric, .. schema.Columns
+            .Where(column => column.Kind == ColumnKind.Number && !options.Converts(column.Name)).Select(column => column.Name)],
     });
 
     /// <summary>Reads and scores the table, one block of rows at a time. The result can be enumerated only once.</summary>

@@ -24,6 +24,11 @@ internal static class StartWarnings
         }
 
         (ILookup<string, string> known, DataRequest data) = (sites.Columns(), run.Data.RequestForSites);
+        foreach (string leak in data.LeakWarnings())
+        {
+            yield return leak;
+        }
+
         if (data.Set is { } set && known.Count > 0 && !known.Contains(set))
         {
             yield return $"no earlier run has used a data set named {set}.{Suggest(set, known.Select(each => each.Key))}";

@@ -87,6 +87,11 @@ internal sealed record TableOptions
     /// <summary>Maps this table's column names and values to the run's spellings.</summary>
     public IReadOnlyList<Spelling> Spellings { get; init; } = [];
 
+    /// <summary>The <c>data.derive</c> of a command that reads a table outside a run.</summary>
+    public IReadOnlyDictionary<string, string>? Conversions { get; init; }
+
+    public bool Converts(string column) => Conversions?.Keys.Any(name => Wording.Key(name) == Wording.Key(column)) == true;
+
     /// <summary>
     /// A function that opens a seekable snapshot of the file at a given path; null to open the file directly. This property is
     /// not a configuration setting.
