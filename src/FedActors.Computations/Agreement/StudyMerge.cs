@@ -6,6 +6,9 @@ namespace FedActors.Computations.Agreement;
 /// </summary>
 internal sealed class StudyMerge
 {
+    // Magnitudes are rounded powers of two, so this difference means a factor above 16.
+    private const int DoubtfulMagnitudes = 5;
+
     private readonly StudyPlan _plan;
     private readonly AnalysisNeeds _needs;
 
@@ -71,6 +74,7 @@ internal sealed class StudyMerge
         RequireUsed(columns, StudySettings.Reference, _plan.References?.Keys);
         RequireUsed(columns, StudySettings.Levels, _plan.Levels?.Keys);
         NoteMissingWords();
+        columns.ForEach(NoteUnits);
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
@@ -156,6 +160,18 @@ internal sealed class StudyMerge
             Levels = StudyLevels.Of(_plan, name, merged, found, _notes),
             HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),
         };
+    }
+
+    private void NoteUnits(StudyColumn column)
+    {
+        (string Site, SiteColumn Column)[] measured = [.. Found(column.Name)
+            .Where(each => each.Column is { Kind: ColumnKind.Number, Words: null, IsBinary: false, IsPercent: false })
+            .OrderBy(each => each.Column.Magnitude)];
+        if (measured is [var low, .., var high] && high.Column.Magnitude - low.Column.Magnitude >= DoubtfulMagnitudes)
+        {
+            _notes.Add($"column \"{column.Name}\" has far smaller values at {low.Site} than at {high.Site}. If a site uses "
+                + "another unit, convert it there with data.derive");
+        }
     }
 
     private void NoteMissingWords()

@@ -23,6 +23,14 @@ public sealed class StudyColumnTests
     public void Numbers_arrive_as_they_are_written(string table, string settings, double first, double second, double third) =>
         Assert.Equal([first, second, third], new StudyTrial(Glm("y ~ x", settings), [table]).Column(0, "x"));
 
+    [Theory]
+    [InlineData("1.62", "1.85", true)]
+    [InlineData("50", "75", false)]
+    [InlineData("0", "0", false)]
+    public void A_site_with_far_smaller_values_may_use_another_unit(string first, string second, bool isNoted) =>
+        Assert.Equal(isNoted, new StudyTrial(Glm("y ~ x"), ["y,x\n1,170\n2,181", $"y,x\n1,{first}\n3,{second}"])
+            .Study.Notes?.Any(note => note.Contains("another unit", StringComparison.Ordinal)) == true);
+
     [Fact]
     public void A_part_of_a_name_with_signs_gets_the_advice_to_quote_it() => Assert.Contains("write `fu-days` in backquotes",
         Assert.ThrowsAny<MalformedInputException>(() => new StudyTrial(Glm("y ~ fu-days", ""), ["y,fu-days\n1,2\n2,5\n3,4"])).Message);
