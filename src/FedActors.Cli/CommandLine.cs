@@ -59,7 +59,7 @@ internal static class CommandLine
         new("Get started", DemoCommand.Build(), InitCommand.Build(), UpCommand.Build()),
         new("Prepare data and settings",
             DatasetCommand.Build(), Checks.CheckCommand.Build(), PartitionCommand.Build(), PrivacyCommand.Build(),
-            SettingsCommand.Build()),
+            SettingsCommand.Build(), CatalogueCommands.Build(), CountCommand.Build()),
         new("Experiment without a cluster",
             RunCommand.Build(), SimulateCommand.Build(Live.LiveSimulation.Execute), SweepCommand.Build(), ChaosCommand.Build(),
             AttackCommands.Build()),

@@ -167,5 +167,6 @@ public sealed class ExclusionTests
 
     private static string With(string term) => MaskedSites.Glm.Replace("arm", term, StringComparison.Ordinal);
 
-    private static (long, bool) Counts(StudyResult result) => (result.Participants.Analysed, result.Participants.HoldsBack);
+    private static (long, bool) Counts(StudyResult result) =>
+        (result.Participants.Analysed!.Value, result.Participants.HoldsBack);
 }

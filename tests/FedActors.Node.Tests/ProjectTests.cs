@@ -43,7 +43,7 @@ public sealed class ProjectTests : IDisposable
         Assert.Contains("run run-1 by anna (rows where place != 250; columns age, arm, days)", next.Request!.CloseTo!);
 
         sites.Signs = run => run;
-        Assert.InRange(sites.Ask(null, albumin).Participants.Analysed, 280, 295);
+        Assert.InRange(sites.Ask(null, albumin).Participants.Analysed!.Value, 280, 295);
     }
 
     [Fact]

@@ -10,6 +10,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
         new Cox.CoxMethod(),
         new KaplanMeier.KaplanMeierMethod(),
         new Describe.DescribeMethod(),
+        new Counting.CountMethod(),
         new Trees.TreesMethod(),
     ]);
 

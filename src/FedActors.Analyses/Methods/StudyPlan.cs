@@ -7,7 +7,11 @@ namespace FedActors.Analyses.Methods;
 /// </summary>
 internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 {
-    public const string TreesKind = "trees";
+    public const string TreesKind = "trees", CountKind = "count";
+
+    /// <summary>Whether the run is a count. Sites then keep one row per person, so every rule on rows counts people.</summary>
+    [JsonIgnore]
+    public bool CountsPeople => Analyses is [{ Kind: CountKind }];
 
     /// <summary>Whether the run has <c>model.kind = trees</c>. In such a run, training the trees is the only analysis.</summary>
     [JsonIgnore]

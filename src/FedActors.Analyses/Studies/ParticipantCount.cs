@@ -27,10 +27,10 @@ internal static class ParticipantCount
         .Fixed("analysed by site", study.Sites.Count).Fixed("incomplete by site", study.Sites.Count)
         .Fixed("holds back", study.Sites.Count);
 
-    public static void Answer(CodedRows rows, bool needsTotal, SumWriter sum)
+    public static void Answer(CodedRows rows, bool needsTotal, SumWriter sum, bool isPooledOnly = false)
     {
         SiteData data = rows.Data;
-        bool isShown = data.Permits(SitePermissions.FiguresBySite);
+        bool isShown = !isPooledOnly && data.Permits(SitePermissions.FiguresBySite);
         sum.Integers("analysed")[0] = data.Rows;
         sum.Integers("analysed by site")[data.Site] = isShown ? data.Rows : Withheld;
         sum.Integers("incomplete by site")[data.Site] = isShown && !Threshold.IsFew(rows.Incomplete, data.CellMin)
@@ -66,6 +66,9 @@ internal static class ParticipantCount
             hides ? site with { Analysed = site.Analysed == 0 ? 0 : null, Incomplete = null } : site;
         return new(1, counts with { Sites = [.. counts.Sites.Select(Published)] }, start());
     }
+
+    /// <summary>Whether the total is below the threshold or zero.</summary>
+    public static bool IsTooSmall(Study study, SumReader total) => total.Integers("analysed")[0] < study.CellMin;
 
     private static Participants Read(Study study, SumReader total)
     {

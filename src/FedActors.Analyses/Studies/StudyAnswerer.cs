@@ -55,11 +55,11 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         return study with { Admitted = now, Rows = new CodedRows(now.Table, study.Study, rules) };
     }
 
-    private static (SumLayout, SumWriter) Count(Prepared study)
+    private (SumLayout, SumWriter) Count(Prepared study)
     {
         SumLayout layout = ParticipantCount.Layout(study.Study);
         var sum = new SumWriter(layout);
-        ParticipantCount.Answer(study.Rows, study.Admitted.NeedsTotal, sum);
+        ParticipantCount.Answer(study.Rows, study.Admitted.NeedsTotal, sum, isPooledOnly: plan.CountsPeople);
         return (layout, sum);
     }
 

@@ -9,6 +9,11 @@ internal static class StudyComputations
     /// <exception cref="AnalysisException">The settings do not match the study's columns.</exception>
     public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study)
     {
+        if (analysis.Kind == StudyPlan.CountKind && !plan.CountsPeople)
+        {
+            throw new AnalysisException("a count must be its run's only analysis. Start it as a separate run.");
+        }
+
         // The label may come from the sites' settings instead of the run file, so take it from the study.
         analysis = study.Label is not { } label ? analysis
             : analysis.With("label", label).With("regression", study.Column(label).Levels is null ? "true" : "false");

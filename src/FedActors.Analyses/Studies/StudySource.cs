@@ -41,6 +41,12 @@ internal sealed class StudySource : IQuerySource
     {
         Step step = StepOf(state);
         SumReader sums = Complete(step.Layout, total);
+        if (_plan.CountsPeople && step.State.Participants is null && ParticipantCount.IsTooSmall(_study, sums))
+        {
+            // The run finishes here, with the same state for nobody and for a few.
+            return Write(new StudyState(1, new Participants(null, null), Each(i => _computations[i].Start())));
+        }
+
         StudyState next = step.State.Participants is null
             ? ParticipantCount.Advance(_study, step.State, sums, () => Each(i => _computations[i].Start()))
                 with { Screening = step.State.Screening }
@@ -135,7 +141,7 @@ internal sealed class StudySource : IQuerySource
         StudyState now = Read(state);
         bool isScreening = now.Screening is { IsOpen: true };
         JsonElement?[] queries = now.Participants is null ? []
-            : Each(i => isScreening ? null : _computations[i].Ask(now.Analyses[i]));
+            : Each(i => isScreening || now.Participants.Analysed is null ? null : _computations[i].Ask(now.Analyses[i]));
         SumLayout layout = LayoutOf(queries, now.Screening);
         int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
         Query? query = now.Participants is null ? QueryOf(now, queries, layout, "counting the participants")

@@ -83,12 +83,18 @@ internal sealed class StudyTable
                 || StudyNeeds.For(plan.References, name) is not null;
         ValueColumn[] columns = [.. reader.Run(groups is null ? null : groups.Add)
             .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
-        return new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(),
-            new(() => rows.Fingerprints), TermsOf(table, needs))
+        StudyTable read = new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(),
+            new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {
             Options = table.Options, Skipped = choice.Skipped, TestShare = rows.Data.TestShare,
         };
+
+        // A table that a key divides among sites needs all its rows until it is divided.
+        return plan.CountsPeople && key is null ? read.OnePerPerson() : read;
     }
+
+    public StudyTable OnePerPerson() =>
+        Groups is { } groups ? Subset([.. Enumerable.Range(0, AllRows).DistinctBy(row => groups[row])]) : this;
 
     /// <summary>Wraps columns that are already in memory. Missing values are allowed, and rows have no fingerprints.</summary>
     public static StudyTable Of(ValueColumn[] columns, double testShare = 0) =>

@@ -26,9 +26,9 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
 /// <summary>
 /// The counts of analysed and excluded rows. A count is null if the disclosure threshold or a site's policy withholds it.
 /// </summary>
-/// <param name="Analysed">The total number of complete rows across all sites.</param>
+/// <param name="Analysed">The total number of complete rows across all sites. Only a run of <c>count</c> withholds it.</param>
 /// <param name="Incomplete">The number of rows that are excluded because a required value is missing.</param>
-internal sealed record Participants(long Analysed, long? Incomplete)
+internal sealed record Participants(long? Analysed, long? Incomplete)
 {
     public IReadOnlyList<SiteParticipants> Sites { get; init; } = [];
 

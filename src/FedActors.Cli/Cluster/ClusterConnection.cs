@@ -40,7 +40,7 @@ internal sealed class ClusterConnection : IDisposable
     public static ClusterConnection Open(string kit) => Open(InKit(kit, isForNodes: false), []);
 
     /// <param name="changes">The values of <c>--set</c> if the command accepts a node's kit; otherwise null.</param>
-    private static ClusterConnection Open(string file, string[] given, string[]? changes = null)
+    public static ClusterConnection Open(string file, string[] given, string[]? changes = null)
     {
         file = ConfigurationFile.Require(file);
         ConfigSection? node = changes is not null && ConfigurationLoader.LoadPart(file, changes) is var part && part.HasValue("node") ? part : null;

@@ -114,7 +114,7 @@ internal sealed class PageRelay : IDisposable
 
     private static bool IsOfPage(string method, string path) => method switch
     {
-        "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun or AdminPaths.PageReport,
+        "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun or AdminPaths.PageReport or AdminPaths.Catalogue,
         "POST" => path is AdminPaths.Runs or AdminPaths.StartNow
             || (path.StartsWith($"{AdminPaths.Runs}/", StringComparison.Ordinal) && path.EndsWith("/wish", StringComparison.Ordinal)),
         _ => false,

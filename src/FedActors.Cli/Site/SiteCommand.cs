@@ -2,7 +2,7 @@ namespace FedActors.Cli.Site;
 
 /// <summary>
 /// <c>fedactors site</c>: commands for a site's staff. The commands read the node's files directly, so no node or seed node has
-/// to be running.
+/// to be running, except that publishing needs a seed node.
 /// </summary>
 internal static class SiteCommand
 {
@@ -23,6 +23,8 @@ internal static class SiteCommand
         DecisionCommands.BuildWithdraw(),
         SiteLogCommand.Build(),
         SiteResultsCommand.Build(),
+        CatalogueCommands.BuildPublish(),
+        CatalogueCommands.BuildUnpublish(),
     };
 
     /// <summary>Adds the options that select the node, and sets an action that operates on the site's records.</summary>
@@ -55,7 +57,7 @@ internal static class SiteCommand
     private static string KitOf(ParseResult parsed) => parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
         ?? throw new UsageException($"specify the site's node with --kit DIR, --config FILE or ${Variable}.");
 
-    private static string FileOf(ParseResult parsed)
+    public static string FileOf(ParseResult parsed)
     {
         if (parsed.GetValue(Config) is { } given)
         {

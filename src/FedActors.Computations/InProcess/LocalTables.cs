@@ -39,7 +39,8 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         var division = new SiteDivision(options, all.Table, count);
         StudyTable table = StudyTable.Read(all, options.Study!, needs, division.ReadKeys());
         return new([.. division.Divide(table, needs)
-            .Select(site => (site.Site, site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))], notes);
+            .Select(site => (site.Site, Table: site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))
+            .Select(site => options.Study!.CountsPeople ? (site.Site, site.Table.OnePerPerson()) : site)], notes);
     }
 
     /// <summary>Names each site after its file, or after the file's folder if the file names are not distinct.</summary>

@@ -97,6 +97,36 @@ internal sealed class SiteRows : IDisposable
     /// </summary>
     public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed) => _source.AreTestRows(lines, share, seed);
 
+    /// <summary>Returns the number of each row's person: its <c>data.csv.group</c>, or else its position.</summary>
+    public static int[] PeopleOf(Table table)
+    {
+        if (table.Options.Group is not { } name)
+        {
+            return [.. Enumerable.Range(0, table.Lines.Length)];
+        }
+
+        var groups = new GroupColumn(
+            table.PlaceOf(SchemaFit.Require(table.Profile, name).Name)!.Value, new Cells(table.Options.MissingWords));
+        foreach (CellRows row in table.EachRow())
+        {
+            groups.Add(row);
+        }
+
+        return [.. groups.OfRows];
+    }
+
+    /// <summary>
+    /// Returns for each selected row the fingerprint of its person's first offered row, so that a person is recognised whichever
+    /// of their rows a filter selects.
+    /// </summary>
+    public ulong[] FingerprintsOfPeople()
+    {
+        int[] people = PeopleOf(Offered);
+        Dictionary<int, ulong> first =
+            people.Zip(_source.FingerprintsOf(Offered.Lines)).DistinctBy(row => row.First).ToDictionary();
+        return Array.ConvertAll(Table.Lines, line => first[people[Array.BinarySearch(Offered.Lines, line)]]);
+    }
+
     /// <summary>Rejects a schema that uses a column excluded by the site or the request.</summary>
     /// <param name="isOfRun">
     /// Whether the schema comes from a seed node. A schema in the site's configuration file overrides <c>data.csv.ignored</c>.

@@ -181,6 +181,10 @@ internal sealed class SeedClient
     public Task<SeedAnswer> PassOnAsync(HttpMethod method, string path, byte[]? body, CancellationToken cancellation = default) =>
         AskEachAsync(Seeds, seed => SendAsync(seed, method, path, Json(body), isRefusalPassedOn: true, cancellation), cancellation);
 
+    /// <param name="entry">The site's entry to publish; null to read the catalogue.</param>
+    public Task<T> CatalogueAsync<T>(byte[]? entry, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
+        AskAsync(Seeds, entry is null ? HttpMethod.Get : HttpMethod.Put, AdminPaths.Catalogue, entry, type, cancellation);
+
     private Task<T> AskAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskAsync(Seeds, HttpMethod.Get, path, null, type, cancellation);
 

@@ -285,7 +285,7 @@ internal sealed class AdminEndpoint(ISeedView view)
                 + "the runs.", Retryable: false));
     }
 
-    private static Task<Problem?> Tell<TAnswer>(HttpContext context, TAnswer answer, JsonTypeInfo<TAnswer> type) =>
+    internal static Task<Problem?> Tell<TAnswer>(HttpContext context, TAnswer answer, JsonTypeInfo<TAnswer> type) =>
         TellBytes(context, JsonSerializer.SerializeToUtf8Bytes(answer, type), "application/json");
 
     private static async Task<Problem?> TellBytes(HttpContext context, byte[] bytes, string type)

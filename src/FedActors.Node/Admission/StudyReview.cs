@@ -86,7 +86,10 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     {
         StudyTable table = StudyTable.Read(rows, _plan, Needs);
         table = selectsNone ? table.Subset([]) : table;
-        string[] columns = [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
+
+        // The history compares studies that share a column, and a count reads none.
+        string[] columns = _plan.CountsPeople ? [Study.GroupColumn]
+            : [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
         var entry = new AnsweredStudy(
             description.Run, RowHistory.Digest(selectsNone ? [] : rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)

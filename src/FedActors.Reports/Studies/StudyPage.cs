@@ -81,7 +81,8 @@ internal static class StudyPage
         int warnings = result.Analyses.Sum(analysis => analysis.Warnings?.Count ?? 0)
             + StudyWarnings.Of(result.Study, result.Participants).Count();
         page.Paragraph(
-            $"{Count(result.Participants.Analysed)} rows analysed at {Figures.Count(result.Study.Sites.Count, "site")}."
+            $"{(result.Participants.Analysed is { } analysed ? Count(analysed) : "A withheld number of")} rows "
+            + $"analysed at {Figures.Count(result.Study.Sites.Count, "site")}."
             + (facts.Finished is { } finished && result.Partial is null ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}."
                 : "")
             + (warnings > 0 ? $" The results include {Figures.Count(warnings, "warning")}." : ""), "soft");

@@ -10,7 +10,8 @@ internal static class StudyProse
     {
         string?[] sentences =
         [
-            $"We analysed {StudyNumbers.Count(result.Participants.Analysed)} rows from "
+            $"We analysed {(result.Participants.Analysed is { } rows ? StudyNumbers.Count(rows) : "a withheld number of")} "
+            + "rows from "
                 + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
             facts.Data?.Derive is { } derived ? $"Derived variables were {DerivedColumn.Describe(derived)}." : null,
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,

@@ -30,7 +30,11 @@ internal sealed class SeedNetwork : IDisposable
                 IsDeleted = view.Blobs.IsDeleted,
             },
             Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
-            Routes = new PageEndpoint(new Page.PageSource(view, kit, time)).Map,
+            Routes = app =>
+            {
+                new PageEndpoint(new Page.PageSource(view, kit, time)).Map(app);
+                new CatalogueEndpoint(view, time).Map(app);
+            },
             Limits = options.Limits,
             Metrics = _metrics,
             Log = new NetworkLog(log),

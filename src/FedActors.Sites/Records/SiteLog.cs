@@ -41,26 +41,27 @@ internal sealed class SiteLog : IDisposable
 
     public static string PathIn(string state) => Path.Combine(state, FileName);
 
-    /// <summary>Returns the node's log entries merged with the approval decisions, in chronological order.</summary>
+    /// <summary>Returns the node's log entries merged with the decisions and publications, in chronological order.</summary>
     /// <param name="lastBytes">Restricts reading to this many bytes at the end of the log.</param>
     public static IEnumerable<SiteLogEntry> Read(string state, long lastBytes = long.MaxValue)
     {
-        var decisions = new Queue<Approval>(new Approvals(state).Decisions());
+        var decisions = new Queue<SiteLogEntry>(
+            new Approvals(state).Decisions().Select(EntryOf).Concat(PublicationLog.Read(state)).OrderBy(entry => entry.Time));
         DateTimeOffset time = default;
         foreach (SiteLogEntry? entry in JsonLines.Read(PathIn(state), SiteJson.Default.SiteLogEntry, lastBytes, LogBuffer.Read(PathIn(state))))
         {
             time = entry?.Time ?? time;
-            while (decisions.TryPeek(out Approval? next) && next.Time <= time)
+            while (decisions.TryPeek(out SiteLogEntry? next) && next.Time <= time)
             {
-                yield return EntryOf(decisions.Dequeue());
+                yield return decisions.Dequeue();
             }
 
             yield return entry ?? new SiteLogEntry(time, SiteLogEvent.Damaged, "damaged", "this line of the log cannot be read");
         }
 
-        foreach (Approval decision in decisions)
+        foreach (SiteLogEntry decision in decisions)
         {
-            yield return EntryOf(decision);
+            yield return decision;
         }
     }
 

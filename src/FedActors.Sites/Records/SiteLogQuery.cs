@@ -41,8 +41,8 @@ internal sealed record SiteLogQuery
             // do not count towards the requested number of entries.
             SiteLogEntry[] tail =
             [
-                .. SiteLog.Read(state, bytes).SkipWhile(entry => entry.Kind is "approval" or "damaged").Where(Matches)
-                    .TakeLast(last),
+                .. SiteLog.Read(state, bytes).SkipWhile(entry => entry.Kind is "approval" or "damaged" or PublicationLog.Kind)
+                    .Where(Matches).TakeLast(last),
             ];
             if (tail.Length == last)
             {

@@ -16,6 +16,7 @@ function draw() {
   drawLog();
   drawControls();
   drawReport();
+  drawCatalogue();
 }
 
 async function request(known) {

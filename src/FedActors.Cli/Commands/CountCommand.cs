@@ -1,0 +1,68 @@
+using System.Text.Json.Nodes;
+using FedActors.Analyses.Counting;
+
+namespace FedActors.Cli.Commands;
+
+/// <summary><c>fedactors count</c>: starts a concurrent run of the analysis <c>count</c>, and prints its result.</summary>
+internal static class CountCommand
+{
+    private static readonly Dictionary<string, Option<string?>> Settings = new()
+    {
+        ["data.where"] = Options.Text("--where", "FILTER", "The rows to select, as in data.where. Default: all rows."),
+        ["project"] = Options.Text("--project", "NAME", "The run's project. Default: the kit's project."),
+        ["data.set"] = Options.Text("--data-set", "NAME", "The data set. Default: the project's, or the sites' default."),
+    };
+
+    public static Command Build() => new DocumentedCommand(
+        "count", "Count the people that a filter selects, over all sites.",
+        "fedactors count --where 'age>=65' --project heart --kit kits/olga")
+    {
+        Settings.Values, Options.Set,
+    }.Asks((cluster, parsed) =>
+    {
+        RunRow started = cluster.Start(RunOf(parsed), isConcurrent: true);
+        ErrorLine.Warn(started.Warnings ?? []);
+        try
+        {
+            ClusterResults.AwaitEnd(cluster, started.RunId);
+        }
+        catch (RunEndedException error) when (error.Run.IsDeclined)
+        {
+            Print(parsed, started.RunId, result: null);
+            throw;
+        }
+
+        Print(parsed, started.RunId, ClusterResults.Fetch(cluster, started.RunId, waits: true).Result);
+    });
+
+    private static FederationOptions RunOf(ParseResult parsed)
+    {
+        string name = $"count-{DateTimeOffset.UtcNow:yyyyMMdd-HHmmss}-{RandomNumberGenerator.GetHexString(4, lowercase: true)}";
+        string text = $"name = {name}, data.source = declared, analysis.kind = {StudyPlan.CountKind}\n" + string.Concat(
+            Settings.Select(each => parsed.GetValue(each.Value) is { } value
+                ? $"{each.Key} = \"{JsonEncodedText.Encode(value)}\"\n" : ""));
+        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, new ConfigSection(
+            HoconDocument.ParseText(text, "the command line", new HoconParseOptions { Overrides = parsed.Settings })));
+        return run.Study is { CountsPeople: true } ? run
+            : throw new UsageException("--set cannot change the analysis of a count. Use fedactors start.");
+    }
+
+    /// <param name="result">Null if a site has declined the run.</param>
+    private static void Print(ParseResult parsed, string run, StudyResult? result)
+    {
+        long? people = (long?)result?.Analyses[0].Statistics?[CountMethod.People];
+        string status = people is null ? "withheld" : result!.Participants.HoldsBack ? "at-least" : "exact";
+        IReadOnlyList<string> sites = result?.Study.Sites ?? [];
+        string where = SafeText.Line($"at {string.Join(", ", sites)}");
+        JsonAnswer.Print(
+            parsed,
+            () => new JsonObject
+            {
+                ["run"] = run, ["status"] = status, ["people"] = people, ["sites"] = JsonAnswer.List(sites, site => site),
+            },
+            result is null ? "withheld: a site declined. This says nothing about the number of people at the other sites."
+            : people is null ? $"withheld: fewer than {result.Study.CellMin} people can be counted {where}"
+            : result.Participants.HoldsBack ? $"at least {people} people {where}; a few were held back to protect individuals"
+            : $"{people} {(people == 1 ? "person" : "people")} {where}");
+    }
+}
