@@ -48,6 +48,13 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     public ProjectReview? Project { get; set; }
 
     /// <summary>
+    /// Whether the run depends on a person's approval, which holds every task to the run's description. It does not if the site
+    /// would take the same run without its project.
+    /// </summary>
+    public bool NeedsApproval => Approval is not null || Rules.RequiresProject
+        || Project is { Terms: not { IsOptional: true, RequiresMasks: false, RequiresPrivacy: false } };
+
+    /// <summary>
     /// The reason why the site does not take part; null if the run is accepted or is only awaiting manual approval.
     /// </summary>
     public RunRefusal? Refusal { get => Setback ?? field; init; }
