@@ -25,7 +25,7 @@ public sealed class CatalogueClusterTests : IDisposable
         Assert.Matches(@"20 to 49 people(?s:.*)ward +category: day, icu\s+weight +number in kg", preview);
         Assert.DoesNotMatch("burns|secret|patient", preview);
         Assert.DoesNotContain("data set", Catalogue(), StringComparison.Ordinal);
-        Assert.DoesNotContain("catalogue", Run(AtSite(0, "log")), StringComparison.Ordinal);
+        Assert.DoesNotContain(SiteLog.Read(StateOf(0)), entry => entry.Kind == "catalogue");
 
         Run(Publish(0, "all", "--by", "Weber"));
         Run(Publish(1, "ward,weight,stage"));
@@ -34,7 +34,7 @@ public sealed class CatalogueClusterTests : IDisposable
             ["age missing", "visit missing", "ward levels", "weight unit", "stage type"],
             Ask("catalogue", "--kit", _study.Kit).GetProperty("disagreements").EnumerateArray()
                 .Select(each => $"{each.GetProperty("column")} {each.GetProperty("kind")}"));
-        Assert.Matches("catalogue.*Weber.*icu", $"{Ask(AtSite(0, "log"))}");
+        Assert.Matches("Weber.*icu", $"{Assert.Single(SiteLog.Read(StateOf(0)), entry => entry.Kind == "catalogue")}");
 
         Run(AtSite(0, "unpublish"));
         Assert.Matches(@"node-0 \(online\)\s+nothing(?s:.*)in lb", Catalogue());
@@ -86,13 +86,13 @@ public sealed class CatalogueClusterTests : IDisposable
         JsonElement none = Ask(Count("age > 99")), few = Ask(Count("age > 68")), some = Ask(Count("age < 42"));
         JsonElement Stored(JsonElement count) => Ask("results", "--run", $"{count.GetProperty("run")}", "--kit", _study.Kit);
 
-        Assert.All([none, few], count => Assert.Matches("\"status\":\"withheld\",\"people\":null", $"{count}"));
+        Assert.All([none, few], count => Assert.Matches(@"""withheld"",\s+""people"": null", $"{count}"));
         Assert.All(["participants", "analyses"],
             key => Assert.Equal($"{Stored(none).GetProperty(key)}", $"{Stored(few).GetProperty(key)}"));
         Assert.DoesNotMatch(@"""analysed"": ?\d", $"{Stored(few)}");
         Assert.Matches("all +withheld",
             Run("results", "--run", $"{few.GetProperty("run")}", "--report", _study.PathOf("report"), "--kit", _study.Kit));
-        Assert.Matches("\"status\":\"exact\",\"people\":8", $"{some}");
+        Assert.Matches(@"""exact"",\s+""people"": 8,", $"{some}");
         Assert.DoesNotMatch(@"""analysed"": ?\d", $"{Stored(some).GetProperty("participants").GetProperty("sites")}");
     }
 
@@ -109,7 +109,7 @@ public sealed class CatalogueClusterTests : IDisposable
 
         Assert.Matches("^20 people", Run([.. Count("age >= 50"), "--project", "heart"]));
         Assert.Matches("^19 people", Run([.. Count("age >= 51"), "--project", "heart"]));
-        Assert.Matches("close-question", $"{Ask(AtSite(0, "log"))}");
+        Assert.Contains(SiteLog.Read(StateOf(0)), entry => entry is { Event: SiteLogEvent.CloseQuestion, By: "olga" });
         Assert.Matches("does not cover the column ward", Try([.. Count("ward = icu"), "--project", "heart"]).Errors);
     }
 
@@ -134,7 +134,9 @@ public sealed class CatalogueClusterTests : IDisposable
 
     private string KitOf(int site) => _study.Cluster.KitOf($"node-{site}");
 
-    private string LogOf(int site) => PublicationLog.PathIn(SiteRecords.Read(Path.Combine(KitOf(site), "node.conf"), []).State);
+    private string StateOf(int site) => SiteRecords.Read(Path.Combine(KitOf(site), "node.conf"), []).State;
+
+    private string LogOf(int site) => PublicationLog.PathIn(StateOf(site));
 
     private string Catalogue() => Run("catalogue", "--kit", _study.Kit);
 

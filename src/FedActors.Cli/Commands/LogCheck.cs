@@ -28,7 +28,11 @@ internal sealed record LogCheck(IReadOnlyList<(string Name, ChainReport Chain)> 
 
     public static LogCheck Of(SiteRecords site, Sha256Digest? noted)
     {
-        string[] files = [SiteLog.PathIn(site.State), Path.Combine(site.State, "approvals", "decisions.jsonl")];
+        string[] files =
+        [
+            SiteLog.PathIn(site.State), Path.Combine(site.State, "approvals", "decisions.jsonl"),
+            .. new[] { PublicationLog.PathIn(site.State) }.Where(File.Exists),
+        ];
         ChainReport Check(string file) => HashChain.Check(JsonLines.Lines(file, buffered: LogBuffer.Read(file)), noted);
         return site.Exists() && files.Any(File.Exists) ? new([.. files.Select(file => (file, Check(file)))], noted)
             : throw new MalformedInputException(site.State, "there is no log here: the node has not run yet, or it uses a "
