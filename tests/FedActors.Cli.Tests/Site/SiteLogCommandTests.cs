@@ -87,6 +87,7 @@ public sealed class SiteLogCommandTests
         site.Log(Release(0, "=1+1", " @SUM(A1), \"so\"", """{"mean":-1.5,"ward":"Säugling"}""") with
         {
             DataSet = "+icu", Round = 3, Decision = "-x", Bytes = 88, Digest = "ab12", Masked = false,
+            Project = "heart", By = "anna",
         });
 
         Says(site.Run("log", "--csv", "left.csv").Output, "Wrote 1 entry");
@@ -97,7 +98,7 @@ public sealed class SiteLogCommandTests
         [
             "2020-03-01T09:00:00.0000000Z", "release", "column-sums", "'=1+1", "'+icu", "3", "'-x", "' @SUM(A1), \"so\"", "88",
             "ab12", "false",
-            """{"mean":-1.5,"ward":"Säugling"}""",
+            """{"mean":-1.5,"ward":"Säugling"}""", "heart", "anna",
         ];
         Assert.Equal(expected, table.ReadFields());
         Assert.True(table.EndOfData);
