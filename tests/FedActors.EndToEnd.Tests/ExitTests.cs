@@ -109,6 +109,7 @@ public sealed partial class ExitTests
         Assert.StartsWith("this site sends no data", Assert.Single(said), StringComparison.Ordinal);
     }
 
-    [GeneratedRegex(@"\b(SeedClient|NodeLink|SeedPage|HttpClient|HttpMessageInvoker|ClientWebSocket|TcpClient)\b|\.(Bulk|Control)\b")]
+    [GeneratedRegex(@"\b(SeedClient|RelayClient|KitRenewal|NodeLink|SeedPage"
+        + @"|HttpClient|HttpMessageInvoker|ClientWebSocket|TcpClient)\b|\.(Bulk|Control)\b")]
     private static partial Regex WayOut();
 }

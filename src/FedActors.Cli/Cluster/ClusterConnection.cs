@@ -1,3 +1,5 @@
+using FedActors.Network.Joining;
+
 namespace FedActors.Cli.Cluster;
 
 internal sealed class ClusterConnection : IDisposable
@@ -22,15 +24,19 @@ internal sealed class ClusterConnection : IDisposable
     /// <summary>The site's records if the configuration belongs to a node; otherwise null.</summary>
     public SiteRecords? Site { get; private init; }
 
+    public required RelayClient Relay { get; init; }
+
+    private KitRenewal? Renewal { get; init; }
+
     /// <summary>The command-line options that select the cluster and the kit.</summary>
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Config, Seeds];
 
     public static bool NamesSeeds(ParseResult parsed) => parsed.GetValue(Seeds) is { Length: > 0 };
 
-    /// <summary>Opens the kit without connecting.</summary>
+    /// <summary>Opens the kit. It connects only if the kit is due for a check for renewals.</summary>
     /// <param name="isForNodes">Whether a node's kit is accepted as well as an operator's kit.</param>
-    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) => Open(
-        parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
+    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false, string? defaultKit = null) => Open(
+        parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable) ?? defaultKit
             ?? throw new UsageException("this command needs an operator's kit: pass --kit DIR or --config FILE, or set "
                 + $"${Variable}. To create one, use fedactors provision issue --role operator."), isForNodes),
         parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
@@ -51,9 +57,14 @@ internal sealed class ClusterConnection : IDisposable
         }
 
         SiteKit kit = SiteKit.Load(settings.Kit);
+        SeedProxy? proxy = SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable);
+        var relay = new RelayClient(seeds, proxy, TimeProvider.System) { Kit = kit };
+        var renewal = KitRenewal.Start(kit, relay, (text, isWarning) => ErrorLine.Warn(isWarning ? [text] : []));
         ErrorLine.Warn(kit.Warnings(DateTimeOffset.UtcNow));
-        return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable)), seeds)
+        return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: proxy), seeds)
         {
+            Relay = relay,
+            Renewal = renewal,
             Identity = kit.Identity,
             Site = node is not null && kit.Identity.Role == PeerRole.Node ? SiteRecords.Read(file, changes!) : null,
         };
@@ -125,7 +136,11 @@ internal sealed class ClusterConnection : IDisposable
         return RunSubmission.Send(run, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)));
     }
 
-    public void Dispose() => _transport.Dispose();
+    public void Dispose()
+    {
+        Renewal?.Dispose();
+        _transport.Dispose();
+    }
 
     private static string InKit(string directory, bool isForNodes)
     {

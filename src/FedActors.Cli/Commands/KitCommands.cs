@@ -147,7 +147,8 @@ internal static class KitCommands
                 .. revoked.Select(certificate => $"Revoked: {Who(certificate)}, serial {certificate.Serial}, valid until "
                     + $"{certificate.NotAfter:u}."),
                 $"Copy {list} into the kit of every seed node. The revocation takes effect within a second, even for open "
-                + "sessions. Until the file is copied, the certificate is still accepted.",
+                + "sessions. Until the file is copied, the certificate is still accepted. `fedactors provision publish` "
+                + "delivers it without copying.",
             ]);
         });
     }

@@ -10,12 +10,14 @@ internal static class ProvisionCommand
 {
     public static readonly Option<string> Authority = Options.Required("--ca", "DIR", "The certificate authority's directory.");
 
-    public static Command Build() => new DocumentedCommand("provision", "Manage a federation's certificate authority and its "
+    public static Command Build(Command publish) => new DocumentedCommand("provision",
+        "Manage a federation's certificate authority and its "
         + "members' kits, for deployment on several machines.",
         "fedactors provision init ca --federation hospitals",
         "fedactors provision issue --ca ca --role node --name hospital-a --seed https://seed-1.example.org:7443 --to kits/hospital-a")
     {
         BuildInit(), KitCommands.BuildIssue(), KitCommands.BuildRequest(), KitCommands.BuildRenew(), KitCommands.BuildRevoke(), BuildRotate(), BuildRetireRoot(), BuildList(),
+        publish,
     };
 
     /// <summary>Opens the certificate authority named by <c>--ca</c> and prints its warnings.</summary>
@@ -76,7 +78,8 @@ internal static class ProvisionCommand
                 $"Root {root.Number} is now the signing root and is valid until {root.NotAfter:u}; the old root remains trusted.",
                 $"1. {CopyRoots(authority)}. Do this before you renew any kit.",
                 "2. Renew every kit: fedactors provision renew",
-                $"3. Then: {CommandText.Of("provision", "retire-root", "--ca", authority.Directory)}, and copy both files again.");
+                $"3. Then: {CommandText.Of("provision", "retire-root", "--ca", authority.Directory)}, and copy both files again.",
+                "Instead of copying and renewing: run `fedactors provision publish` now, and again after retire-root.");
         });
     }
 
@@ -93,7 +96,8 @@ internal static class ProvisionCommand
             CertificateAuthority authority = Open(parsed);
             IssuedRoot root = authority.RetireRoot(parsed.GetValue(force));
             Answer(parsed, authority, $"Root {root.Number} is no longer trusted; its key has been deleted.",
-                $"{CopyRoots(authority)}. Until then, members still trust the old root.");
+                $"{CopyRoots(authority)}. Until then, members still trust the old root.",
+                "`fedactors provision publish` delivers both files without copying.");
         });
     }
 
@@ -111,7 +115,7 @@ internal static class ProvisionCommand
                 + $"valid until {root.NotAfter:u}")]);
             if (!parsed.WantsJson)
             {
-                PrintCertificates(parsed.GetValue(all) ? index.Certificates : index.Certificates.GroupBy(certificate => certificate.Name).Select(group => group.Last()));
+                PrintCertificates(parsed.GetValue(all) ? index.Certificates : index.Newest(DateTimeOffset.UtcNow));
             }
         });
     }

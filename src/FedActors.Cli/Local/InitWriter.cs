@@ -54,6 +54,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             });
             File.AppendAllText(federation.NodeFileOf(site.Name), plan.NodeText(site, federation.KitOf(site.Name)));
         }
+
+        authority.SignAhead().WriteTo(federation.KitOf(LocalFederation.SeedName));
     }
 
     private void WriteNetwork()

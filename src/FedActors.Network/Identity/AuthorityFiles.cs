@@ -48,7 +48,8 @@ internal static class AuthorityFiles
         {
             using X509Certificate2 root = AuthorityKeys.Open(directory, trusted, passphrase);
             text.Append(CertificateMaker.Revocations(root, index.RevocationNumber, now,
-                index.Certificates.Where(certificate => certificate.Root == trusted.Number && certificate.RevokedAt is not null)));
+                index.Certificates.Where(certificate => certificate.Root == trusted.Number && certificate.RevokedAt is not null),
+                index.RevokedUnknown));
         }
 
         return text.ToString();

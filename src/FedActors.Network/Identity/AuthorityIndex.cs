@@ -20,6 +20,12 @@ internal sealed record AuthorityIndex
 
     public required IReadOnlyList<IssuedCertificate> Certificates { get; init; }
 
+    /// <summary>How far renewals are signed in advance; null for the default.</summary>
+    public int? DaysAhead { get; init; }
+
+    /// <summary>The revoked serial numbers whose entries were lost when the authority was restored from a backup.</summary>
+    public Dictionary<string, DateTimeOffset>? RevokedUnknown { get; init; }
+
     [JsonIgnore]
     public IssuedRoot Current => Roots[0];
 
@@ -27,6 +33,10 @@ internal sealed record AuthorityIndex
     public IEnumerable<IssuedRoot> Trusted => Roots.Where(root => root.RetiredAt is null);
 
     public IReadOnlyList<IssuedCertificate> Of(string name) => [.. Certificates.Where(certificate => certificate.Name == name)];
+
+    /// <summary>Returns each member's newest certificate, apart from renewals that have not begun.</summary>
+    public IEnumerable<IssuedCertificate> Newest(DateTimeOffset now) =>
+        Certificates.Where(each => each.HasBegun(now)).GroupBy(each => each.Name).Select(member => member.Last());
 
     internal static AuthorityIndex Read(string directory)
     {
@@ -74,6 +84,9 @@ internal sealed record IssuedRoot
 
     /// <summary>When the root was removed from the bundle; null while it is trusted.</summary>
     public DateTimeOffset? RetiredAt { get; init; }
+
+    /// <summary>The previous root's signature of this one.</summary>
+    public string? Voucher { get; init; }
 }
 
 /// <summary>A certificate's entry in the authority's index.</summary>
@@ -113,9 +126,15 @@ internal sealed record IssuedCertificate
     /// <summary>The operator's reason for the revocation.</summary>
     public string? RevocationReason { get; init; }
 
+    /// <summary>The certificate as PEM if it is a renewal that was signed in advance; otherwise null.</summary>
+    public string? Advance { get; init; }
+
+    public bool HasBegun(DateTimeOffset now) => Advance is null || NotBefore + IssueRules.ClockSlack <= now;
+
     public bool IsInForce(DateTimeOffset now) => RevokedAt is null && now <= NotAfter;
 
-    public string StateAt(DateTimeOffset now) => RevokedAt is not null ? "revoked" : now > NotAfter ? "expired" : "valid";
+    public string StateAt(DateTimeOffset now) =>
+        RevokedAt is not null ? "revoked" : now > NotAfter ? "expired" : HasBegun(now) ? "valid" : "future";
 }
 
 [JsonSourceGenerationOptions(

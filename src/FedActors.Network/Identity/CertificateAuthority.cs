@@ -7,7 +7,7 @@ namespace FedActors.Network.Identity;
 /// operation locks the directory and reads the current files. The index is written first and the other files are derived from
 /// it, so a crash leaves a consistent state.
 /// </summary>
-internal sealed class CertificateAuthority
+internal sealed partial class CertificateAuthority
 {
     public const string PassphraseVariable = "FEDACTORS_CA_PASSPHRASE";
 
@@ -89,7 +89,7 @@ internal sealed class CertificateAuthority
     /// Revokes all certificates with the given name, or the certificate with the given serial number, and writes new revocation
     /// lists.
     /// </summary>
-    /// <returns>The revoked certificates.</returns>
+    /// <returns>The revoked certificates, without the renewals that had not begun.</returns>
     /// <exception cref="ArgumentException">No certificate has that name or serial number, or it is already revoked.</exception>
     public IReadOnlyList<IssuedCertificate> Revoke(string nameOrSerial, string reason)
     {
@@ -102,6 +102,9 @@ internal sealed class CertificateAuthority
             throw new ArgumentException(IssueRules.Unknown(index, nameOrSerial));
         }
 
+        // Renewals that were signed in advance would bring a revoked key back.
+        meant = [.. meant.Union(
+            index.Certificates.Where(each => each.Advance is not null && each.PublicKey == meant[0].PublicKey))];
         if (meant.All(certificate => certificate.RevokedAt is not null))
         {
             throw new ArgumentException($"'{meant[^1].Name}' was already revoked at {meant[^1].RevokedAt:u} "
@@ -117,7 +120,7 @@ internal sealed class CertificateAuthority
             RevocationNumber = index.RevocationNumber + 1,
             Certificates = [.. index.Certificates.Select(certificate => revoked.GetValueOrDefault(certificate.Serial, certificate))],
         });
-        return [.. revoked.Values];
+        return [.. revoked.Values.Where(certificate => certificate.HasBegun(now))];
     }
 
     /// <summary>Begins a roll-over: a new root signs from now on, and the old one stays trusted until it is retired.</summary>
@@ -135,8 +138,9 @@ internal sealed class CertificateAuthority
         }
 
         // Verify the passphrase against the old key, because the new key is encrypted with the same passphrase.
-        OpenRoot(index, mayBeExpired: true).Dispose();
+        using X509Certificate2 old = OpenRoot(index, mayBeExpired: true);
         IssuedRoot root = NewRoot(index.Federation, index.Roots.Max(root => root.Number) + 1, lifetime);
+        root = root with { Voucher = TrustBulletin.Vouch(old, root.Certificate) };
         Save(index with { Roots = [root, .. index.Roots], RevocationNumber = index.RevocationNumber + 1 });
         return root;
     }
@@ -157,13 +161,13 @@ internal sealed class CertificateAuthority
                 + "`fedactors provision rotate`.");
         }
 
-        string[] dependent = [.. index.Certificates.GroupBy(certificate => certificate.Name).Select(group => group.Last())
+        string[] dependent = [.. index.Newest(Now)
             .Where(certificate => certificate.Root == old.Number && certificate.IsInForce(Now)).Select(certificate => certificate.Name).Order(StringComparer.Ordinal)];
         if (dependent.Length > 0 && !isForced)
         {
             throw new ArgumentException($"the newest certificates of {string.Join(", ", dependent)} are signed by root "
                 + $"{old.Number}, which is to be retired. Renew them with `fedactors provision renew` first, or pass --force to "
-                + "invalidate them.");
+                + "invalidate them. `fedactors provision publish` renews all of them within a day.");
         }
 
         old = old with { RetiredAt = Now };
@@ -275,7 +279,7 @@ internal sealed class CertificateAuthority
                 NotAfter = terms.NotAfter, Thumbprint = certificate.Thumbprint, PublicKey = publicKey, Root = index.Current.Number,
             };
             made.Add((entry, $"{certificate.ExportCertificatePem()}\n", whole));
-            index = index with { Certificates = [.. index.Certificates, entry] };
+            index = WithoutRenewalsOfOtherKeys(index with { Certificates = [.. index.Certificates, entry] }, entry);
         }
 
         Save(index);

@@ -35,9 +35,15 @@ internal static class CertificateMaker
         return request.Create(root.SubjectName, X509SignatureGenerator.CreateForECDsa(rootKey), terms.NotBefore, terms.NotAfter, NewSerial());
     }
 
-    public static string Revocations(X509Certificate2 root, long number, DateTimeOffset now, IEnumerable<IssuedCertificate> revoked)
+    public static string Revocations(X509Certificate2 root, long number, DateTimeOffset now,
+        IEnumerable<IssuedCertificate> revoked, Dictionary<string, DateTimeOffset>? others = null)
     {
         var list = new CertificateRevocationListBuilder();
+        foreach ((string serial, DateTimeOffset at) in others ?? [])
+        {
+            list.AddEntry(Convert.FromHexString(serial), at);
+        }
+
         foreach (IssuedCertificate certificate in revoked)
         {
             list.AddEntry(Convert.FromHexString(certificate.Serial), certificate.RevokedAt);

@@ -75,9 +75,11 @@ internal static class KitTexts
             {start}
 
             The certificate is valid from {entry.NotBefore:u} to {entry.NotAfter:u}, serial {entry.Serial}.
-            Before it expires, ask your operator to renew it (`fedactors provision renew --name {entry.Name}`) and copy the new {SiteKit.CertificateFile} and {TrustAnchors.RootsFile} here:
+            It renews itself if the operator has published renewals (`fedactors provision publish`).
+            Otherwise, ask your operator to renew it (`fedactors provision renew --name {entry.Name}`)
+            and copy the new {SiteKit.CertificateFile} and {TrustAnchors.RootsFile} here:
             they take effect within a second, without a restart. If the key may be compromised, report it immediately: the operator
-            revokes the certificate (`fedactors provision revoke --name {entry.Name}`), and the seed nodes refuse it within seconds.
+            revokes the certificate (`fedactors revoke {entry.Name}`), and the seed nodes refuse it within seconds.
 
             """;
     }

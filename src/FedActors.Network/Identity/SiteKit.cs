@@ -12,7 +12,7 @@ internal sealed class SiteKit
     public const string CertificateFile = "site.pem";
     public const string KeyFile = "site.key";
 
-    // Kits are renewed manually, so warn a week before expiry.
+    // A published renewal is installed ten days before expiry, so only a kit without one warns.
     private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(7);
 
     private readonly TimeProvider _time;
@@ -77,10 +77,18 @@ internal sealed class SiteKit
         }
         else if (new DateTimeOffset(Certificate.NotAfter.ToUniversalTime()) is var end && end - now < ExpiryWarning)
         {
-            warnings.Add($"The certificate of {Identity} expires at {end:u}. Ask the operator to renew it with `fedactors provision renew`.");
+            warnings.Add($"The certificate of {Identity} expires at {end:u}. Ask the operator to renew it with "
+                + "`fedactors provision publish` or `fedactors provision renew`.");
         }
 
         return warnings;
+    }
+
+    /// <summary>Checks for changed files immediately.</summary>
+    public void LookNow()
+    {
+        Anchors.LookNow();
+        _files.LookNow();
     }
 
     private Held Take(string?[] texts, Held? present)

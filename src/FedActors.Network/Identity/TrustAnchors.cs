@@ -22,6 +22,8 @@ internal sealed class TrustAnchors
         _files = new WatchedFiles<Known>(directory, time, Take, (RootsFile, true), (RevocationsFile, needsRevocations));
     }
 
+    public TrustBundle Bundle => _files.Current.Bundle;
+
     public IReadOnlyList<X509Certificate2> Roots => _files.Current.Bundle.Roots;
 
     /// <summary>The reason why the files on disk could not be loaded; null if they are in use.</summary>

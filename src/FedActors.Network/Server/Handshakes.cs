@@ -9,7 +9,7 @@ namespace FedActors.Network.Server;
 /// Configures mutual TLS with the kit's current certificate. Only the signature and purpose of a peer's certificate are checked
 /// here, so that a peer with an expired or revoked certificate can be sent the reason.
 /// </summary>
-internal sealed class Handshakes(SiteKit kit, RefusalLog refusals)
+internal sealed class Handshakes(SiteKit kit, RefusalLog refusals, bool admitsAnonymous)
 {
     private const string Reason = "certificate-untrusted";
 
@@ -42,7 +42,7 @@ internal sealed class Handshakes(SiteKit kit, RefusalLog refusals)
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
         AllowRenegotiation = false,
         ApplicationProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],
-        RemoteCertificateValidationCallback = (_, shown, _, _) => IsAdmitted(shown),
+        RemoteCertificateValidationCallback = (_, shown, _, _) => (admitsAnonymous && shown is null) || IsAdmitted(shown),
     };
 
     private bool IsAdmitted(X509Certificate? shown)

@@ -37,6 +37,7 @@ internal static class SeedRoutes
             MapAdmin(app, admin, seed.Metrics);
         }
 
+        seed.Relay?.Map(app);
         seed.Routes?.Invoke(app);
         RefuseOtherMethods(app);
     }

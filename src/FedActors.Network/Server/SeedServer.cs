@@ -146,7 +146,7 @@ internal sealed class SeedServer : IAsyncDisposable
         kestrel.Limits.Http2.MaxRequestHeaderFieldSize = limits.HeaderBytesMax;
         kestrel.Limits.Http2.KeepAlivePingDelay = AtLeastSecond(limits.PingInterval);
         kestrel.Limits.Http2.KeepAlivePingTimeout = AtLeastSecond(limits.PingTimeout);
-        var handshakes = new Handshakes(_options.Kit, _refusals);
+        var handshakes = new Handshakes(_options.Kit, _refusals, admitsAnonymous: _options.Relay is not null);
         foreach (IPEndPoint endpoint in _options.Endpoints)
         {
             kestrel.Listen(endpoint, listen =>
@@ -163,6 +163,12 @@ internal sealed class SeedServer : IAsyncDisposable
     /// <summary>Turns malformed requests and unhandled exceptions into problem responses.</summary>
     private async Task Guard(HttpContext context, RequestDelegate next)
     {
+        if (context.Connection.ClientCertificate is null)
+        {
+            // An anonymous caller must not keep a connection alive.
+            context.Connection.RequestClose();
+        }
+
         Problem? problem = RequestShape.Validate(context.Request);
         try
         {

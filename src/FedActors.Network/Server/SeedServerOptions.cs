@@ -32,6 +32,9 @@ internal sealed record SeedServerOptions
     /// </summary>
     public Action<IEndpointRouteBuilder>? Routes { get; init; }
 
+    /// <summary>The routes for joining and renewal; null to refuse all connections without a certificate.</summary>
+    public RelayEndpoint? Relay { get; init; }
+
     public ServerLimits Limits { get; init; } = new();
 
     public required NetworkMetrics Metrics { get; init; }

@@ -44,7 +44,8 @@ internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) 
         CertificateVerdict verdict = seed.Kit.Anchors.Check(peer.Certificate, expected: null, seed.Time.GetUtcNow());
         if (!verdict.IsTrusted)
         {
-            refuse(new Refusal(verdict.Reason, verdict.Sentence, Retryable: false));
+            // A session can outlive its certificate or root. The node then reconnects with its renewed certificate.
+            refuse(new Refusal(verdict.Reason, verdict.Sentence, Retryable: verdict.Reason != Reasons.CertificateRevoked));
             if (verdict.Reason == Reasons.CertificateRevoked)
             {
                 seed.Cluster.Revoked?.Invoke(peer.Identity);

@@ -22,6 +22,11 @@ internal static class Reasons
     public const string CertificateExpired = "certificate-expired";
     public const string CertificateNotYetValid = "certificate-not-yet-valid";
     public const string CertificateRevoked = "certificate-revoked";
+    public const string InvitationUnknown = "invitation-unknown";
+    public const string InvitationUsed = "invitation-used";
+    public const string InvitationExpired = "invitation-expired";
+    public const string InvitationRefused = "invitation-refused";
+    public const string StalePublication = "stale-publication";
     public const string WrongRole = "wrong-role";
     public const string WrongFederation = "wrong-federation";
     public const string Malformed = "malformed";
@@ -67,6 +72,8 @@ internal static class Reasons
             or SiteNumberTaken => 403,
         NotFound or UnknownBlob or UnknownRun => 404,
         MethodNotAllowed => 405,
+        InvitationUnknown or InvitationUsed or InvitationExpired or InvitationRefused => 403,
+        StalePublication => 409,
         TooSlow => 408,
         Superseded or DialReplaced or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced or TooManyRuns or NoResult => 409,
         StaleRound or RunEnded or ModelNotKept => 410,

@@ -299,7 +299,8 @@ internal sealed class SiteExit(
             return null;
         }
         catch (Exception error)
-            when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException)
+            when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException
+                or ProblemException { Problem.Reason: Reasons.CertificateExpired or CertificateVerdict.Untrusted })
         {
             if (!IsConcurrent)
             {

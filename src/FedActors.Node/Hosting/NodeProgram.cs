@@ -98,6 +98,7 @@ internal static class NodeProgram
         contact ??= new SeedContact();
         using NodeProbes? probes = options.Probes is { } address ? NodeProbes.Start(address, contact, log) : null;
         SeedProxy? proxy = SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable);
+        using IDisposable renewal = NodeRenewal.Start(kit, options.Seeds, proxy, log, stop);
         if (FirstModelFetch.IsNeeded(options))
         {
             using var early = new PeerTransport(new SiteCredentials(kit), proxy: proxy);

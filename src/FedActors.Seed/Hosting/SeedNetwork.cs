@@ -8,6 +8,7 @@ internal sealed class SeedNetwork : IDisposable
 {
     private readonly SeedServer _server;
     private readonly NetworkMetrics _metrics;
+    private readonly SeedRenewal _renewal;
 
     private SeedNetwork(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, SeedState state, ILogger log)
     {
@@ -16,10 +17,12 @@ internal sealed class SeedNetwork : IDisposable
         Lanes = new LaneFactory(options, _metrics, log);
         Router = new LaneRouter(Lanes.Default.Sessions, time) { HasEnded = run => view.Catalog.RecordOf(run)?.End is not null };
         state.Idle.Sessions = Lanes.Default.Sessions;
+        _renewal = new SeedRenewal(options, store, kit, log);
         _server = new SeedServer(new SeedServerOptions
         {
             Endpoints = [IPEndPoint.Parse(options.Listen)],
             Kit = kit,
+            Relay = _renewal.Endpoint,
             Lanes = Router,
             Presence = view.Sites.Presence,
             Sites = store,
@@ -75,6 +78,7 @@ internal sealed class SeedNetwork : IDisposable
     public void Dispose()
     {
         _server.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        _renewal.Dispose();
         _metrics.Dispose();
     }
 }

@@ -1,0 +1,129 @@
+using FedActors.Network.Joining;
+
+namespace FedActors.Cli.Joining;
+
+/// <summary>The commands that need both the certificate authority and a running seed node.</summary>
+internal static class AuthorityCommands
+{
+    private const int HoursDefault = 24, HoursMax = 720, DaysMin = 60, DaysMax = 800;
+
+    private static readonly Option<string?> Authority = Options.Text("--ca", "DIR",
+        "The certificate authority's directory. Default: ca. Without another kit, kits/operator beside it is used.");
+
+    public static Command BuildInvite()
+    {
+        var name = new Argument<string>("NAME") { Description = "The new member's name: a-z, 0-9 and hyphen." };
+        Option<string?> role = Options.Text("--role", "ROLE",
+            "node (a site; the default), researcher, auditor or administrator.");
+        role.CompletionSources.Add("node", "researcher", "auditor", "administrator");
+        Option<double?> hours = Options.Positive("--hours", $"How long the invitation is valid. Default: {HoursDefault}.");
+        var command = new DocumentedCommand("invite",
+            "Print a line with which a site or a person can join once, and wait for it.",
+            "fedactors invite berlin", "fedactors invite rita --role researcher --ca ca --kit kits/olga") { name, role, hours };
+        return Connected(command, (parsed, _, seeds, registrar) =>
+        {
+            (string who, PeerRole wanted) = (parsed.GetValue(name)!, KitCommands.RoleOf(parsed.GetValue(role) ?? "node"));
+            string? mistake = wanted == PeerRole.Seed ? "a seed node cannot be invited. Use `fedactors provision issue`."
+                : parsed.GetValue(hours) > HoursMax ? $"--hours is {parsed.GetValue(hours)}; allowed: up to {HoursMax}." : null;
+            SiteNames.Require("NAME", mistake is null ? who : throw new UsageException(mistake));
+            ErrorLine.Warn(registrar.Find(who) is null ? [] : [$"resuming the open invitation of {who}, with its expiry time."]);
+            Invitation invitation = registrar
+                .InviteAsync(wanted, who, TimeSpan.FromHours(parsed.GetValue(hours) ?? HoursDefault), default)
+                .GetAwaiter().GetResult();
+            ErrorLine.Warn(seeds.Seeds.All(seed => new Uri(seed).IsLoopback)
+                ? [$"{invitation.Seeds} works only on this machine. For another one, pass --seed with a public address."]
+                : []);
+            Console.Error.WriteLine($"Send this line to {who} privately, and leave this command running. The line works once, "
+                + $"until {invitation.Expires:u}.");
+            Console.Out.WriteLine(
+                $"fedactors join {(invitation.Line.Contains('[') ? $"\"{invitation.Line}\"" : invitation.Line)}");
+            Polling.Until(() => registrar.AnswerAsync(invitation, default), invitation.Expires, $"{who} to join");
+            Console.Error.WriteLine($"{who} has joined. Certificates renew themselves until you run `fedactors revoke`.");
+        });
+    }
+
+    public static Command BuildRevoke()
+    {
+        var name = new Argument<string>("NAME") { Description = "The member, or the name in an open invitation." };
+        Option<string?> reason = Options.Text("--reason", "TEXT", "The reason, which is recorded in the authority's index.");
+        var command = new DocumentedCommand("revoke", "Exclude a member at all seed nodes and sites, or withdraw an invitation.",
+            "fedactors revoke berlin") { name, reason };
+        return Connected(command, (parsed, authority, _, registrar) =>
+        {
+            string who = parsed.GetValue(name)!;
+            (Invitation? open, IReadOnlyList<IssuedCertificate> issued) = (registrar.Find(who), authority.Read().Of(who));
+
+            // Repeating the command only publishes again, because the first attempt may have reached no seed node.
+            if (issued.Any(each => each.RevokedAt is null) || (issued is [] && open is null))
+            {
+                authority.Revoke(who, parsed.GetValue(reason) ?? "no reason given");
+            }
+
+            if (open is not null)
+            {
+                registrar.WithdrawAsync(open, default).GetAwaiter().GetResult();
+                Console.Out.WriteLine($"The invitation of {who} is withdrawn.");
+            }
+
+            if (open is null || issued is not [])
+            {
+                Publish(registrar, null, $"{who} is revoked, with all renewals.");
+            }
+        });
+    }
+
+    public static Command BuildPublish()
+    {
+        Option<int?> days = Options.Count("--days", "How far to sign in advance. Default: the last choice, or 400.");
+        Option<bool> restored = Options.Flag("--restored", "The authority was restored from a backup: first take over the "
+            + "revocations that the seed nodes have.");
+        var command = new DocumentedCommand("publish", "Sign renewals in advance, and have the seed nodes relay them with the "
+            + "roots and revocation lists.", "fedactors provision publish --ca ca --kit kits/olga") { days, restored };
+        return Connected(command, (parsed, authority, seeds, registrar) =>
+        {
+            if (parsed.GetValue(days) is < DaysMin or > DaysMax)
+            {
+                throw new UsageException($"--days is {parsed.GetValue(days)}; allowed: {DaysMin} to {DaysMax}.");
+            }
+
+            if (parsed.GetValue(restored))
+            {
+                authority.Recover(seeds.FetchAsync(null, default).GetAwaiter().GetResult().Bulletin
+                    ?? throw new UsageException("--restored has nothing to take over, because nothing was published yet."));
+            }
+
+            Publication sent = Publish(registrar, parsed.GetValue(days), "Published.");
+            foreach (IssuedCertificate last in authority.Read().Certificates.GroupBy(each => each.Name)
+                .Select(member => member.Last()).Where(last => last.RevokedAt is null))
+            {
+                Renewal[]? renewals = sent.Renewals.GetValueOrDefault(RelayPaths.KeyId(Convert.FromBase64String(last.PublicKey)));
+                Console.Out.WriteLine(renewals is null
+                    ? $"{last.Name} is not renewed: its certificate has expired, lasts under 30 days or has a revoked key."
+                    : $"{last.Name} is renewed until {renewals.LastOrDefault()?.NotAfter ?? last.NotAfter:yyyy-MM-dd}.");
+            }
+        });
+    }
+
+    private static Publication Publish(Registrar registrar, int? days, string done)
+    {
+        (Publication sent, List<string> confirmed) = registrar.PublishAsync(days, default).GetAwaiter().GetResult();
+        Console.Out.WriteLine($"{done} In force at {string.Join(", ", confirmed)}; other seed nodes follow within seconds, and "
+            + "running nodes within a minute.");
+        return sent;
+    }
+
+    private static DocumentedCommand Connected(
+        DocumentedCommand command, Action<ParseResult, CertificateAuthority, RelayClient, Registrar> action)
+    {
+        command.Add([Authority, .. ClusterConnection.Chosen]);
+        return command.Does(parsed =>
+        {
+            var authority = CertificateAuthority.Open(parsed.GetValue(Authority) ?? "ca", ProvisionCommand.Passphrase());
+            ErrorLine.Warn(authority.Warnings());
+            string beside = new LocalFederation(Path.GetFullPath(Path.Combine(authority.Directory, ".."))).OperatorKit;
+            using var connection = ClusterConnection.Open(parsed, defaultKit: Directory.Exists(beside) ? beside : null);
+            action(parsed, authority, connection.Relay,
+                new Registrar(authority, connection.Relay, text => ErrorLine.Warn([text])));
+        });
+    }
+}

@@ -1,0 +1,105 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace FedActors.Network.Identity;
+
+// Signs renewals in advance, so that the root key need not be reachable when a certificate expires.
+internal sealed partial class CertificateAuthority
+{
+    public static readonly TimeSpan DefaultAhead = TimeSpan.FromDays(400);
+
+    // The overlap exceeds the week in which kits warn of expiry. The notice lets members learn a new root before it is used.
+    private static readonly TimeSpan Overlap = TimeSpan.FromDays(10), NewRootNotice = TimeSpan.FromDays(1);
+
+    /// <summary>Signs the missing renewals for the members' current keys, and returns everything that seed nodes relay.</summary>
+    /// <param name="days">How far to sign in advance, now and in future; null to keep the last choice.</param>
+    public Publication SignAhead(int? days = null)
+    {
+        using AuthorityLock held = AuthorityLock.Take(Directory);
+        AuthorityIndex index = ReadWhole();
+        index = index with { DaysAhead = days ?? index.DaysAhead };
+        using X509Certificate2 root = OpenRoot(index);
+        List<IssuedCertificate> added = [];
+        Dictionary<string, Renewal[]> renewals = [];
+        foreach (IGrouping<string, IssuedCertificate> member in index.Certificates.GroupBy(each => each.Name))
+        {
+            string key = member.Last().PublicKey;
+            IssuedCertificate[] own = [.. member.Where(each => each.PublicKey == key)];
+            if (IsRenewed(own))
+            {
+                IssuedCertificate[] signed = [.. Extend(index, root, own)];
+                added.AddRange(signed);
+                renewals[RelayPaths.KeyId(Convert.FromBase64String(key))] = [.. own.Concat(signed)
+                    .Where(each => each.Advance is not null && IsUsable(index, each, Now))
+                    .Select(each => new Renewal(each.NotBefore, each.NotAfter, each.Advance!))];
+            }
+        }
+
+        Save(index with { Certificates = [.. index.Certificates, .. added] });
+        RootSuccession[] successions = [.. index.Roots.Reverse().Where(each => each.Voucher is not null)
+            .Select(each => new RootSuccession(each.Certificate, each.Voucher!))];
+        string lists = File.ReadAllText(Path.Combine(Directory, TrustAnchors.RevocationsFile));
+        return new Publication(TrustBulletin.Create(root, AuthorityFiles.Roots(index), lists, successions), renewals);
+    }
+
+    /// <summary>Takes over the revocations that this authority published before it was restored from a backup.</summary>
+    public void Recover(TrustBulletin published)
+    {
+        using AuthorityLock held = AuthorityLock.Take(Directory);
+        AuthorityIndex index = ReadWhole();
+        using X509Certificate2 root = X509Certificate2.CreateFromPem(index.Current.Certificate);
+        TrustBundle bundle = published.Verify(root);
+        var revoked = bundle.Lists.Values.SelectMany(list => list.Revoked).DistinctBy(each => each.Key).ToDictionary();
+        Save(index with
+        {
+            RevocationNumber = Math.Max(index.RevocationNumber, (long)TrustBulletin.NumberOf(bundle)) + 1,
+            Certificates = [.. index.Certificates.Select(each =>
+                revoked.Remove(each.Serial, out DateTimeOffset at) ? each with { RevokedAt = at } : each)],
+            RevokedUnknown = revoked,
+        });
+    }
+
+    /// <summary>Revokes the future renewals of a replaced key, which would otherwise stay usable for a year.</summary>
+    private AuthorityIndex WithoutRenewalsOfOtherKeys(AuthorityIndex index, IssuedCertificate entry)
+    {
+        DateTimeOffset now = Now;
+        bool IsStale(IssuedCertificate each) =>
+            each.Name == entry.Name && each.PublicKey != entry.PublicKey && each.RevokedAt is null && each.NotBefore > now;
+        return !index.Certificates.Any(IsStale) ? index : index with
+        {
+            RevocationNumber = index.RevocationNumber + 1,
+            Certificates = [.. index.Certificates.Select(each =>
+                IsStale(each) ? each with { RevokedAt = now, RevocationReason = "the key was replaced" } : each)],
+        };
+    }
+
+    /// <summary>A certificate that was issued for a short time, or was left to expire, is meant to end.</summary>
+    private bool IsRenewed(IssuedCertificate[] own) => own.All(each => each.RevokedAt is null)
+        && (own.Any(each => each.Advance is not null)
+            || (own[^1].IsInForce(Now) && own[^1].NotAfter - own[^1].NotBefore >= IssueOrder.DefaultLifetime));
+
+    private static bool IsUsable(AuthorityIndex index, IssuedCertificate certificate, DateTimeOffset at) =>
+        certificate.IsInForce(at) && index.Trusted.Any(root => root.Number == certificate.Root);
+
+    private IEnumerable<IssuedCertificate> Extend(AuthorityIndex index, X509Certificate2 root, IssuedCertificate[] own)
+    {
+        (IssuedCertificate last, IssuedRoot current, DateTimeOffset now) = (own[^1], index.Current, Now);
+        var key = PublicKey.CreateFromSubjectPublicKeyInfo(Convert.FromBase64String(last.PublicKey), out _);
+        DateTimeOffset horizon = now + (index.DaysAhead is { } days ? TimeSpan.FromDays(days) : DefaultAhead);
+        DateTimeOffset covered = !own.Any(each => each.HasBegun(now) && IsUsable(index, each, now + NewRootNotice)) ? now
+            : own.Where(each => each.Root == current.Number).Select(each => each.NotAfter)
+                .DefaultIfEmpty(now + NewRootNotice + Overlap).Max();
+        while (covered < horizon && covered < current.NotAfter)
+        {
+            DateTimeOffset from = covered - Overlap > now ? covered - Overlap : now;
+            covered = from + IssueOrder.DefaultLifetime < current.NotAfter ? from + IssueOrder.DefaultLifetime : current.NotAfter;
+            var terms = new MemberTerms(
+                index.Federation, last.Role, last.Name, last.Number, last.Hosts, from - IssueRules.ClockSlack, covered);
+            using X509Certificate2 certificate = CertificateMaker.Member(root, key, terms);
+            yield return last with
+            {
+                Serial = certificate.SerialNumber, Thumbprint = certificate.Thumbprint, Root = current.Number,
+                NotBefore = terms.NotBefore, NotAfter = covered, Advance = $"{certificate.ExportCertificatePem()}\n",
+            };
+        }
+    }
+}

@@ -1,0 +1,83 @@
+namespace FedActors.Network.Joining;
+
+/// <summary>Keeps the kit of a node or a person up to date. It sends nothing but the digest of the kit's public key.</summary>
+internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1), Fresh = TimeSpan.FromHours(1);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _skippedUntil = new();
+
+    private string Stamp => Path.Combine(updater.Kit.Directory, "trust.checked");
+
+    /// <summary>Updates the kit before returning, unless it is valid and was checked recently, and then every minute.</summary>
+    /// <param name="report">See <see cref="KitUpdater"/>.</param>
+    public static KitRenewal Start(SiteKit kit, RelayClient seeds, Action<string, bool> report, CancellationToken stop = default)
+    {
+        var renewal = new KitRenewal(new KitUpdater(kit, seeds.Time, report), seeds);
+        DateTimeOffset now = seeds.Time.GetUtcNow();
+        string last = File.Exists(renewal.Stamp) ? renewal.Stamp : Path.Combine(kit.Directory, SiteKit.CertificateFile);
+        if (kit.Validate(now) is not null || (now.UtcDateTime - File.GetLastWriteTimeUtc(last)).Duration() > Fresh)
+        {
+            renewal.RefreshAsync(stop).GetAwaiter().GetResult();
+        }
+
+        _ = renewal.RepeatAsync();
+        return renewal;
+    }
+
+    /// <summary>Asks every seed node, because a revoked one could withhold its own revocation.</summary>
+    public Task RefreshAsync(CancellationToken stop) => Task.WhenAll(seeds.Each
+        .Where(seed => _skippedUntil.GetValueOrDefault(seed.Seeds[0]) <= seeds.Time.GetUtcNow())
+        .Select(seed => RefreshAsync(seed, stop)));
+
+    public void Dispose() => _stop.Cancel();
+
+    private async Task RepeatAsync()
+    {
+        using var timer = new PeriodicTimer(Interval, seeds.Time);
+        while (await timer.WaitForNextTickAsync(_stop.Token))
+        {
+            await RefreshAsync(_stop.Token);
+        }
+    }
+
+    private async Task RefreshAsync(RelayClient seed, CancellationToken stop)
+    {
+        try
+        {
+            if (updater.Apply(await FetchAsync(seed, stop)) is null)
+            {
+                await File.WriteAllTextAsync(Stamp, "", stop);
+                File.SetLastWriteTimeUtc(Stamp, seeds.Time.GetUtcNow().UtcDateTime);
+            }
+        }
+        catch (ProblemException)
+        {
+            // A seed node of an earlier release logs each request as a refusal. The kit warns of its own expiry.
+            _skippedUntil[seed.Seeds[0]] = seeds.Time.GetUtcNow() + Fresh;
+        }
+        catch (Exception error)
+            when (error is NoSeedException or OperationCanceledException or IOException or UnauthorizedAccessException)
+        {
+            // The caller's own requests report an unreachable seed node. A missing stamp only causes another check.
+        }
+        catch (Exception error)
+        {
+            updater.Warn($"The check for a renewal at {seed.Seeds[0]} failed and will be repeated: {error.Message}");
+        }
+    }
+
+    private async Task<TrustUpdate> FetchAsync(RelayClient seed, CancellationToken stop)
+    {
+        try
+        {
+            return await (seed with { Kit = updater.Kit }).FetchAsync(updater.KeyId, stop);
+        }
+        catch (NoSeedException)
+        {
+            // After a missed root rotation, neither side accepts the other's certificate.
+            return await (seed with { Kit = null }).FetchAsync(updater.KeyId, stop);
+        }
+    }
+}

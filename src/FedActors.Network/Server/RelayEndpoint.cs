@@ -1,0 +1,84 @@
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
+
+namespace FedActors.Network.Server;
+
+/// <summary>The routes of a <see cref="TrustRelay"/>. Two of them serve callers who have no valid certificate.</summary>
+internal sealed class RelayEndpoint(TrustRelay relay, TimeProvider time)
+{
+    private const int RequestsPerSecond = 2, Burst = 20;
+
+    private static readonly TimeSpan StoreWaitMax = TimeSpan.FromSeconds(5);
+
+    // Addresses share a fixed number of buckets, which bounds both the memory and the total rate.
+    private readonly TokenBucket[] _anonymous =
+        [.. Enumerable.Range(0, 64).Select(_ => new TokenBucket(RequestsPerSecond, Burst, time))];
+
+    private readonly SemaphoreSlim _store = new(2);
+
+    public void Map(IEndpointRouteBuilder app)
+    {
+        RelayJson json = RelayJson.Default;
+        app.MapGet(RelayPaths.Trust, Route(0, json.TrustUpdate, (request, _) =>
+            relay.UpdateFor(request.Query["key"] is [{ } key] ? Digest(key) : null))).AllowAnonymous();
+        app.MapPost(RelayPaths.Join, Route(RelayPaths.JoinBytesMax, json.InvitationState, (_, body) =>
+        {
+            JoinRequest request = Parse(body, json.JoinRequest);
+            return relay.Join(request with { Invitation = Digest(request.Invitation) });
+        })).AllowAnonymous();
+        app.MapPost(RelayPaths.Publication, Route(RelayPaths.PublicationBytesMax, json.TrustUpdate, (_, body) =>
+            relay.Publish(Parse(body, json.Publication)))).RequireAuthorization(Access.Operators);
+        app.MapPost($"{RelayPaths.Invitations}/{{id}}",
+            Route(8 * RelayPaths.JoinBytesMax, json.InvitationState, (request, body) =>
+            relay.Invite(Digest($"{request.RouteValues["id"]}"), Parse(body, json.InvitationState))))
+            .RequireAuthorization(Access.Operators);
+    }
+
+    private RequestDelegate Route<T>(int bytesMax, JsonTypeInfo<T> type, Func<HttpRequest, byte[], T> answer) =>
+        ProblemAnswers.Handler(async context =>
+        {
+            long bucket = (uint)HashCode.Combine(context.Connection.RemoteIpAddress) % _anonymous.Length;
+            if (context.Features.Get<Peer>() is null && _anonymous[bucket].Take(1) is { Ticks: > 0 } wait)
+            {
+                return IdentityQuota.Exceeded($"This address sent more than {RequestsPerSecond} requests per second", wait);
+            }
+
+            context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = bytesMax;
+            using var body = new MemoryStream();
+            await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+            if (!await _store.WaitAsync(StoreWaitMax, context.RequestAborted))
+            {
+                return StoreQuestions.Unavailable("The seed node's store is busy or unreachable.");
+            }
+
+            T result;
+            try
+            {
+                result = await Task.Run(() => answer(context.Request, body.ToArray()));
+            }
+            catch (WireException error)
+            {
+                return Problem.From(new Refusal(error.Reason, error.Detail, Retryable: error.Reason == Reasons.StoreUnavailable));
+            }
+            catch (Exception error) when (error is JsonException or MalformedInputException)
+            {
+                return new Problem(400, Reasons.Malformed, ShownText.OneLine(error.Message, 400, '?'), Retryable: false);
+            }
+            finally
+            {
+                _store.Release();
+            }
+
+            await context.Response.WriteAsJsonAsync(result, type, cancellationToken: context.RequestAborted);
+            return null;
+        });
+
+    private static T Parse<T>(byte[] body, JsonTypeInfo<T> type) =>
+        JsonSerializer.Deserialize(body, type) ?? throw new JsonException("The body is null.");
+
+    private static string Digest(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower) ? text
+        : throw new WireException(Reasons.Malformed, "Expected an identifier of 64 lower-case hexadecimal digits.");
+}

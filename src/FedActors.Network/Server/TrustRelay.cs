@@ -1,0 +1,113 @@
+using System.Text.Json.Serialization.Metadata;
+
+namespace FedActors.Network.Server;
+
+/// <summary>
+/// Keeps what the authority and newcomers send each other in the store that all seed nodes share. It holds no signing key and
+/// no invitation's secret. Every method blocks on the store.
+/// </summary>
+/// <param name="find">Reads a document by kind and name.</param>
+/// <param name="replace">Writes a document (kind, name, expected body, new body) unless it has changed.</param>
+internal sealed class TrustRelay(
+    KitUpdater own, TimeProvider time, Func<string, string, string?> find, Func<string, string, string?, string, bool> replace)
+{
+    private const string Bulletins = "bulletin", Current = "current", Renewals = "renewals", Invitations = "invitation";
+
+    /// <summary>Brings this seed node's own kit up to date.</summary>
+    public void Refresh()
+    {
+        TrustUpdate update = UpdateFor(own.KeyId);
+        string first = Path.Combine(own.Kit.Directory, Publication.FileName);
+        if (update.Bulletin is null && File.Exists(first))
+        {
+            Store(JsonSerializer.Deserialize(File.ReadAllText(first), RelayJson.Default.Publication)!);
+            update = UpdateFor(own.KeyId);
+        }
+
+        own.Apply(update);
+    }
+
+    public TrustUpdate UpdateFor(string? key)
+    {
+        Renewal[] all = (key is null ? null : Read(find(Renewals, key), RelayJson.Default.RenewalArray)) ?? [];
+
+        // Hold a renewal back until it is valid on slow clocks too.
+        DateTimeOffset now = time.GetUtcNow(), begun = now - (IssueRules.ClockSlack / 2);
+        return new TrustUpdate(Read(find(Bulletins, Current), RelayJson.Default.TrustBulletin),
+            all.LastOrDefault(each => each.NotBefore <= begun && now < each.NotAfter)?.Certificate,
+            all.LastOrDefault()?.NotAfter);
+    }
+
+    /// <summary>Stores a publication. If this returns, the publication is in force at this seed node.</summary>
+    public TrustUpdate Publish(Publication publication)
+    {
+        RequireNotOlder(publication.Bulletin.Verify(own.Kit.Anchors.Roots[0]), own.Kit.Anchors.Bundle);
+        Store(publication);
+        return publication.IsPartial || own.Apply(UpdateFor(own.KeyId)) is not { } failure ? new TrustUpdate(null)
+            : throw new WireException(Reasons.InternalError, $"{own.Kit.Identity} cannot update its kit: {failure}");
+    }
+
+    /// <summary>Opens an invitation or records the authority's answer, and returns the invitation's state.</summary>
+    public InvitationState Invite(string id, InvitationState state) => Change(Invitations, id, RelayJson.Default.InvitationState,
+        stored => state.Request is null && stored is not null ? stored with { Expires = state.Expires } : state);
+
+    /// <summary>Records a request. Only the request that was granted can be repeated, in case its answer was lost.</summary>
+    public InvitationState Join(JoinRequest request) =>
+        Change(Invitations, request.Invitation, RelayJson.Default.InvitationState, stored => stored switch
+        {
+            null => throw new WireException(Reasons.InvitationUnknown,
+                "This invitation was altered or never issued. Copy the whole line again."),
+            { Certificate: not null } => stored.Request == request ? stored : throw new WireException(Reasons.InvitationUsed,
+                "This invitation has already been used. If you did not use it, tell the administrator at once."),
+            _ when time.GetUtcNow() >= stored.Expires => throw new WireException(Reasons.InvitationExpired,
+                $"This invitation expired or was withdrawn at {stored.Expires:u}. Ask the administrator for a new one."),
+            { Refusal: { } reason } when stored.Request == request => throw new WireException(Reasons.InvitationRefused, reason),
+            _ => new InvitationState(stored.Expires, request),
+        });
+
+    private void Store(Publication publication)
+    {
+        foreach ((string key, Renewal[]? renewals) in publication.Renewals)
+        {
+            Change(Renewals, key, RelayJson.Default.RenewalArray, _ => renewals?.All(each => each is not null) == true ? renewals
+                : throw new WireException(Reasons.Malformed, "A renewal is null."));
+        }
+
+        if (!publication.IsPartial)
+        {
+            Change(Bulletins, Current, RelayJson.Default.TrustBulletin, stored =>
+            {
+                RequireNotOlder(publication.Bulletin.Parse(), (stored ?? publication.Bulletin).Parse());
+                return publication.Bulletin;
+            });
+        }
+    }
+
+    /// <summary>A restored authority can reach the same list number again, so the revocations are compared too.</summary>
+    private static void RequireNotOlder(TrustBundle next, TrustBundle present)
+    {
+        if (TrustBulletin.NumberOf(next) < TrustBulletin.NumberOf(present) || present.Lists.Any(old =>
+            next.Lists.TryGetValue(old.Key, out RevocationList? list) && !old.Value.Revoked.Keys.All(list.Revoked.ContainsKey)))
+        {
+            throw new WireException(Reasons.StalePublication, "The seed node has a later revocation list. If the authority was "
+                + "restored from a backup, run `fedactors provision publish --restored`.");
+        }
+    }
+
+    private T Change<T>(string kind, string name, JsonTypeInfo<T> type, Func<T?, T> change)
+    {
+        while (true)
+        {
+            string? stored = find(kind, name);
+            T next = change(Read(stored, type));
+            string body = JsonSerializer.Serialize(next, type);
+            if (body == stored || replace(kind, name, stored, body))
+            {
+                return next;
+            }
+        }
+    }
+
+    private static T? Read<T>(string? json, JsonTypeInfo<T> type) =>
+        json is null ? default : JsonSerializer.Deserialize(json, type);
+}

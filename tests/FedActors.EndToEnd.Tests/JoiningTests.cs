@@ -1,0 +1,106 @@
+using System.Diagnostics;
+using FedActors.Network.Identity;
+using Shared;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>Invites, renews and revokes with real processes.</summary>
+public sealed class JoiningTests : IDisposable
+{
+    private readonly string _root = Directory.CreateTempSubdirectory("fedactors-joining-").FullName;
+    private readonly ClusterLog _log = new();
+    private readonly List<Process> _commands = [];
+    private readonly int _port = FreePorts.Take();
+
+    [Fact]
+    public void A_hospital_joins_a_begun_run_with_three_commands_outlasts_the_root_and_is_revoked_with_one()
+    {
+        OperatorCommand.Run("init", "--to", At("study"), $"north={Table("north", 1)}", $"south={Table("south", 2)}",
+            "--label", "outcome", "--port", $"{_port}", "--set", "run.rounds=100000");
+        using var seed = HostProcess.Seed(_log, "seed", At("study/kits/seed-1"));
+        using var north = HostProcess.Node(_log, "north", At("study/kits/north"));
+        using var south = HostProcess.Node(_log, "south", At("study/kits/south"));
+        seed.UntilRound(2);
+        void UntilUpdates(int count) => seed.Until("round", line => line.GetProperty("counted").GetInt32() == count, _log.Count);
+
+        Process invite = Begin("study", "invite", "berlin");
+        string[] join = (invite.StandardOutput.ReadLine() ?? invite.StandardError.ReadToEnd()).Split(' ')[1..];
+        End(Begin("hospital", [.. join, "--data", "missing.csv"]), code: 2);
+        End(Begin("hospital", [.. join, "--data", Table("berlin", 3)]));
+        End(invite);
+        using var berlin = HostProcess.Node(_log, "berlin", At("hospital/berlin"));
+        UntilUpdates(3);
+        Assert.Contains("already been used", End(Begin("elsewhere", join), code: 3), StringComparison.Ordinal);
+
+        // The running nodes hear of the new root only after the seed node has dropped the old one.
+        OperatorCommand.Run("provision", "rotate", "--ca", At("study/ca"));
+        OperatorCommand.Run("provision", "retire-root", "--ca", At("study/ca"), "--force");
+        End(Begin("study", "provision", "publish"));
+        Array.ForEach([north, south, berlin], node => node.Until("kit-updated"));
+        UntilUpdates(3);
+
+        End(Begin("study", "revoke", "berlin"));
+        Assert.Equal(3, berlin.End().Code);
+        UntilUpdates(2);
+    }
+
+    [Fact]
+    public void A_seed_node_a_node_and_a_command_start_with_certificates_that_expired_during_a_holiday()
+    {
+        using var federation = new TestFederation(time: new HundredDaysAgo());
+        string address = $"https://127.0.0.1:{_port}", kit = federation.Seed();
+        string site = federation.Issue(new IssueOrder { Role = PeerRole.Node, Name = "north" }, address);
+        string person = federation.Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" }, address);
+        federation.Authority.SignAhead().WriteTo(kit);
+        using var seed = HostProcess.Seed(_log, "seed", kit, $"seed-node.listen=\"127.0.0.1:{_port}\"");
+        seed.Until("serving");
+        using var node = HostProcess.Node(_log, "north", site, PatientTables.Data(Table("north", 1)));
+        node.Until("kit-updated");
+        Assert.Null(SiteKit.Load(site).Validate(DateTimeOffset.UtcNow));
+        Assert.Equal("", End(Begin("office", "runs", "--kit", person)));
+    }
+
+    public void Dispose()
+    {
+        foreach (Process command in _commands)
+        {
+            command.Kill();
+            command.Dispose();
+        }
+
+        Directory.Delete(_root, recursive: true);
+    }
+
+    private static string End(Process command, int code = 0)
+    {
+        Assert.True(command.WaitForExit(TimeSpan.FromMinutes(2)), "The command still runs.");
+        string errors = command.StandardError.ReadToEnd();
+        Assert.True(command.ExitCode == code, $"exit code {command.ExitCode}: {errors}");
+        return errors;
+    }
+
+    private Process Begin(string directory, params string[] arguments)
+    {
+        _commands.Add(Process.Start(new ProcessStartInfo("dotnet", [BuiltProgram.PathOf("FedActors.Cli"), .. arguments])
+        {
+            WorkingDirectory = Directory.CreateDirectory(At(directory)).FullName,
+            RedirectStandardOutput = true, RedirectStandardError = true,
+        })!);
+        return _commands[^1];
+    }
+
+    private string At(string path) => Path.Combine(_root, path);
+
+    private string Table(string site, int seed)
+    {
+        var random = new Random(seed);
+        File.WriteAllLines(At($"{site}.csv"), Enumerable.Range(0, 200)
+            .Select(_ => $"{random.Next(20, 80)},{random.Next(50, 99)},{random.Next(2)}").Prepend("age,weight,outcome"));
+        return At($"{site}.csv");
+    }
+
+    private sealed class HundredDaysAgo : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(-100);
+    }
+}
