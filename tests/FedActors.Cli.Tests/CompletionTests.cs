@@ -10,7 +10,7 @@ public sealed class CompletionTests
     [Theory]
     [InlineData("pro", "provision")]
     [InlineData("provision re", "request renew revoke retire-root")]
-    [InlineData("provision issue --role ", "node operator seed")]
+    [InlineData("provision issue --role ", "auditor node operator researcher seed")]
     [InlineData("init --to up --mod", "--model")]
     [InlineData("init --regression --model t", "trees")]
     [InlineData("init --family = p", "poisson")]

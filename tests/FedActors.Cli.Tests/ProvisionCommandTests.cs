@@ -130,7 +130,8 @@ public sealed class ProvisionCommandTests : IDisposable
         File.WriteAllText(_directory["mine/notes.txt"], "keep me");
         Mistake("init ca --federation other", ExitCode.Usage, "already holds the certificate authority of 'hospitals'");
         Mistake("init other --federation Hospitals", ExitCode.Usage, "1 to 63 characters");
-        Mistake("issue --ca ca --role nod --name a --to kits/a", ExitCode.Usage, "allowed: node (or steward), seed, operator (or administrator), researcher, auditor");
+        Mistake("issue --ca ca --role nod --name a --to kits/a", ExitCode.Usage,
+            "allowed: node (or steward), seed, operator (or administrator), researcher, auditor");
         Mistake("issue --ca ca --role node --name A --to kits/a", ExitCode.Usage, "1 to 63 characters");
         Mistake("issue --ca ca --role seed --name a --to kits/a", ExitCode.Usage, "--host is missing");
         Mistake("issue --ca ca --role node --name a --seed http://x --to kits/a", ExitCode.Usage, "https address");

@@ -73,7 +73,19 @@ internal sealed class ClusterConnection : IDisposable
     public SeedPage Page() => new(_transport, _seeds);
 
     /// <summary>Returns the status of the first seed node that answers.</summary>
-    public SeedStatus Status() => Wait(new SeedClient(_transport, _seeds).StatusAsync());
+    public SeedStatus Status()
+    {
+        try
+        {
+            return Wait(new SeedClient(_transport, _seeds).StatusAsync());
+        }
+        catch (ProblemException error) when (error.Problem.Reason == Reasons.CertificateExpired)
+        {
+            // The seed node may have started after the kit was opened, as under `up`.
+            Renewal?.RefreshAsync(default).GetAwaiter().GetResult();
+            return Wait(new SeedClient(_transport, _seeds).StatusAsync());
+        }
+    }
 
     /// <summary>Sends a request, trying the leader first because it has the most complete state.</summary>
     public TAnswer Ask<TAnswer>(Func<SeedClient, Task<TAnswer>> question)

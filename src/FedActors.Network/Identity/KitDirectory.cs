@@ -9,7 +9,8 @@ internal static class KitDirectory
     public const string RunFile = "run.conf";
 
     /// <summary>Every person's kit has the same settings, so commands need not know the role.</summary>
-    public static string ConfigurationFile(PeerRole role) => PeerUrn.IsPerson(role) ? "operator.conf" : $"{PeerUrn.Word(role)}.conf";
+    public static string ConfigurationFile(PeerRole role) =>
+        PeerUrn.IsPerson(role) ? "operator.conf" : $"{PeerUrn.Word(role)}.conf";
 
     /// <summary>
     /// Checks that a new kit can be written to the directory. The directory must be new, empty, or the one in which the site

@@ -3,7 +3,10 @@ namespace FedActors.Network.Joining;
 /// <summary>Keeps the kit of a node or a person up to date. It sends nothing but the digest of the kit's public key.</summary>
 internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1), Fresh = TimeSpan.FromHours(1);
+    // An invalid kit is checked at every tick, because its process can do nothing else.
+    private const int TicksPerCheck = 12;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5), Fresh = TimeSpan.FromHours(1);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentDictionary<string, DateTimeOffset> _skippedUntil = new();
@@ -35,10 +38,13 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
 
     private async Task RepeatAsync()
     {
-        using var timer = new PeriodicTimer(Interval, seeds.Time);
-        while (await timer.WaitForNextTickAsync(_stop.Token))
+        using var timer = new PeriodicTimer(Tick, seeds.Time);
+        for (long tick = 1; await timer.WaitForNextTickAsync(_stop.Token); tick++)
         {
-            await RefreshAsync(_stop.Token);
+            if (tick % TicksPerCheck == 0 || updater.Kit.Validate(seeds.Time.GetUtcNow()) is not null)
+            {
+                await RefreshAsync(_stop.Token);
+            }
         }
     }
 
