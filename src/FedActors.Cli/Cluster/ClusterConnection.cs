@@ -1,3 +1,5 @@
+using FedActors.Network.Joining;
+
 namespace FedActors.Cli.Cluster;
 
 internal sealed class ClusterConnection : IDisposable
@@ -24,23 +26,27 @@ internal sealed class ClusterConnection : IDisposable
     /// <summary>The site's records if the configuration belongs to a node; otherwise null.</summary>
     public SiteRecords? Site { get; private init; }
 
+    public required RelayClient Relay { get; init; }
+
+    private KitRenewal? Renewal { get; init; }
+
     /// <summary>The command-line options that select the cluster and the kit.</summary>
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Config, Seeds];
 
     public static bool NamesSeeds(ParseResult parsed) => parsed.GetValue(Seeds) is { Length: > 0 };
 
-    /// <summary>Opens the kit without connecting.</summary>
+    /// <summary>Opens the kit. It connects only if the kit is due for a check for renewals.</summary>
     /// <param name="isForNodes">Whether a node's kit is accepted as well as an operator's kit.</param>
-    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) =>
-        Open(FileOf(parsed, isForNodes), parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
+    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false, string? defaultKit = null) =>
+        Open(FileOf(parsed, isForNodes, defaultKit), parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
 
     /// <summary>Returns the records of a node's kit, whose certificate may have expired; null for other kits.</summary>
     public static SiteRecords? SiteOf(ParseResult parsed) =>
         ConfigurationFile.Require(FileOf(parsed, isForNodes: true)) is var file
         && ConfigurationLoader.LoadPart(file, parsed.Settings).HasValue("node") ? SiteRecords.Read(file, parsed.Settings) : null;
 
-    private static string FileOf(ParseResult parsed, bool isForNodes) =>
-        parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
+    private static string FileOf(ParseResult parsed, bool isForNodes, string? defaultKit = null) =>
+        parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable) ?? defaultKit
             ?? throw new UsageException("this command needs an operator's kit: pass --kit DIR or --config FILE, or set "
                 + $"${Variable}. To create one, use fedactors provision issue --role operator."), isForNodes);
 
@@ -60,9 +66,14 @@ internal sealed class ClusterConnection : IDisposable
         }
 
         SiteKit kit = SiteKit.Load(settings.Kit);
+        SeedProxy? proxy = SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable);
+        var relay = new RelayClient(seeds, proxy, TimeProvider.System) { Kit = kit };
+        var renewal = KitRenewal.Start(kit, relay, (text, isWarning) => ErrorLine.Warn(isWarning ? [text] : []));
         ErrorLine.Warn(kit.Warnings(DateTimeOffset.UtcNow));
-        return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable)), seeds)
+        return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: proxy), seeds)
         {
+            Relay = relay,
+            Renewal = renewal,
             Identity = kit.Identity,
             Signer = new(kit, settings.Project),
             Site = node is not null && kit.Identity.Role == PeerRole.Node ? SiteRecords.Read(file, changes!) : null,
@@ -72,7 +83,19 @@ internal sealed class ClusterConnection : IDisposable
     public SeedPage Page() => new(_transport, _seeds);
 
     /// <summary>Returns the status of the first seed node that answers.</summary>
-    public SeedStatus Status() => Wait(new SeedClient(_transport, _seeds).StatusAsync());
+    public SeedStatus Status()
+    {
+        try
+        {
+            return Wait(new SeedClient(_transport, _seeds).StatusAsync());
+        }
+        catch (ProblemException error) when (error.Problem.Reason == Reasons.CertificateExpired)
+        {
+            // The seed node may have started after the kit was opened, as under `up`.
+            Renewal?.RefreshAsync(default).GetAwaiter().GetResult();
+            return Wait(new SeedClient(_transport, _seeds).StatusAsync());
+        }
+    }
 
     /// <summary>Sends a request, trying the leader first because it has the most complete state.</summary>
     public TAnswer Ask<TAnswer>(Func<SeedClient, Task<TAnswer>> question)
@@ -139,7 +162,11 @@ internal sealed class ClusterConnection : IDisposable
         return RunSubmission.Send(run, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)));
     }
 
-    public void Dispose() => _transport.Dispose();
+    public void Dispose()
+    {
+        Renewal?.Dispose();
+        _transport.Dispose();
+    }
 
     private static string InKit(string directory, bool isForNodes)
     {
