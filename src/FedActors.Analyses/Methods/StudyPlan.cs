@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Methods;
 /// </summary>
 internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 {
-    public const string TreesKind = "trees", CountKind = "count";
+    public const string TreesKind = "trees", CountKind = "count-people";
 
     /// <summary>Whether the run is a count. Sites then keep one row per person, so every rule on rows counts people.</summary>
     [JsonIgnore]

@@ -71,7 +71,7 @@ internal sealed class KitUpdater(SiteKit kit, TimeProvider time, Action<string, 
         TrustBundle present = kit.Anchors.Bundle, next = bulletin.Parse();
 
         // A bulletin is older than the kit if the kit was issued, or a list was copied, after the last publication.
-        bool isNews = TrustBulletin.NumberOf(next) >= TrustBulletin.NumberOf(present) && !next.IsSameAs(present);
+        bool isNews = !TrustBulletin.IsOlder(next, present) && !next.IsSameAs(present);
         if (isNews)
         {
             // Keep retired roots until the certificate is replaced, so that the kit can be loaded after a crash at any point.

@@ -77,17 +77,28 @@ internal sealed class TrustRelay(
         {
             Change(Bulletins, Current, RelayJson.Default.TrustBulletin, stored =>
             {
-                RequireNotOlder(publication.Bulletin.Parse(), (stored ?? publication.Bulletin).Parse());
+                RequireNotOlder(publication.Bulletin.Parse(), Authentic(stored) ?? publication.Bulletin.Parse());
                 return publication.Bulletin;
             });
         }
     }
 
-    /// <summary>A restored authority can reach the same list number again, so the revocations are compared too.</summary>
+    /// <summary>Any seed node can write to the store, so a bulletin there counts only with the authority's signature.</summary>
+    private TrustBundle? Authentic(TrustBulletin? stored)
+    {
+        try
+        {
+            return stored?.Verify(own.Kit.Anchors.Roots[0]);
+        }
+        catch (Exception error) when (error is MalformedInputException or CryptographicException)
+        {
+            return null;
+        }
+    }
+
     private static void RequireNotOlder(TrustBundle next, TrustBundle present)
     {
-        if (TrustBulletin.NumberOf(next) < TrustBulletin.NumberOf(present) || present.Lists.Any(old =>
-            next.Lists.TryGetValue(old.Key, out RevocationList? list) && !old.Value.Revoked.Keys.All(list.Revoked.ContainsKey)))
+        if (TrustBulletin.IsOlder(next, present))
         {
             throw new WireException(Reasons.StalePublication, "The seed node has a later revocation list. If the authority was "
                 + "restored from a backup, run `fedactors provision publish --restored`.");
@@ -108,6 +119,17 @@ internal sealed class TrustRelay(
         }
     }
 
-    private static T? Read<T>(string? json, JsonTypeInfo<T> type) =>
-        json is null ? default : JsonSerializer.Deserialize(json, type);
+    /// <summary>A damaged document counts as absent, so that the next publication replaces it.</summary>
+    private T? Read<T>(string? json, JsonTypeInfo<T> type)
+    {
+        try
+        {
+            return json is null ? default : JsonSerializer.Deserialize(json, type);
+        }
+        catch (JsonException)
+        {
+            own.Warn("A renewal, revocation list or invitation in the store is damaged. Run `fedactors provision publish`.");
+            return default;
+        }
+    }
 }

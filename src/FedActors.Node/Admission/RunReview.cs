@@ -147,7 +147,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         data.Expressions = description is null ? null : ExpressionsOf(description, options, data);
         bool guardsRows = ofRows is null && rules.CellMin > 1 && data is not { Rows: null, Study: null };
         string? filter = description?.Data.Where is { } where && guardsRows ? $"{RowFilter.Parse(where)}" : null;
-        if (guardsRows && _project is { IsExact: true })
+        // A selection below a local threshold is declined without asking, or the wait would tell few rows from none.
+        if (guardsRows && _project is { IsExact: true }
+            && (data.Fingerprints.Length >= rules.CellMin || filter is null || _study?.MayCountOverAllSites == true))
         {
             string[] conditions = [.. data.Expressions?.CloseTo(data.Lines) ?? []];
             _claim = site.Ledgers.Rows(options).ClaimAll(data.Fingerprints, filter, out string[] digests);

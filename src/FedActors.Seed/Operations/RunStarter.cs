@@ -24,7 +24,10 @@ internal sealed class RunStarter(
             run = StartedRuns.Check(
                 runs.Store.Blobs, settings, by, log,
                 study => new StudyStart(runs, roster).Complete(study with { Methods = methods }));
-            StoredProjects.Require(runs.Store, run, TimeProvider.System.GetUtcNow());
+            if (caller.MayStartIn(run.Project))
+            {
+                StoredProjects.Require(runs.Store, run, TimeProvider.System.GetUtcNow());
+            }
         }
         catch (MalformedInputException error)
         {

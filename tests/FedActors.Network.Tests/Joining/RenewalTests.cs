@@ -107,11 +107,30 @@ public sealed class RenewalTests
         all.Federation.Authority.Revoke("berlin", "test");
         await all.Publish();
         File.Move($"{index}.backup", index, overwrite: true);
+        all.Clock.Now += TimeSpan.FromDays(25);
         await Assert.ThrowsAsync<MalformedInputException>(all.Publish);
         Assert.Contains("--restored", all.Warnings.Last(), StringComparison.Ordinal);
         all.Federation.Authority.Recover((await all.Anonymous.FetchAsync(null, Token)).Bulletin!);
         await all.Publish();
         Assert.Equal((403, 403), (await all.Call(all.Open("berlin")), await all.Call(all.Open("later"))));
+        Assert.All(all.Federation.Authority.Read().Of("berlin"), each => Assert.NotNull(each.RevokedAt));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_false_bulletin_in_the_store_does_not_block_a_revocation(bool isJson)
+    {
+        await using Consortium all = await Start("berlin");
+        using var other = new TestFederation(time: all.Clock);
+        other.Authority.Rotate(CertificateAuthority.DefaultRootLifetime);
+        other.Authority.RetireRoot(isForced: true);
+        all.Documents[("bulletin", "current")] = !isJson ? "damaged"
+            : System.Text.Json.JsonSerializer.Serialize(other.Authority.SignAhead().Bulletin, RelayJson.Default.TrustBulletin);
+
+        all.Federation.Authority.Revoke("berlin", "test");
+        await all.Publish();
+        Assert.Equal(403, await all.Call(all.Open("berlin")));
     }
 
     [Fact]
