@@ -33,12 +33,15 @@ internal static class Grammar
             : expression;
     }
 
-    /// <summary>Returns every condition by which an expression treats some rows differently from the others.</summary>
+    /// <summary>
+    /// Returns every condition by which an expression treats some rows differently from the others. For pmin, pmax and abs, that
+    /// is whether the value changes; rows at the bound cannot be told apart.
+    /// </summary>
     public static IEnumerable<Expression> Conditions(Expression expression) => Evaluated(expression).SelectMany(node =>
         node.IsComparison || node.IsMembership || node.IsOperator("&", "|") || node.IsCall("is.na") ? [node]
         : node.IsCall("cut") ? new Intervals(node).Conditions()
         : node.IsCall("pmin", "pmax", "abs") && node.Parts.ElementAtOrDefault(1) is var bound
-            ? [Compare(node.Parts[0], "<", bound ?? Expression.Of(0)), Compare(node.Parts[0], ">", bound ?? Expression.Of(0))]
+            ? [Compare(node.Parts[0], node.IsCall("pmin") ? ">" : "<", bound ?? Expression.Of(0))]
         : []);
 
     /// <summary>Returns the columns and the nonlinear parts. The expression is a linear combination of them.</summary>

@@ -21,7 +21,7 @@ internal sealed class ExpressionReview(
             double[][] values = screening.IsEmpty
                 ? [] : Evaluate(rows.Derived, lines, [.. screening.Conditions, .. screening.Components]);
             int conditions = screening.Conditions.Count;
-            _last = (lines, new(ConditionCounts.Of(values[..conditions]), new Leverage(lines.Length, values[conditions..])));
+            _last = (lines, new(ConditionCounts.Of(values[..conditions]), screening.LeverageOf(lines.Length, values[conditions..], cellMin)));
         }
 
         return _last!.Value.Rows;
