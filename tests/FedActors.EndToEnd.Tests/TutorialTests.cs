@@ -97,7 +97,8 @@ public sealed class TutorialTests : IDisposable
     [Fact]
     public async Task In_the_consortium_only_the_project_and_the_auditor_see_a_run()
     {
-        Assert.Contains("Linear regression of blood_pressure", await RunAsync(Tutorial.Commands(Page("consortium"))), StringComparison.Ordinal);
+        Assert.Contains("Linear regression of blood_pressure", await RunAsync(Tutorial.Commands(Page("consortium"))),
+            StringComparison.Ordinal);
         Assert.DoesNotContain("ageing", Read("runs/consortium/group/bruno.txt"), StringComparison.Ordinal);
         Assert.Matches("anna.*ageing|ageing.*anna", Read("runs/consortium/group/audit.txt"));
     }

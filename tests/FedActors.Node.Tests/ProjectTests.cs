@@ -71,7 +71,8 @@ public sealed class ProjectTests : IDisposable
         Assert.Equal([300, 299, 299, 300, 300], new[]
         {
             sites.Ask(), sites.Ask("place != 250"), sites.Ask(null, albumin),
-            sites.Ask(null, MaskedSites.Glm.Replace("arm", "I(place > 250)")), sites.Ask(null, MaskedSites.Glm.Replace("arm", "I(place > 251)")),
+            sites.Ask(null, MaskedSites.Glm.Replace("arm", "I(place > 250)")),
+            sites.Ask(null, MaskedSites.Glm.Replace("arm", "I(place > 251)")),
         }.Select(result => result.Participants.Analysed));
         using SiteRun next = sites.Review(Sign(Describe("data.where = \"place != 251\""), project));
         Assert.Contains("run run-1 by anna (rows where place != 250; columns age, arm, days)", next.Request!.CloseTo!);
@@ -121,16 +122,19 @@ public sealed class ProjectTests : IDisposable
         Decide(_sites, Heart, Verdict.Approved);
         RunDescription run = Sign(Describe(), Heart);
         var random = new Random(45);
-        IEnumerable<RunDescription> altered = Enumerable.Range(0, 40).Select(_ => random.Next(run.Signed!.IndexOf('.') - 4)).Select(at =>
+        IEnumerable<RunDescription> altered = Enumerable.Range(0, 40).Select(_ => random.Next(run.Signed!.IndexOf('.') - 4))
+            .Select(at =>
             run with { Signed = run.Signed!.Remove(at, 1).Insert(at, char.IsUpper(run.Signed[at]) ? "9" : "A") });
 
         Assert.All(
         [
-            Sign(Describe(), Heart, Stranger), run with { Data = run.Data with { Where = "age > 80" } }, run with { RequestedBy = "bruno" }, run with { Run = "other" },
+            Sign(Describe(), Heart, Stranger), run with { Data = run.Data with { Where = "age > 80" } },
+            run with { RequestedBy = "bruno" }, run with { Run = "other" },
             run with { Protection = run.Protection with { IsMasked = false } }, run with { Sites = ["a", "c"] },
             run with { Study = Describe("analysis.formula = \"days ~ age\"").Study }, .. altered,
         ], forged => Assert.Contains("has signed", DecisionOn(forged).Flaw));
-        Assert.Equal(Acceptance.Declined, DecisionOn(Sign(Describe(), Heart with { People = [MemberOf(Stranger)], IsOptional = true }, Stranger)).Decision);
+        Assert.Equal(Acceptance.Declined,
+            DecisionOn(Sign(Describe(), Heart with { People = [MemberOf(Stranger)], IsOptional = true }, Stranger)).Decision);
         Assert.Contains("only signed runs", DecisionOn(Describe(), "node.policy.require-project=true").Flaw);
         Assert.Equal(Acceptance.Accepted, DecisionOn(run, "node.policy.require-project=true").Decision);
     }
@@ -139,7 +143,8 @@ public sealed class ProjectTests : IDisposable
     public void A_request_serves_one_run_and_its_continuations_with_fewer_sites()
     {
         Decide(_sites, Heart, Verdict.Approved);
-        RunDescription run = Sign(Describe(), Heart), late = Sign(Describe(), Heart), smaller = run with { Run = "study-7", Sites = ["a", "c"] };
+        RunDescription run = Sign(Describe(), Heart), late = Sign(Describe(), Heart),
+        smaller = run with { Run = "study-7", Sites = ["a", "c"] };
         Assert.Equal(Acceptance.Accepted, DecisionOn(run).Decision);
         using SiteRun continued = _sites.Review(smaller);
         Assert.True(continued.IsAccepted);
@@ -159,10 +164,12 @@ public sealed class ProjectTests : IDisposable
         Assert.Equal(Acceptance.Accepted, DecisionOn(Sign(Describe(), Heart with { Methods = ["glm"] })).Decision);
         (string Heading, Project Project)[] wider =
         [
-            ("Purpose", Heart with { Purpose = "Marketing" }), ("People", Heart with { People = [.. Heart.People, new("bruno", "00")] }),
+            ("Purpose", Heart with { Purpose = "Marketing" }),
+            ("People", Heart with { People = [.. Heart.People, new("bruno", "00")] }),
             ("Sites", Heart with { Sites = null }), ("Data", Heart with { DataSet = null }),
             ("Columns", Heart with { Columns = [.. Heart.Columns!, "died"] }), ("Methods", Heart with { Methods = null }),
-            ("Protection", Heart with { RequiresMasks = false }), ("Comparisons", Heart with { CloseQuestions = CloseQuestionRule.Ask }),
+            ("Protection", Heart with { RequiresMasks = false }),
+            ("Comparisons", Heart with { CloseQuestions = CloseQuestionRule.Ask }),
             ("Results", Heart with { SharesResults = true }), ("Ends", Heart with { Ends = Heart.Ends.AddDays(1) }),
         ];
 
@@ -212,11 +219,13 @@ public sealed class ProjectTests : IDisposable
         return new CertificateRequest("CN=anna", key, HashAlgorithmName.SHA256).CreateSelfSigned(Start, Start.AddYears(1));
     }
 
-    private static ProjectMember MemberOf(X509Certificate2 key) => ProjectMember.Of("anna", key.PublicKey.ExportSubjectPublicKeyInfo());
+    private static ProjectMember MemberOf(X509Certificate2 key) =>
+        ProjectMember.Of("anna", key.PublicKey.ExportSubjectPublicKeyInfo());
 
     private RunDescription Sign(RunDescription run, Project project, X509Certificate2? key = null) => run with
     {
-        RequestedBy = "anna", Signed = new SignedRequest("", project.ToJson(), "anna", Start + SignedRequest.Lifetime, run).Sign(key ?? Anna),
+        RequestedBy = "anna",
+        Signed = new SignedRequest("", project.ToJson(), "anna", Start + SignedRequest.Lifetime, run).Sign(key ?? Anna),
     };
 
     private static void Decide(MaskedSites sites, Project project, Verdict verdict) =>

@@ -38,7 +38,8 @@ internal static class StudyCheck
 
         // Assume automatic approval. With manual approval, the review would stop before checking whether this run's results,
         // compared with earlier results, could reveal individual rows.
-        static DataSetRules Automatic(DataSetRules rules) => rules with { Approval = ApprovalMode.Automatic, RequiresProject = false };
+        static DataSetRules Automatic(DataSetRules rules) =>
+            rules with { Approval = ApprovalMode.Automatic, RequiresProject = false };
         NodeOptions unattended = node with
         {
             SiteName = File.Exists(Path.Combine(node.Kit, SiteKit.CertificateFile)) ? SiteKit.Load(node.Kit).Identity.Name : null,

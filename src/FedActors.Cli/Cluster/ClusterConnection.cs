@@ -106,7 +106,8 @@ internal sealed class ClusterConnection : IDisposable
     }
 
     /// <summary>Sends a request that every seed node can answer.</summary>
-    public TAnswer AskAny<TAnswer>(Func<SeedClient, Task<TAnswer>> question) => Wait(question(new SeedClient(_transport, _seeds)));
+    public TAnswer AskAny<TAnswer>(Func<SeedClient, Task<TAnswer>> question) =>
+        Wait(question(new SeedClient(_transport, _seeds)));
 
     /// <summary>
     /// Returns the leader's status, or the status of the first seed node that answers if that node knows of no leader.

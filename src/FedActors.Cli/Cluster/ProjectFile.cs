@@ -17,7 +17,8 @@ internal static class ProjectFile
             SiteNames.IsName(name) && name != Project.None ? name
                 : throw root.Error("name", $"expected {PeerUrn.NameRule}, other than \"{Project.None}\"."),
             root.RequiredString("purpose"),
-            [.. (Listed(root, "people") ?? throw root.Error("people", "list the people by name.")).Select(person => MemberOf(root, person, keyOf))],
+            [.. (Listed(root, "people") ?? throw root.Error("people", "list the people by name."))
+                .Select(person => MemberOf(root, person, keyOf))],
             DateOnly.TryParseExact(root.RequiredString("ends"), "yyyy-MM-dd", out DateOnly ends) ? ends
                 : throw root.Error("ends", "expected the project's last day, such as \"2030-12-31\"."))
         {
@@ -39,9 +40,11 @@ internal static class ProjectFile
     private static ProjectMember MemberOf(ConfigSection root, string person, Func<string, string?> keyOf)
     {
         string path = SiteNames.IsName(person) ? $"keys.{person}" : throw root.Error("people", $"a name has {PeerUrn.NameRule}.");
-        return (root.HasValue(path) ? root.RequiredString(path) : keyOf(person)) is { } key && Sha256Digest.ReadName(key) is not null
+        return (root.HasValue(path) ? root.RequiredString(path) : keyOf(person)) is { } key
+            && Sha256Digest.ReadName(key) is not null
             ? new(person, key)
-            : throw root.Error("people", $"no valid key is known for {person}. Name the authority that issued their kit with --ca, or set "
+            : throw root.Error(
+                "people", $"no valid key is known for {person}. Name the authority that issued their kit with --ca, or set "
                 + $"{path} to the key that `fedactors project list` shows them.");
     }
 }

@@ -6,7 +6,9 @@ namespace FedActors.Cli.Cluster;
 /// <param name="usual">The kit's default project, or null.</param>
 internal sealed class RunSigner(SiteKit kit, string? usual)
 {
-    /// <summary>The file in an administrator's kit from which the default project is registered when it is first needed.</summary>
+    /// <summary>
+    /// The file in an administrator's kit from which the default project is registered when it is first needed.
+    /// </summary>
     public const string DefaultFile = "project.conf";
 
     public ProjectMember Member => ProjectMember.Of(kit.Identity.Name, kit.Certificate.PublicKey.ExportSubjectPublicKeyInfo());
@@ -36,7 +38,8 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         }
 
         ErrorLine.Warn([run.Project is null && project.IsOptional ? $"{problem}, so the run has no project."
-            : throw new MalformedInputException("project", $"{problem}. Change the run, or ask an administrator to widen the project.")]);
+            : throw new MalformedInputException(
+                "project", $"{problem}. Change the run, or ask an administrator to widen the project.")]);
         return plain;
     }
 
@@ -45,7 +48,8 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         IReadOnlyList<Project> known = cluster.AskAny(client => client.ProjectsAsync());
         string file = Path.Combine(kit.Directory, DefaultFile);
         return usual is null || known.Any(project => project.Name == usual) || !File.Exists(file) ? known
-            : [.. known, cluster.AskAny(client => client.SaveProjectAsync(ProjectFile.Read(ConfigurationLoader.Load(file, []), _ => null)))];
+            : [.. known, cluster.AskAny(
+                client => client.SaveProjectAsync(ProjectFile.Read(ConfigurationLoader.Load(file, []), _ => null)))];
     }
 
     /// <summary>Takes from the project the sites, data set, features and masks that the run leaves open.</summary>
@@ -61,6 +65,7 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         run = run with { Data = run.Data with { Request = data } };
         run = run is { Study: not null, Run: { Sites: [], MembersMin: 1, UploadsMin: 1 } } && project.Sites is { } sites
             ? run with { Run = run.Run with { Sites = sites } } : run;
-        return project.RequiresMasks && run.MasksByDefault ? run.ForStudyOf(SecAggSetting.CohortMin) with { MasksByDefault = false } : run;
+        return project.RequiresMasks && run.MasksByDefault
+            ? run.ForStudyOf(SecAggSetting.CohortMin) with { MasksByDefault = false } : run;
     }
 }

@@ -68,7 +68,8 @@ internal static class AuthorityCommands
             if (open is null || issued is not [])
             {
                 Publish(registrar, null, $"{who} is revoked, with all renewals.");
-                ErrorLine.Warn(issued is not [{ Role: PeerRole.Seed }, ..] ? [] : [$"the confirmation of {who} itself proves nothing. "
+                ErrorLine.Warn(
+                    issued is not [{ Role: PeerRole.Seed }, ..] ? [] : [$"the confirmation of {who} itself proves nothing. "
                     + "Unless another seed node is listed above, repeat this command with --seed and its address."]);
             }
         });

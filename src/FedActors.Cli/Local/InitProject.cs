@@ -2,7 +2,9 @@ using FedActors.Core.Projects;
 
 namespace FedActors.Cli.Local;
 
-/// <summary>The default project of <c>init</c>. One person already holds the given files, so exact answers disclose nothing new.</summary>
+/// <summary>
+/// The default project of <c>init</c>. One person already holds the given files, so exact answers disclose nothing new.
+/// </summary>
 internal static class InitProject
 {
     private const string Name = "own-files";
@@ -10,7 +12,8 @@ internal static class InitProject
 
     public static string FileOf(LocalFederation federation) => Path.Combine(federation.OperatorKit, RunSigner.DefaultFile);
 
-    public static string Notice => $"Because you hold these files, their sites have approved the project {Name}: runs that you start get exact "
+    public static string Notice =>
+        $"Because you hold these files, their sites have approved the project {Name}: runs that you start get exact "
         + $"answers, and close questions are only logged. A run with project = {Project.None} holds back rows instead.";
 
     public static void Write(LocalFederation federation, string[] sites)

@@ -15,7 +15,8 @@ internal static class ProjectCommand
 
     private static DocumentedCommand BuildAdd()
     {
-        var file = new Argument<string>("FILE.conf") { Description = "The project file. It replaces a project of the same name." };
+        var file =
+            new Argument<string>("FILE.conf") { Description = "The project file. It replaces a project of the same name." };
         Option<string?> authority = Options.Text("--ca", "DIR", "The certificate authority, which knows the people's keys.");
         return new DocumentedCommand("add", "Register a project, or a new version of it.", "fedactors project add heart.conf --ca ca --kit kits/olga")
         {
@@ -24,7 +25,8 @@ internal static class ProjectCommand
         {
             using ClusterConnection cluster = ClusterConnection.Open(parsed);
             AuthorityIndex? index = parsed.GetValue(authority) is { } directory ? AuthorityIndex.Read(directory) : null;
-            Project project = ProjectFile.Read(ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), []), person =>
+            Project project =
+                ProjectFile.Read(ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), []), person =>
                 index?.Of(person) is [.., { RevokedAt: null, Role: PeerRole.Operator or PeerRole.Researcher } issued]
                     ? ProjectMember.Of(person, Convert.FromBase64String(issued.PublicKey)).Key : null);
             ErrorLine.Warn([.. Doubts(project, index).Select(SafeText.Line)]);
@@ -43,9 +45,11 @@ internal static class ProjectCommand
         using ClusterConnection cluster = ClusterConnection.Open(parsed, isForNodes: true);
         IReadOnlyList<Project> projects = cluster.Signer.Projects(cluster);
         RequestStatus[]? offered = cluster.Site is { } site ? [.. projects.Select(site.Offer)] : null;
-        JsonAnswer.Print(parsed, () => new JsonObject { ["projects"] = JsonAnswer.List(projects, JsonOf), ["key"] = cluster.Signer.Member.Key },
+        JsonAnswer.Print(parsed,
+            () => new JsonObject { ["projects"] = JsonAnswer.List(projects, JsonOf), ["key"] = cluster.Signer.Member.Key },
         [
-            .. (offered?.Select(RequestText.Lines) ?? projects.Select(Lines)).SelectMany(lines => lines.Append("")).DefaultIfEmpty("You have no projects."),
+            .. (offered?.Select(RequestText.Lines) ?? projects.Select(Lines)).SelectMany(lines => lines.Append(""))
+            .DefaultIfEmpty("You have no projects."),
             .. offered?.Where(status => !status.IsApproved).Select(status => SafeText.Line(
                 $"To approve {status.Run}, with the same --kit: fedactors site approve {status.ShortDigest}"))
                 ?? [$"Your key: {cluster.Signer.Member.Key}"],
@@ -54,13 +58,16 @@ internal static class ProjectCommand
 
     private static IEnumerable<string> Doubts(Project project, AuthorityIndex? index) =>
     [
-        .. (project.Sites ?? []).Where(site => index?.Of(site) is []).Select(site => $"the authority has not admitted a site named {site}."),
-        .. (project.Methods ?? []).Except(MethodCatalogue.BuiltIn.Kinds).Except(Enum.GetValues<ModelKind>().Select(kind => SettingType.Kebab(kind)))
+        .. (project.Sites ?? []).Where(site => index?.Of(site) is [])
+        .Select(site => $"the authority has not admitted a site named {site}."),
+        .. (project.Methods ?? []).Except(MethodCatalogue.BuiltIn.Kinds)
+        .Except(Enum.GetValues<ModelKind>().Select(kind => SettingType.Kebab(kind)))
             .Select(method => $"{method} is not a built-in value of analysis.kind or model.kind."),
         .. project.HasEnded(DateTimeOffset.UtcNow) ? ["the project has already ended, so it can start no run."] : (string[])[],
     ];
 
-    private static JsonObject JsonOf(Project project) => JsonNode.Parse(project.ToJson())!.AsObject().And("digest", $"{project.Digest()}");
+    private static JsonObject JsonOf(Project project) =>
+        JsonNode.Parse(project.ToJson())!.AsObject().And("digest", $"{project.Digest()}");
 
     private static IEnumerable<string> Lines(Project project) => ProjectSummary.Of(project)
         .SelectMany(part => RequestText.Labelled(part.Heading, RequestSummary.Lines(part.Heading, part.Text)))

@@ -7,7 +7,8 @@ internal static class RequestText
 {
     private const int HeadingWidth = 13;
 
-    public static string Title(RequestStatus status) => SafeText.Line($"Request {status.ShortDigest} of {status.Kind} {status.Run}"
+    public static string Title(RequestStatus status) =>
+        SafeText.Line($"Request {status.ShortDigest} of {status.Kind} {status.Run}"
         + $"{(status is { IsCurrent: true, IsPending: false } ? " (current)" : "")}: {status.Standing}");
 
     public static IEnumerable<string> Lines(RequestStatus status)

@@ -41,7 +41,8 @@ internal sealed record Project(string Name, string Purpose, IReadOnlyList<Projec
     /// <summary>Whether another version of the project permits nothing beyond this one.</summary>
     public bool Covers(Project other)
     {
-        static bool Includes<T>(IReadOnlyList<T>? own, IReadOnlyList<T>? asked) => own is null || asked?.All(own.Contains) == true;
+        static bool Includes<T>(IReadOnlyList<T>? own, IReadOnlyList<T>? asked) =>
+            own is null || asked?.All(own.Contains) == true;
         return (Name, Purpose, DataSet ?? other.DataSet) == (other.Name, other.Purpose, other.DataSet)
             && Includes(People, other.People) && Includes(Sites, other.Sites) && Includes(Columns, other.Columns)
             && Includes(Methods, other.Methods) && Ends >= other.Ends && CloseQuestions >= other.CloseQuestions

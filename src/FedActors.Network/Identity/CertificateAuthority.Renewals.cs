@@ -51,13 +51,15 @@ internal sealed partial class CertificateAuthority
         var revoked = bundle.Lists.Values.SelectMany(list => list.Revoked).DistinctBy(each => each.Key).ToDictionary();
 
         // Since the restore, the authority may have signed further renewals for a revoked key.
-        HashSet<string> keys = [.. index.Certificates.Where(each => revoked.ContainsKey(each.Serial)).Select(each => each.PublicKey)];
+        HashSet<string> keys =
+            [.. index.Certificates.Where(each => revoked.ContainsKey(each.Serial)).Select(each => each.PublicKey)];
         Save(index with
         {
             RevocationNumber = Math.Max(index.RevocationNumber, (long)TrustBulletin.NumberOf(bundle)) + 1,
             Certificates = [.. index.Certificates.Select(each =>
                 revoked.Remove(each.Serial, out DateTimeOffset at) ? each with { RevokedAt = at }
-                : each is { Advance: not null, RevokedAt: null } && keys.Contains(each.PublicKey) ? each with { RevokedAt = Now } : each)],
+                : each is { Advance: not null, RevokedAt: null } && keys.Contains(each.PublicKey)
+                    ? each with { RevokedAt = Now } : each)],
             RevokedUnknown = revoked,
         });
     }

@@ -18,7 +18,8 @@ internal sealed record TrustBulletin(string Roots, string Revocations, RootSucce
         bundle.Lists.Values.Select(list => list.Number).DefaultIfEmpty().Max();
 
     /// <summary>A restored authority can reach the same list number again, so the revocations are compared too.</summary>
-    public static bool IsOlder(TrustBundle next, TrustBundle present) => NumberOf(next) < NumberOf(present) || present.Lists.Any(old =>
+    public static bool IsOlder(TrustBundle next, TrustBundle present) =>
+        NumberOf(next) < NumberOf(present) || present.Lists.Any(old =>
         next.Lists.TryGetValue(old.Key, out RevocationList? list) && !old.Value.Revoked.Keys.All(list.Revoked.ContainsKey));
 
     /// <summary>Parses the content without establishing who wrote it.</summary>

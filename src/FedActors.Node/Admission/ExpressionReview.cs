@@ -24,7 +24,8 @@ internal sealed class ExpressionReview(
             double[][] values = screening.IsEmpty
                 ? [] : Evaluate(rows.Derived, lines, [.. screening.Conditions, .. screening.Components]);
             int conditions = screening.Conditions.Count;
-            _last = (lines, new(ConditionCounts.Of(values[..conditions]), screening.LeverageOf(lines.Length, values[conditions..], cellMin)));
+            _last = (lines,
+                new(ConditionCounts.Of(values[..conditions]), screening.LeverageOf(lines.Length, values[conditions..], cellMin)));
         }
 
         return _last!.Value.Rows;
@@ -53,13 +54,15 @@ internal sealed class ExpressionReview(
             return $"a combination of the derived columns and their parts singles out {few}. Simplify data.derive, or correct outliers";
         }
 
-        return IsExact || history.Check(EntriesOf(lines, totals, pooled?.Analysed), (one, other) => DifferInFew(one, other, lines), records)
+        return IsExact
+            || history.Check(EntriesOf(lines, totals, pooled?.Analysed), (one, other) => DifferInFew(one, other, lines), records)
             is not var (asked, _) ? null
             : $"{asked.Text} differs from a condition of an earlier run in {few}. Use that run's limit, or a more distant one";
     }
 
     /// <summary>Describes the earlier conditions from which one of the run's differs in few of the site's rows.</summary>
-    public IEnumerable<string> CloseTo(long[] lines) => history.Flag(EntriesOf(lines, null, null), (one, other) => DifferInFew(one, other, lines))
+    public IEnumerable<string> CloseTo(long[] lines) =>
+        history.Flag(EntriesOf(lines, null, null), (one, other) => DifferInFew(one, other, lines))
         .Select(earlier => $"run {earlier.Run} (the condition {earlier.Text})");
 
     private AnsweredCondition[] EntriesOf(long[] lines, ScreeningTotals? totals, long? analysed)

@@ -51,7 +51,8 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
 
     /// <summary>Checks the columns that the run reads without naming them. The seed node is not told their names.</summary>
     public RunRefusal? ValidateColumns(SiteRequest asked) => Terms.Columns is null ? null
-        : asked.Columns is not { } read ? Refuse($"the project {Terms.Name} lists columns, but the site's data are not its own table")
+        : asked.Columns is not { } read
+            ? Refuse($"the project {Terms.Name} lists columns, but the site's data are not its own table")
         : Terms.ColumnOutside(run, asked.Label is { } label ? read.Append(label) : read) is null ? null
         : Refuse($"the run would read a column that the project {Terms.Name} does not cover; set data.columns and data.label");
 
@@ -72,7 +73,8 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
                 return Refuse(used);
             }
 
-            Ledger.Accept(new(request.Digest(), run.Run, By, question) { Sites = run.Sites, Rows = rows is null ? null : RowHistory.Digest(rows) });
+            Ledger.Accept(new(request.Digest(), run.Run, By,
+                question) { Sites = run.Sites, Rows = rows is null ? null : RowHistory.Digest(rows) });
             return null;
         }
     }
@@ -100,7 +102,8 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
     {
         using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(request.Certificate!);
         return Ledger.HasAccepted(request, run.Run)
-            || (site.Anchors?.Check(signer, expected: null, signer.NotBefore.AddSeconds(1)) is { IsTrusted: true, Identity.Name: var name } && name == By)
+            || (site.Anchors?.Check(signer, expected: null,
+                signer.NotBefore.AddSeconds(1)) is { IsTrusted: true, Identity.Name: var name } && name == By)
             ? null : $"the certificate with which {By} has signed is revoked, or is not from the federation's authority";
     }
 

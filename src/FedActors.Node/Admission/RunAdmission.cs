@@ -141,7 +141,8 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
             site.Record.Write(Entry(SiteLogEvent.Decision, text) with { Decision = state });
             foreach (string earlier in decision.Decision == Acceptance.Accepted ? part.Request?.CloseTo ?? [] : [])
             {
-                string flag = SafeText.Line($"run {part.Run} by {part.Project!.By} is answered exactly, although comparing it with "
+                string flag =
+                    SafeText.Line($"run {part.Run} by {part.Project!.By} is answered exactly, although comparing it with "
                     + $"{earlier} can reveal fewer than {part.Rules.CellMin} of this site's rows");
                 log.Event(LogLevel.Warning, "close-question", flag, ("run", part.Run));
                 site.Record.Write(Entry(SiteLogEvent.CloseQuestion, flag));

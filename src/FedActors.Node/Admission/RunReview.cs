@@ -158,7 +158,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         }
 
         Func<Verdict?>? approval = null;
-        if (rules.Approval == ApprovalMode.Manual || (request?.CloseTo is not null && _project!.Terms.CloseQuestions == CloseQuestionRule.Ask))
+        if (rules.Approval == ApprovalMode.Manual
+            || (request?.CloseTo is not null && _project!.Terms.CloseQuestions == CloseQuestionRule.Ask))
         {
             site.Approvals.Submit(request!, lane);
             Sha256Digest digest = request!.Digest();
@@ -201,7 +202,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     private RunRefusal? GuardDifferences(NodeOptions options, string? filter, RunData data)
     {
         (int cellMin, ulong[] selected, bool isExact) = (options.Rules.CellMin, data.Fingerprints, _project?.IsExact == true);
-        data.Study = data.Study is not { } read ? null : read with { Filter = filter, Entry = read.Entry with { IsExact = isExact } };
+        data.Study = data.Study is not { } read
+            ? null : read with { Filter = filter, Entry = read.Entry with { IsExact = isExact } };
         if (data.Study is { } pooled && _study!.MayCountOverAllSites && site.Ledgers.Studies(options).TrustsTotals(pooled.Entry))
         {
             // StudyGuard decides once the total is known. No total hides a few rows whose sums are disclosed by site.

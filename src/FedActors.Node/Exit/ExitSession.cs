@@ -128,7 +128,8 @@ internal sealed class ExitSession(
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
             ? $"it belongs to run {terms.RunId}"
         : sum is { NeedsMasks: true } && !task.HidesUpdate ? "it asks for an unmasked sum"
-        : part is { NeedsApproval: false, Description.Study: null } or { Description: null } ? null : part.Description.Violation(task);
+        : part is { NeedsApproval: false, Description.Study: null } or { Description: null }
+            ? null : part.Description.Violation(task);
 
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
     {

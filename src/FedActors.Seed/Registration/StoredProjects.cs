@@ -13,8 +13,12 @@ internal static class StoredProjects
     public static IReadOnlyList<Project> All(FederationStore store) =>
         [.. store.Documents.All(Kind).Select(each => Project.FromJson(each.Body))];
 
-    /// <summary>Rejects at once what every site would decline, and a run that claims a project to which it does not belong.</summary>
-    /// <exception cref="MalformedInputException">The run is not a signed run within the current version of its project.</exception>
+    /// <summary>
+    /// Rejects at once what every site would decline, and a run that claims a project to which it does not belong.
+    /// </summary>
+    /// <exception cref="MalformedInputException">
+    /// The run is not a signed run within the current version of its project.
+    /// </exception>
     public static void Require(FederationStore store, FederationOptions run, DateTimeOffset now)
     {
         if (run is { Project: null, SignedRequest: null })
@@ -27,7 +31,8 @@ internal static class StoredProjects
             ? "a run of a project needs its owner's signature. Start it with `fedactors start`, or remove this setting"
             : SignedRequest.Verify(text) is not { } request || !request.Permits(asked) || request.Terms.Name != run.Project
             ? "the run is not what a member of its project has signed. Use the same release of FedActors as the seed nodes"
-            : Find(store, run.Project)?.Covers(request.Terms) != true ? "the request is not for a current project. Start the run again"
+            : Find(store, run.Project)?.Covers(request.Terms) != true
+                ? "the request is not for a current project. Start the run again"
             : request.Terms.Excess(asked, run.Methods, now);
         if (problem is not null)
         {

@@ -37,8 +37,11 @@ internal sealed class ConditionHistory(string state, int cellMin)
         return null;
     }
 
-    /// <summary>Returns every earlier condition that is close, and records these at once, so that concurrent runs see them.</summary>
-    public AnsweredCondition[] Flag(IReadOnlyList<AnsweredCondition> conditions, Func<AnsweredCondition, AnsweredCondition, bool> differInFew)
+    /// <summary>
+    /// Returns every earlier condition that is close, and records these at once, so that concurrent runs see them.
+    /// </summary>
+    public AnsweredCondition[] Flag(
+        IReadOnlyList<AnsweredCondition> conditions, Func<AnsweredCondition, AnsweredCondition, bool> differInFew)
     {
         using Lock.Scope turn = _gate.EnterScope();
         AnsweredCondition[] close = [.. All.Where(earlier =>
@@ -69,7 +72,8 @@ internal sealed record AnsweredCondition(
     public bool IsSameAs(AnsweredCondition other) =>
         Text == other.Text && new DataRequest { Derive = Derived } == new DataRequest { Derive = other.Derived };
 
-    public bool Repeats(AnsweredCondition other) => IsExact == other.IsExact && IsSameAs(other) && Sides.SequenceEqual(other.Sides);
+    public bool Repeats(AnsweredCondition other) =>
+        IsExact == other.IsExact && IsSameAs(other) && Sides.SequenceEqual(other.Sides);
 }
 
 /// <param name="Own">The number of rows at this site.</param>

@@ -218,7 +218,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         lock (_gate)
         {
             IEnumerable<Answer> claimed = _claims.Where(claim => claim.Rows.Length >= cellMin)
-                .Select(claim => new Answer(() => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter), claim.IsPooled));
+                .Select(claim => new Answer(
+                    () => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter), claim.IsPooled));
             return [.. Recorded(Extension), .. Recorded(PooledExtension).Select(each => each with { IsPooled = true }),
                 .. claimed];
         }

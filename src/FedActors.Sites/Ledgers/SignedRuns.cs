@@ -22,7 +22,8 @@ internal sealed class SignedRuns(string state)
         bool isNew = uses is [] || (!uses.Exists(use => use.Run == run.Run || HasSameSites(use))
             && run.Sites is { } sites && uses[0].Sites?.ToHashSet().IsSupersetOf(sites) != false);
         return !isNew ? "its signed request was already used. Start it again under another name"
-            : now > request.Expires ? $"its signed request expired on {request.Expires:yyyy-MM-dd}. Start it again under another name"
+            : now > request.Expires
+                ? $"its signed request expired on {request.Expires:yyyy-MM-dd}. Start it again under another name"
             : null;
     }
 
@@ -30,7 +31,8 @@ internal sealed class SignedRuns(string state)
 
     /// <summary>Describes the questions that have used the rows with this digest, the latest of each person.</summary>
     public IReadOnlyList<string> QuestionsOn(string rows, string except) => _gate.Read(() => All
-        .Where(each => each.Rows == rows && each.Run != except).GroupBy(each => each.By).Select(own => $"{own.Last()}").ToArray());
+        .Where(each => each.Rows == rows && each.Run != except).GroupBy(each => each.By).Select(own => $"{own.Last()}")
+        .ToArray());
 
     public void Accept(SignedRun run)
     {

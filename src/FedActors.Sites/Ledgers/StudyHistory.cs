@@ -141,7 +141,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
 
     /// <summary>Only a project's members have seen an exact answer, so others cannot repeat it unchecked.</summary>
     private bool IsExempt(AnsweredStudy study) => cellMin == 1 || (study.IsExact && study.Total >= cellMin)
-        || All.Any(earlier => !earlier.IsExact && earlier.Rows == study.Rows && earlier.Total == study.Total && Covers(earlier, study));
+        || All.Any(
+            earlier => !earlier.IsExact && earlier.Rows == study.Rows && earlier.Total == study.Total && Covers(earlier, study));
 
     private static SummedRows Summed(AnsweredStudy study, RowSet own) => new(own, study.Total - own.Count, study.IsBySite);
 

@@ -21,7 +21,8 @@ internal static class ProjectSummary
         ("Columns", Listed(project.Columns, "all that the site offers")),
         ("Methods", Listed(project.Methods, "all that the site's policy allows")),
         ("Protection", string.Join("; ",
-            project.RequiresMasks ? "the coordinator sees only totals over the sites" : "the coordinator may see each site's sums",
+            project.RequiresMasks
+                ? "the coordinator sees only totals over the sites" : "the coordinator may see each site's sums",
             project.RequiresPrivacy ? "every run uses differential privacy" : "no noise is required",
             "the site's own policy and disclosure threshold always apply")),
         ("Comparisons", "Two answers about almost the same people can reveal those in whom they differ. " + project.CloseQuestions switch
@@ -31,11 +32,13 @@ internal static class ProjectSummary
             _ => "The site answers both exactly, so these people could single out a person, and logs who asked (record)",
         }),
         ("Results", "go to these people, the federation's administrators and auditors, and " + (project.IsOptional
-            ? "every site that does not object" : project.SharesResults ? "all the project's sites" : "the sites that take part")),
+            ? "every site that does not object" : project.SharesResults
+            ? "all the project's sites" : "the sites that take part")),
         ("Ends", $"after {project.Ends:yyyy-MM-dd} (UTC), or when the site withdraws its approval"),
     ];
 
-    public static string Describe(ProjectMember member) => $"{member.Name} (key {member.Key[..Math.Min(KeyDigits, member.Key.Length)]})";
+    public static string Describe(ProjectMember member) =>
+        $"{member.Name} (key {member.Key[..Math.Min(KeyDigits, member.Key.Length)]})";
 
     private static string Listed(IReadOnlyList<string>? names, string all) => names is null ? all : string.Join(", ", names);
 }

@@ -22,7 +22,8 @@ internal sealed record RequestStatus(SiteRequest? Request, string Digest, bool I
 
     public string? DataSet => Request?.DataSet ?? Project?.DataSet;
 
-    public IReadOnlyList<(string Heading, string Text)> Summary => Request is null ? ProjectSummary.Of(Project!) : RequestSummary.Of(Request);
+    public IReadOnlyList<(string Heading, string Text)> Summary =>
+        Request is null ? ProjectSummary.Of(Project!) : RequestSummary.Of(Request);
 
     private IReadOnlyList<(string Heading, string Text)> LastingSummary => (this with { Request = Request?.Lasting() }).Summary;
 

@@ -19,7 +19,8 @@ internal static class RequestSummary
             ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set"
                 : $"the data set {request.DataSet}"),
             .. run.Study is null ? OfTraining(request) : OfStudy(request),
-            .. request.CloseTo is not { } close ? Array.Empty<(string, string)>() : [("Close to", $"{string.Join(" and ", close)}. "
+            .. request.CloseTo is not { } close
+                ? Array.Empty<(string, string)>() : [("Close to", $"{string.Join(" and ", close)}. "
                 + $"Comparing the answers can reveal fewer than {request.CellMin} of this site's rows")],
         ];
     }

@@ -29,7 +29,8 @@ internal sealed class SiteProjects(string state, Approvals approvals)
         return project.HasEnded(now) ? Verdict.Withdrawn
             : own is Verdict.Rejected or Verdict.Withdrawn ? own
             : InForce(decisions) is { } approval && Find(approval.Request)?.Covers(project) == true ? Verdict.Approved
-            : decisions.Any(past => past.Verdict == Verdict.Approved && Find(past.Request)?.Covers(project) == true) ? Verdict.Withdrawn
+            : decisions.Any(past => past.Verdict == Verdict.Approved && Find(past.Request)?.Covers(project) == true)
+                ? Verdict.Withdrawn
             : null;
     }
 
@@ -58,6 +59,7 @@ internal sealed class SiteProjects(string state, Approvals approvals)
 
     /// <summary>An edited or damaged file has another digest, and so matches no approval.</summary>
     private Project? Find(string digest) => _read.GetValueOrDefault(digest)
-        ?? (File.Exists(PathOf(digest)) && DurableFile.ReadAllBytes(PathOf(digest)) is var json && $"{Sha256Digest.Of(json)}" == digest
+        ?? (File.Exists(PathOf(digest)) && DurableFile.ReadAllBytes(PathOf(digest)) is var json
+            && $"{Sha256Digest.Of(json)}" == digest
             ? _read[digest] = Project.FromJson(Encoding.UTF8.GetString(json)) : null);
 }

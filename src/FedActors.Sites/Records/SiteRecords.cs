@@ -112,7 +112,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
             new(request, digest, isCurrent, decisions.LastOrDefault(decision => decision.Request == digest));
 
         RequestStatus? LastDecided(RequestStatus status) =>
-            all.Where(other => other.Decision is not null && (other.Kind, other.Run) == (status.Kind, status.Run)).MaxBy(other => other.Decision!.Time);
+            all.Where(other => other.Decision is not null && (other.Kind, other.Run) == (status.Kind, status.Run))
+                .MaxBy(other => other.Decision!.Time);
     }
 
     /// <summary>Stores a version of a project, so that the steward can decide on it.</summary>

@@ -8,7 +8,8 @@ internal static class ProjectScope
     /// <summary>Returns a clause about the first term that the run exceeds, or null. It depends on no site's data.</summary>
     public static string? Excess(this Project project, RunDescription run, MethodCatalogue methods, DateTimeOffset now)
     {
-        IEnumerable<string> kinds = run.Study?.Analyses.Select(analysis => analysis.Kind) ?? [SettingType.Kebab(run.Method.Model.Kind)];
+        IEnumerable<string> kinds = run.Study?.Analyses.Select(analysis => analysis.Kind)
+            ?? [SettingType.Kebab(run.Method.Model.Kind)];
         string? excess = project switch
         {
             _ when project.HasEnded(now) => $"ended on {project.Ends:yyyy-MM-dd}",
@@ -31,7 +32,8 @@ internal static class ProjectScope
     /// <summary>Returns the first of these columns, or of the inputs of derived ones, that the project does not list.</summary>
     public static string? ColumnOutside(this Project project, RunDescription run, IEnumerable<string> columns) =>
         project.Columns is not { } listed ? null : columns.Where(name => !DataRequest.Names(run.Data.Derive?.Keys ?? [], name))
-            .Concat(DerivedColumn.Parse(run.Data.Derive).SelectMany(derived => derived.Expression.Columns).Select(input => input.Text))
+            .Concat(DerivedColumn.Parse(run.Data.Derive).SelectMany(derived => derived.Expression.Columns)
+                .Select(input => input.Text))
             .FirstOrDefault(name => !DataRequest.Names(listed, name));
 
     private static IEnumerable<string> NamedBy(RunDescription run, MethodCatalogue methods)

@@ -19,7 +19,8 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     public Project Terms => Core.Projects.Project.FromJson(Project);
 
     /// <summary>Identifies the request. The signature cannot, because anyone can turn one ECDSA signature into another.</summary>
-    public string Digest() => $"{Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest))}";
+    public string Digest() =>
+        $"{Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest))}";
 
     /// <summary>Returns the request, the certificate and the signature in base64, joined by dots.</summary>
     public string Sign(X509Certificate2 certificate)
@@ -32,7 +33,9 @@ internal sealed record SignedRequest(string Federation, string Project, string B
         return string.Join('.', new[] { body, certificate.RawData, signature }.Select(Convert.ToBase64String));
     }
 
-    /// <summary>Returns null unless a member of the enclosed project has signed the text. That project may be unapproved.</summary>
+    /// <summary>
+    /// Returns null unless a member of the enclosed project has signed the text. That project may be unapproved.
+    /// </summary>
     public static SignedRequest? Verify(string text)
     {
         try
@@ -92,7 +95,8 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     private bool ContinuesTrees(StudyPlan asked)
     {
         static IEnumerable<(string, string)> Others(StudyPlan plan) => plan.Analyses[0].Settings
-            .Where(setting => setting.Key is not ("from" or "count")).SelectMany(setting => setting.Value, (each, value) => (each.Key, value));
+            .Where(setting => setting.Key is not ("from" or "count"))
+            .SelectMany(setting => setting.Value, (each, value) => (each.Key, value));
         static long? CountOf(StudyPlan plan) => !plan.Analyses[0].Settings.TryGetValue("count", out IReadOnlyList<string>? count)
             ? new ModelOptions().Trees.Count : count is [var text] && long.TryParse(text, out long number) ? number : null;
         return asked.TrainsTrees && Run.Study is { TrainsTrees: true } signed && Others(asked).SequenceEqual(Others(signed))
