@@ -60,6 +60,24 @@ public sealed class JoiningTests : IDisposable
         Assert.Equal("", End(Begin("office", "runs", "--kit", person)));
     }
 
+    [Fact]
+    public void Up_finishes_a_run_although_every_certificate_has_expired()
+    {
+        OperatorCommand.Run("init", "--to", At("study"), "north", "south", "--port", $"{_port}", "--set", "run.rounds=2");
+        Assert.True(File.Exists(At($"study/kits/seed-1/{Publication.FileName}")));
+
+        // init reads the system clock, so its identities are replaced with older ones.
+        using var old = new TestFederation(time: new HundredDaysAgo());
+        string[] kits = [old.Seed(), old.Operator("operator"), old.Node("north"), old.Node("south")];
+        old.Authority.SignAhead().WriteTo(kits[0]);
+        foreach (string file in kits.SelectMany(Directory.GetFiles).Where(file => Path.GetExtension(file) != ".conf"))
+        {
+            File.Copy(file, At($"study/{Path.GetRelativePath(old.Path, file)}"), overwrite: true);
+        }
+
+        OperatorCommand.Run("up", At("study"), "--exit-when-run-ends");
+    }
+
     public void Dispose()
     {
         foreach (Process command in _commands)
