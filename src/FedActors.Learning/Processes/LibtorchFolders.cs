@@ -31,6 +31,13 @@ internal static class LibtorchFolders
     /// <summary>Returns the folder of the libraries, or null if they are not installed.</summary>
     public static string? Find() => Homes.FirstOrDefault(IsInstalledIn) is { } home ? LibrariesIn(home) : null;
 
+    /// <summary>
+    /// Returns the libraries to load before TorchSharp's wrapper, in order. On macOS, torch_cpu looks for its dependencies only
+    /// in Homebrew and in a folder of the machine that built it, unless they are already loaded.
+    /// </summary>
+    public static string[] LoadOrder(string platform) =>
+        platform.StartsWith("osx", StringComparison.Ordinal) ? ["omp", "c10", "torch_cpu", "torch"] : ["torch_cpu", "torch"];
+
     public static string FileName(string library) =>
         OperatingSystem.IsWindows() ? $"{library}.dll" : OperatingSystem.IsMacOS() ? $"lib{library}.dylib" : $"lib{library}.so";
 }

@@ -41,20 +41,20 @@ internal static partial class TorchLibrary
         string PathOf(string name) => Path.Combine(folder, LibtorchFolders.FileName(name));
         try
         {
-            nint library = NativeLibrary.Load(PathOf("torch_cpu"));
-            NativeLibrary.Load(PathOf("torch"));
+            Dictionary<string, nint> libraries = LibtorchFolders.LoadOrder(LibtorchFolders.Platform)
+                .ToDictionary(name => name, name => NativeLibrary.Load(PathOf(name)));
             nint wrapper = NativeLibrary.TryLoad(PathOf(Wrapper), out nint loaded) ? loaded
                 : OperatingSystem.IsLinux() ? LoadOnOlderLinux(PathOf(Wrapper)) : NativeLibrary.Load(PathOf(Wrapper));
 
             // TorchSharp asks for the wrapper and for CUDA's libraries by name.
             AssemblyLoadContext.Default.ResolvingUnmanagedDll += (_, name) => name == Wrapper ? wrapper
                 : NativeLibrary.TryLoad(PathOf(Path.GetFileNameWithoutExtension(name)), out nint other) ? other : 0;
-            return library;
+            return libraries["torch_cpu"];
         }
         catch (Exception error)
             when (error is DllNotFoundException or BadImageFormatException or IOException or UnauthorizedAccessException)
         {
-            string advice = OperatingSystem.IsMacOS() ? " It needs OpenMP: brew install libomp."
+            string advice = OperatingSystem.IsMacOS() ? " It needs macOS 15 or later."
                 : OperatingSystem.IsWindows() ? " It needs the Microsoft Visual C++ Redistributable." : "";
             throw new DllNotFoundException($"libtorch in {folder} cannot be loaded on {RuntimeInformation.OSDescription}."
                 + $"{advice} {error.Message.ReplaceLineEndings(" ")}");

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Federation.Programs;
+using FedActors.Learning.Processes;
 
 namespace FedActors.Federation.Tests.Tasks;
 
@@ -27,6 +28,14 @@ public sealed class LibtorchInstallerTests : IDisposable
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    /// <summary>The pairs come from <c>llvm-objdump --macho --dylibs-used</c> on libtorch 2.10.0.</summary>
+    [Theory]
+    [InlineData("torch_cpu", "omp")]
+    [InlineData("torch_cpu", "c10")]
+    [InlineData("torch", "torch_cpu")]
+    public void On_macOS_a_library_is_loaded_after_its_dependencies(string library, string dependency) =>
+        Assert.Contains(dependency, LibtorchFolders.LoadOrder("osx-arm64").TakeWhile(name => name != library));
 
     [Fact]
     public void A_split_library_is_joined_and_another_device_replaces_it()
