@@ -14,7 +14,9 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-BUILT = ROOT / "artifacts" / "bin" / "FedActors.Cli" / "release"
+# The launcher builds Release, and a plain `dotnet build` builds Debug.
+BUILDS = [ROOT / "artifacts" / "bin" / "FedActors.Cli" / name for name in ("release", "debug")]
+BUILT = next((folder for folder in BUILDS if (folder / "FedActors.Cli.dll").exists()), BUILDS[0])
 PROGRAM = BUILT / "FedActors.Cli.dll"
 
 needs_program = unittest.skipUnless(PROGRAM.exists(), "The command line is not built; ./fedactors test builds it.")

@@ -151,14 +151,8 @@ public sealed class ScriptClusterTests
     [Fact]
     public void A_module_and_a_saved_network_with_the_same_tensors_are_trained_together()
     {
-        string assembly = Path.Combine(Cluster.Root, "artifacts/bin/My.Networks/release/My.Networks.dll");
+        string assembly = Shared.BuiltProgram.PathOf("My.Networks");
         string python = PictureClusterTests.RequireTrainers();
-        using (Process build = Process.Start("dotnet", ["build", "-c", "Release", "-nodeReuse:false", "-v", "quiet", Path.Combine(Cluster.Root, "tests/My.Networks/My.Networks.csproj")]))
-        {
-            build.WaitForExit();
-            Assert.SkipWhen(build.ExitCode != 0, "TorchSharp is not on this machine and could not be fetched.");
-        }
-
         using var cluster = new Cluster("""
             name = own
             run { rounds = 2, cohort = 2, uploads-min = 2, members-min = 2, deadline = 60 s }
