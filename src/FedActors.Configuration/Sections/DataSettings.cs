@@ -128,8 +128,8 @@ internal static class DataSettings
             "The schema that all sites use to read their tables, for a seed node with data.source = declared. If null, the "
             + "sites agree on a schema before the first round. Example: { label = outcome, classes = [no, yes], columns = [{ "
             + "name = age, kind = number }, { name = ward, kind = category, values = [icu, surgery] }] }. A column's kind "
-            + "is number, category, yes-no or date. If \"columns\", or a column's \"mean\" and \"deviation\", are omitted, "
-            + "they are derived from the sites' data. \"fedactors data show FILE\" prints the schema of a table.")
+            + "is number, category, yes-no or date. If \"columns\", or any column's \"mean\" and \"deviation\", are omitted, "
+            + "all are derived from the sites' data. \"fedactors data show FILE\" prints the schema of a table.")
             .In(WithSchema)
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
             "Written to the store by seed nodes: the schema that the sites agreed on.")

@@ -34,7 +34,8 @@ internal sealed record Schema
     public bool IsPart => Columns.Count == 0 && Picture is null;
 
     /// <summary>Whether the schema has means and standard deviations. A hand-written schema may list only the columns.</summary>
-    public bool IsScaled => !IsPart && Columns.All(column => column.HasCategories || column is not { Mean: 0, Deviation: 1 });
+    public bool IsScaled =>
+        !IsPart && Columns.All(column => column.HasCategories || column is not { Mean: 0, Deviation: 1, IsRaw: false });
 
     /// <summary>The number of features per example.</summary>
     public int FeatureCount => Picture?.Length ?? Columns.Sum(column => column.Width);

@@ -22,6 +22,9 @@ internal sealed record SchemaColumn(string Name, ColumnKind Kind)
     /// <summary>The positive, finite value by which each centred number is divided.</summary>
     public double Deviation { get; init; } = 1;
 
+    /// <summary>Whether a mean of 0 and a deviation of 1 were chosen. Otherwise they mean that the scale is unknown.</summary>
+    public bool IsRaw { get; init; }
+
     /// <summary>
     /// The maximum magnitude of a scaled number; null for no limit. Larger values are clipped, because a single extreme outlier
     /// could otherwise dominate the model.

@@ -77,7 +77,7 @@ internal sealed record SchemaColumnText(string Name, string Kind)
     {
         Values = column.HasCategories ? column.Categories : null,
         Mean = column.Mean,
-        Deviation = column.Deviation == 1 ? null : column.Deviation,
+        Deviation = column is { Deviation: 1, IsRaw: false } ? null : column.Deviation,
         Limit = column.Limit,
         Unit = column.Unit,
         Other = column.OtherCategory,
@@ -90,6 +90,7 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         Categories = Values ?? [],
         Mean = Mean,
         Deviation = Deviation ?? 1,
+        IsRaw = Mean == 0 && Deviation == 1,
         Unit = Unit,
         OtherCategory = Other,
         Limit = Limit is null or > 0 ? Limit : throw new JsonException(

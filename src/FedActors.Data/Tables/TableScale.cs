@@ -32,7 +32,8 @@ internal static class TableScale
         {
             columns[places[i].Column] = columns[places[i].Column] with
             {
-                Mean = isStandardised ? means[i] : 0, Deviation = isStandardised ? deviations[i] : 1, Limit = isStandardised ? Limit : null, FillNumber = means[i],
+                Mean = isStandardised ? means[i] : 0, Deviation = isStandardised ? deviations[i] : 1,
+                Limit = isStandardised ? Limit : null, FillNumber = means[i], IsRaw = !isStandardised,
             };
         }
 
