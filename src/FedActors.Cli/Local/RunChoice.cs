@@ -63,7 +63,8 @@ internal static class RunChoice
         RefuseUnless(parsed, !hasImages, "tables. A folder without Parquet files is read as images, with a subfolder per class",
             Label, Analysis, Regression);
         RefuseUnless(parsed, parsed.GetValue(Label) is not null || classifiesImages,
-            "--label COLUMN or image folders, and not with --run", Model);
+            "--label COLUMN or image folders. With --run, or for a network that loads its own data, name the model in the run "
+            + "file", Model);
         RefuseUnless(parsed, parsed.GetValue(Label) is not null, "--label COLUMN", Regression);
         RefuseUnless(parsed, NetworkOf(parsed) is { Kind: ModelKind.Module }, "--model FILE.dll", Class);
         RefuseUnless(parsed, analysis is not (null or Describe), "--analysis glm, cox or kaplan-meier", Formula);

@@ -14,8 +14,8 @@ internal static class NetworkPredictions
             return run;
         }
 
-        bool isOwn = card is { Architecture: null, Schema: not null } && ModelSource.OpenFitted(parsed) is null
-            && (card.Schema.Picture is not null || !IsDense(path, card, parsed));
+        bool isOwn = card.Architecture is null && ModelSource.OpenFitted(parsed) is null
+            && (card.Schema?.Picture is not null || !IsDense(path, card, parsed));
         return !isOwn ? NetworkScorer.OptionsOf(card.Architecture) : throw new MalformedInputException(path, "this model needs "
             + "your script or module, but the model file does not identify it. Specify the configuration used for training "
             + "with --config FILE.conf.");
@@ -27,9 +27,10 @@ internal static class NetworkPredictions
         answers.RequireData();
         bool isText = card.Schema is null && (run.Model.Kind == ModelKind.Lstm || run.Data.Source == DataSource.Text);
         Schema schema = card.Schema ?? (isText ? TextPredictor.SchemaOf(run.Data.Text) : NetworkScorer.ImageSchemaOf(run))
-            ?? throw new UsageException("the model file does not describe the model's inputs and classes. For images, specify "
-                + "the run's configuration with --config FILE.conf. Otherwise give the schema with --schema FILE.json; "
-                + "docs/PROTOCOL.md#model-files has an example.");
+            ?? throw new UsageException("the model file does not describe the model's inputs and classes. Give them with "
+                + """--schema FILE.json, such as {"label":"class","picture":[1,28,28],"classes":["no","yes"]} for images; """
+                + "docs/PROTOCOL.md#model-files has an example for tables. If the run's configuration names the images, "
+                + "--config FILE.conf is enough.");
         using var network = NetworkScorer.Open(path, schema, run, line => Console.Error.WriteLine(Screen.Printable(line)));
         IPredictor predictor = !isText ? network.Scores.Open(answers.Data, said, kept)
             : new TextPredictor(run.Data.Text, ModelSource.Require("--data", answers.Data), network.Scores.Score);
@@ -40,8 +41,17 @@ internal static class NetworkPredictions
 
     /// <summary>A run that records a schema also records a dense model's architecture. Other programs record neither.</summary>
     private static bool IsDense(string path, ModelCard card, ParseResult parsed) =>
-        card.RunId is null || (ModelSource.HasOtherSchema(parsed)
-            && new WeightsFile(path).Stored.Tensors.Any(tensor => tensor.Name == "layers.0.weight"));
+        card.RunId is null || ((card.Schema is null || ModelSource.HasOtherSchema(parsed)) && HasOnlyDenseLayers(path));
+
+    /// <summary>A user's network can also have a field named layers, with convolutions or with gaps for activations.</summary>
+    private static bool HasOnlyDenseLayers(string path)
+    {
+        Dictionary<string, int> ranks = new WeightsFile(path).Stored.Tensors
+            .Where(tensor => tensor.Dimensions is [_, _, ..])
+            .Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
+            .ToDictionary(tensor => tensor.Name, tensor => tensor.Dimensions.Length);
+        return ranks.Count > 0 && Enumerable.Range(0, ranks.Count).All(at => ranks.GetValueOrDefault($"layers.{at}.weight") == 2);
+    }
 
     private static FederationOptions Read(string config)
     {

@@ -57,7 +57,8 @@ internal sealed record ModelCard
         {
             using JsonDocument document = JsonDocument.Parse(json);
             string? Part(string name) => document.RootElement.TryGetProperty(name, out JsonElement part) && part.ValueKind == JsonValueKind.Object ? part.GetRawText() : null;
-            bool isSchema = document.RootElement.ValueKind != JsonValueKind.Object || document.RootElement.TryGetProperty("columns", out _);
+            bool isSchema = document.RootElement.ValueKind != JsonValueKind.Object
+                || document.RootElement.EnumerateObject().Any(part => part.Name is "label" or "columns" or "picture");
             return isSchema ? new ModelCard { Schema = SchemaJson.Read(json, source) } : new ModelCard
             {
                 Architecture = Part("model") is { } model && document.RootElement.GetProperty("model").TryGetProperty("loss", out _) ? ModelArchitecture.Read(model, source) : null,

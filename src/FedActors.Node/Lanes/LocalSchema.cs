@@ -65,6 +65,12 @@ internal static class LocalSchema
 
         NodeOptions options = part.Options;
         FederationOptions federation = options.Federation;
+        if (!federation.Data.Csv.Standardise && schema?.Columns.Any(column => column is not { Mean: 0, Deviation: 1 }) == true)
+        {
+            log.Event(LogLevel.Warning, "columns", "standardise = false has no effect, because the run scales the columns. For "
+                + "unscaled numbers, give each numeric column deviation = 1 in the run's data.schema");
+        }
+
         return options with
         {
             Federation = federation with
@@ -91,8 +97,10 @@ internal static class LocalSchema
         if (isOfScript)
         {
             return new(ofScript is { LacksModule: true } ? DeclineCause.Unavailable : DeclineCause.Misfit,
-                "its script failed to start for this run; the site's log has the reason. Check model.settings and "
-                + "model.arguments", own);
+                part.Options.Federation.Model.Kind is ModelKind.Module or ModelKind.Torchscript
+                    ? "its network failed to start for this run; the site's log has the reason"
+                    : "its script failed to start for this run; the site's log has the reason. Check model.settings and "
+                    + "model.arguments", own);
         }
 
         Table? table = part.Data?.Rows?.Table;

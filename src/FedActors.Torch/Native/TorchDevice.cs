@@ -26,8 +26,11 @@ internal static class TorchDevice
         {
             string need = name == "mps" ? "It needs a Mac with Apple silicon"
                 : "It needs an NVIDIA GPU, its driver, and `fedactors install-trainer --device cuda`";
-            throw new ArgumentException($"training.device is {name}, but that device is not available here "
-                + $"({TorchError.Describe(error)}). {need}. To train without it, set training.device = cpu");
+
+            // Only libtorch's errors give a cause, such as an old driver. TorchSharp's repeat that the device is missing.
+            string cause = error is ExternalException ? $" ({TorchError.Describe(error)})" : "";
+            throw new ArgumentException($"training.device is {name}, but that device is not available here{cause}. "
+                + $"{need}. To train without it, set training.device = cpu");
         }
     }
 }

@@ -22,7 +22,7 @@ internal static class UserModule
                 $"{Path.GetFileName(path)} has no public class {(name is null ? "" : $"{name} ")}that is a "
                 + $"torch.nn.Module<Tensor, Tensor>{(modules.Length == 0 ? "" : $"; it has {names}")}"),
             _ => Array.Find(modules, type => type.FullName == name) ?? throw new ArgumentException(
-                $"{Path.GetFileName(path)} has several networks: {names}. Name one in model.class"),
+                $"{Path.GetFileName(path)} has several networks: {names}. Name one in model.class, or with init --class"),
         };
     }
 
