@@ -102,7 +102,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     private FederationOptions ForRun(FederationOptions site, Schema schema) => site with
     {
         Seed = plan.Run.Seed,
-        Model = ModelTerms.Of(plan.Run.Model).Over(site.Model),
+        Model = ModelTerms.Of(plan.Run.Model).Over(site.Model) is var model && model.IsOfSiteCode
+            ? ScriptInputs.Over(ScriptInputs.Of(plan.Run.Model), model) : model,
         Data = site.Data with
         {
             Request = plan.Run.Data.RequestForSites,
