@@ -1,3 +1,4 @@
+using FedActors.Core.Vectors;
 using FedActors.Data.Schemas;
 using FedActors.Federation.Tests.Tasks;
 using FedActors.Learning.Models;
@@ -66,6 +67,20 @@ public sealed class OwnNetworkCommandTests : IDisposable
 
         Assert.Contains("is not available here. It needs", output);
         Assert.Contains("its network failed to start", output);
+    }
+
+    [Fact]
+    public void Group_normalisation_starts_with_the_weights_that_PyTorch_gives_it()
+    {
+        File.WriteAllLines(_directory["a.csv"], ["a,b,c,d,e,f,g,h,i,j,k,l,y", .. Enumerable.Range(0, 60)
+            .Select(row => string.Concat(Enumerable.Range(3, 12).Select(period => $"{row % period}.5,")) + (row % 2))]);
+        Run($"{Init} --class Drawn --set model.settings={{width=4,blocks=[numbers,group-norm]}}");
+
+        var file = new WeightsFile(_directory["study/kits/seed-1/first.safetensors"]);
+        ModelShape shape = ModelShape.Of([.. file.Stored.Tensors.Select(tensor => (tensor.Name, tensor.Dimensions))]);
+        float[] values = file.Read(shape).Values.ToArray();
+        Assert.Equal([1f, 1, 1, 1], values.Skip(shape.Find("layers.1.layer.weight")!.Offset).Take(4));
+        Assert.Equal([0f, 0, 0, 0], values.Skip(shape.Find("layers.1.layer.bias")!.Offset).Take(4));
     }
 
     [Theory]
