@@ -101,7 +101,7 @@ public sealed class CatalogueClusterTests : IDisposable
     {
         Start(1);
         File.WriteAllText(_study.PathOf("heart.conf"), "name = heart, purpose = feasibility, people = [olga], sites = [node-0], "
-            + "columns = [age], methods = [count], ends = \"2099-01-01\", close-questions = record, "
+            + "columns = [age], methods = [count-people], ends = \"2099-01-01\", close-questions = record, "
             + $"keys.olga = \"{Ask("project", "list", "--kit", _study.Kit).GetProperty("key")}\"");
         Run("project", "add", _study.PathOf("heart.conf"), "--kit", _study.Kit);
         Run("project", "list", "--kit", KitOf(0));

@@ -75,13 +75,18 @@ public sealed class PeopleClusterTests : IDisposable
         Array.ForEach([0, 1, 2], site => _federation.Node(site));
         string anna = Cluster.Person(PeerRole.Researcher, "anna");
         await Save(Heart(anna));
-        Start(anna, $"name = study, project = heart, {Glm}", "--wait");
+        Start(anna, $"name = study, project = heart, {Glm}");
+        Array.ForEach([0, 1, 2], Approve);
+        _federation.Await("study", "finished");
         Start(anna, $"name = model, project = heart, {Training}, run.rounds = 100000");
         Until("a round", () => _federation.Rounds("model").Length > 0);
 
         // A newcomer gets the schema only after it has accepted, and can then join.
         string late = Cluster.KitOf(_federation.Node(3, $"data.csv.file=\"{_federation.PathOf("0.csv")}\"").Name);
+        Approve(3);
         Until("the newcomer", () => Text(_federation.Status("model"), "members") == "4");
+        Run("site", "withdraw", "heart", "--kit", Cluster.KitOf("node-1"));
+        Until("the withdrawal", () => Text(_federation.Status("model"), "members") == "3");
         Run("stop", "--yes", "--kit", anna);
         _federation.Await("model", "stopped");
         string absent = Cluster.KitOf(_federation.Node(4, $"data.csv.file=\"{_federation.PathOf("1.csv")}\"").Name);
@@ -102,6 +107,10 @@ public sealed class PeopleClusterTests : IDisposable
         byte[] key = SHA256.HashData(SiteKit.Load(kit).Certificate.PublicKey.ExportSubjectPublicKeyInfo());
         return new("heart", "a purpose", [new("anna", Convert.ToHexStringLower(key))], new DateOnly(2099, 1, 1));
     }
+
+    /// <summary>Approves the project once its first run has brought it to the site.</summary>
+    private void Approve(int site) =>
+        Until("the project", () => Try("site", "approve", "heart", "--kit", Cluster.KitOf($"node-{site}")).Code == 0);
 
     private void Start(string kit, string settings, params string[] options)
     {

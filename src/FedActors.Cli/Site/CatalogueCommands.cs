@@ -31,7 +31,7 @@ internal static class CatalogueCommands
         {
             string name = parsed.GetValue(DataSet) ?? SiteRequest.DefaultDataSet, listed = parsed.GetValue(columns)!;
             NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(SiteCommand.FileOf(parsed), parsed.Settings));
-            PublishedDataSet entry = Publication.Of(
+            PublishedDataSet entry = CataloguePublication.Of(
                 name, node.WithDataSet(name) ?? throw new UsageException(
                     $"this site has no data set named {name}. Name one of node.data-sets with --data-set."),
                 listed == "all" ? null : listed.Split(',', StringSplitOptions.TrimEntries));

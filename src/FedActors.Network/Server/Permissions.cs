@@ -42,7 +42,7 @@ internal static class Permissions
         (_, null) => true,
         (Operation.SeeProject, _) => subject.Project?.HasSite(name) == true,
         (_, { IsBinding: true }) =>
-            subject.HasAccepted || (subject.Project is { SharesResults: true } project && project.HasSite(name)),
+            subject.Project is { } project && project.HasSite(name) && (subject.HasAccepted || project.SharesResults),
         _ => operation == Operation.Watch || (operation == Operation.FetchModel && !subject.IsExcluded),
     };
 }

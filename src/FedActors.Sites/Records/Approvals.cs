@@ -81,10 +81,12 @@ internal sealed class Approvals(string state)
 
     private Approval Append(Approval decision, DateTimeOffset? at)
     {
-        static byte[] LineOf(Approval decision) => [.. JsonSerializer.SerializeToUtf8Bytes(decision, SiteJson.Default.Approval), (byte)'\n'];
         Directory.CreateDirectory(_directory);
         using FileStream turn = TakeLock();
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
+        Sha256Digest head = HashChain.HeadOf(_decisions.FullName);
+        byte[] LineOf(Approval each) =>
+            HashChain.LineAfter(head, JsonSerializer.SerializeToUtf8Bytes(each, SiteJson.Default.Approval));
 
         // Warm up the serialiser before taking the timestamp. The first call is so slow that the node could take part in
         // several rounds between the timestamp and the write.

@@ -1,7 +1,7 @@
 namespace FedActors.Sites.Publishing;
 
 /// <summary>Describes a site's table for the catalogue. The threshold counts people.</summary>
-internal static class Publication
+internal static class CataloguePublication
 {
     /// <param name="options">The node's options for this data set.</param>
     /// <param name="columns">Null for every column that the site offers to runs.</param>
