@@ -8,7 +8,7 @@ public sealed class CompletionTests
     private static readonly CommandCompletion[] Commands = [.. CommandCompletion.All(CommandLine.Build())];
 
     [Theory]
-    [InlineData("pro", "project provision")]
+    [InlineData("pro", "provision project")]
     [InlineData("provision re", "request renew revoke retire-root")]
     [InlineData("provision issue --role ", "auditor node operator researcher seed")]
     [InlineData("init --to up --mod", "--model")]

@@ -20,7 +20,9 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
     public string Path => Stored ?? System.IO.Path.GetFullPath(System.IO.Path.Combine(BaseDirectory, Name));
 
     /// <summary>Whether the name is a digest, in which case the weights are available only from a store.</summary>
-    public bool IsStored => Name.StartsWith(DigestMark, StringComparison.Ordinal);
+    public bool IsStored => IsDigest(Name);
+
+    public static bool IsDigest(string name) => name.StartsWith(DigestMark, StringComparison.Ordinal);
 
     public StartingModel With(Sha256Digest digest) => this with { Digest = digest };
 

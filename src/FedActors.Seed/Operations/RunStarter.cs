@@ -23,7 +23,7 @@ internal sealed class RunStarter(
         {
             run = StartedRuns.Check(
                 runs.Store.Blobs, settings, by, log,
-                study => new StudyStart(runs, roster).Complete(study with { Methods = methods }));
+                study => new StudyStart(runs, roster).Complete(study with { Methods = methods }), readsFiles: caller.SeesAll);
             if (caller.MayStartIn(run.Project))
             {
                 StoredProjects.Require(runs.Store, run, TimeProvider.System.GetUtcNow());

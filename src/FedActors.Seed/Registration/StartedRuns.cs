@@ -7,7 +7,7 @@ internal static class StartedRuns
     /// <exception cref="MalformedInputException">The settings are invalid.</exception>
     /// <param name="completeStudy">Validates and completes a run of analyses.</param>
     public static FederationOptions Check(
-        IBlobStore blobs, string settings, string by, ILogger? log = null, Func<FederationOptions, FederationOptions>? completeStudy = null)
+        IBlobStore blobs, string settings, string by, ILogger? log = null, Func<FederationOptions, FederationOptions>? completeStudy = null, bool readsFiles = true)
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
         {
@@ -17,7 +17,7 @@ internal static class StartedRuns
             // Do not warn about each aggregation rule's attacker count: it is derived from the cohort and was not written by
             // the user.
             log?.Warn(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
-        });
+        }, readsFiles);
         string? flaw = options.Data.IsOfFiles
             ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} refers to files, which seed nodes do not "
                 + "have. Set data.source = declared, so that each node reads its own data."
@@ -72,7 +72,8 @@ internal static class StartedRuns
     /// <summary>Parses a run's stored settings.</summary>
     /// <param name="check">Inspects the parsed settings and may throw to reject them.</param>
     /// <exception cref="MalformedInputException">This release cannot read the settings.</exception>
-    public static FederationOptions Read(string settings, string source, IBlobStore blobs, Action<ConfigSection, FederationOptions>? check = null)
+    public static FederationOptions Read(string settings, string source, IBlobStore blobs,
+        Action<ConfigSection, FederationOptions>? check = null, bool readsFiles = true)
     {
         try
         {
@@ -83,6 +84,12 @@ internal static class StartedRuns
                     source, "a started run cannot include the seed node's files. Write the settings into the run instead."),
             };
             var root = new ConfigSection(HoconDocument.ParseText(settings, source, parsing));
+            if (!readsFiles && root.HasValue("model.from") && !StartingModel.IsDigest(root.RequiredString("model.from")))
+            {
+                throw root.Error(
+                    "model.from", "only administrators can name a seed node's files; `fedactors start` uploads yours.");
+            }
+
             FederationOptions options = !root.HasValue(AnalysisAssembly.Name) ? FederationReader.ReadAlone(root)
                 : throw root.Error(
                     AnalysisAssembly.Name, "this setting refers to executable code, which a seed node loads only from its own "

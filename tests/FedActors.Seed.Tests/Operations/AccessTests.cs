@@ -198,14 +198,16 @@ public sealed class AccessTests : IDisposable
         Assert.Empty(await Listed("anna", new() { HasSubRuns = true }));
     }
 
-    [Fact]
-    public async Task A_started_run_cannot_include_a_file_of_the_seed_node()
+    [Theory]
+    [InlineData("include", "cannot include")]
+    [InlineData("model.from =", "only administrators")]
+    public async Task A_researchers_run_cannot_read_a_file_of_the_seed_node(string setting, string reason)
     {
         string file = Path.Combine(_federation.Path, "own.conf");
         File.WriteAllText(file, "description = kidney");
         ProblemException refused = await Assert.ThrowsAsync<ProblemException>(() => Client("anna").StartAsync(
-            $"name = more, data.source = declared\ninclude \"{file}\"", TestContext.Current.CancellationToken));
-        Assert.Contains("cannot include", refused.Problem.Detail, StringComparison.Ordinal);
+            $"name = more, data.source = declared\n{setting} \"{file}\"", TestContext.Current.CancellationToken));
+        Assert.Contains(reason, refused.Problem.Detail, StringComparison.Ordinal);
     }
 
     [Theory]

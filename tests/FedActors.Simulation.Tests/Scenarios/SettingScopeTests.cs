@@ -17,7 +17,7 @@ public sealed class SettingScopeTests : IDisposable
     [
         // These settings do not affect the model.
         "description", "threads", "export.", "training.evaluate-first", "strategy.ditto.", "privacy.population", "privacy.delta", "privacy.accountant",
-        "training.example-privacy.delta", "data.synthetic.alpha", "validation.",
+        "training.example-privacy.delta", "data.synthetic.alpha", "validation.", "project",
 
         // These settings apply to faults, delays and limits that do not occur here.
         "run.uploads-min", "run.members-min", "run.attempts-max", "run.retry-delay", "run.silence-max", "run.suspicion.", "run.recon", "run.staleness-max",
