@@ -1,6 +1,7 @@
 using FedActors.Cli.Cluster;
 using FedActors.Core.Projects;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Cli.Tests;
 
