@@ -175,7 +175,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             ?? _project?.Accept(request!, guardsRows ? data.Fingerprints : null);
         return new(run, description, options)
         {
-            Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, 
+            Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true,
             Claim = refusal is null ? _claim : null,
         };
     }
