@@ -63,7 +63,7 @@ internal sealed partial class ConfigSection
     public TEnum RequiredChoice<TEnum>(string name)
         where TEnum : struct, Enum
     {
-        var names = Enum.GetNames<TEnum>().Select(Names.Kebab).ToList();
+        var names = typeof(TEnum).GetEnumNames().Select(Names.Kebab).ToList();
         return ReadChoice<TEnum>(name) ?? throw MissingAt(name, $"one of {string.Join(", ", names)}", names[0]);
     }
 
@@ -72,7 +72,7 @@ internal sealed partial class ConfigSection
     {
         if (Find(name, out var path) is not { } value)
             return null;
-        var members = Enum.GetNames<TEnum>();
+        var members = typeof(TEnum).GetEnumNames();
         var names = members.Select(Names.Kebab).ToList();
         var text = (value as HoconScalar)?.Text;
         if (text is not null && names.FindIndex(name => name.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase)) is >= 0 and var chosen)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using FedActors.Network.Joining;
 
 namespace FedActors.Cli.Cluster;
@@ -5,6 +6,8 @@ namespace FedActors.Cli.Cluster;
 internal sealed class ClusterConnection : IDisposable
 {
     private const string Variable = "FEDACTORS_KIT";
+
+    private static readonly TimeSpan LeaderKnownFor = TimeSpan.FromSeconds(1);
 
     private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "An operator or seed node kit. Default: "
         + $"${Variable}.");
@@ -15,6 +18,7 @@ internal sealed class ClusterConnection : IDisposable
 
     private readonly PeerTransport _transport;
     private readonly IReadOnlyList<string> _seeds;
+    private volatile Tuple<string?, long>? _leader;
 
     private ClusterConnection(PeerTransport transport, IReadOnlyList<string> seeds) => (_transport, _seeds) = (transport, seeds);
 
@@ -87,13 +91,13 @@ internal sealed class ClusterConnection : IDisposable
     {
         try
         {
-            return Wait(new SeedClient(_transport, _seeds).StatusAsync());
+            return AskStatus();
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.CertificateExpired)
         {
             // The seed node may have started after the kit was opened, as under `up`.
             Renewal?.RefreshAsync(default).GetAwaiter().GetResult();
-            return Wait(new SeedClient(_transport, _seeds).StatusAsync());
+            return AskStatus();
         }
     }
 
@@ -101,7 +105,7 @@ internal sealed class ClusterConnection : IDisposable
     public TAnswer Ask<TAnswer>(Func<SeedClient, Task<TAnswer>> question)
     {
         // A site may not read the status.
-        IEnumerable<string> leader = Site is null && Status().LeaderAddress is { } address ? [address] : [];
+        IEnumerable<string> leader = Site is null && Leader() is { } address ? [address] : [];
         return Wait(question(new SeedClient(_transport, [.. leader.Concat(_seeds).Distinct(StringComparer.OrdinalIgnoreCase)])));
     }
 
@@ -168,6 +172,16 @@ internal sealed class ClusterConnection : IDisposable
         Renewal?.Dispose();
         _transport.Dispose();
     }
+
+    private SeedStatus AskStatus()
+    {
+        SeedStatus status = AskAny(client => client.StatusAsync());
+        _leader = new(status.LeaderAddress, Stopwatch.GetTimestamp());
+        return status;
+    }
+
+    private string? Leader() =>
+        _leader is ({ } address, var at) && Stopwatch.GetElapsedTime(at) < LeaderKnownFor ? address : Status().LeaderAddress;
 
     private static string InKit(string directory, bool isForNodes)
     {

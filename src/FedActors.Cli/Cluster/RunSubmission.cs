@@ -19,7 +19,6 @@ internal static partial class RunSubmission
     public static RunRow Send(FederationOptions run, Func<string, RunRow> send)
     {
         JsonNode settings = JsonNode.Parse(EffectiveConfiguration.Json(run))!;
-        JsonNode defaults = JsonNode.Parse(EffectiveConfiguration.Json(FederationSettings.Defaults))!;
         while (true)
         {
             try
@@ -35,6 +34,7 @@ internal static partial class RunSubmission
                     throw;
                 }
 
+                JsonNode defaults = JsonNode.Parse(EffectiveConfiguration.Json(FederationSettings.Defaults))!;
                 if (!Dispensable.Contains(path) && !JsonNode.DeepEquals(At(settings, names), At(defaults, names)))
                 {
                     throw new MalformedInputException(

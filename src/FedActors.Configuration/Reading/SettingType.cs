@@ -58,10 +58,14 @@ internal static class SettingType
         max == int.MaxValue ? $"size, {Show((long)min)} or more" : $"size, {Show((long)min)} to {Show((long)max)}", (section, name, usual) => (int)section.SizeBytes(name, usual, min, max), value => value, value => Show((long)value));
 
     /// <summary>A member of an enum, written in lower case with hyphens.</summary>
+    /// <remarks>Lambdas and the generic methods of Enum are avoided, because they cannot be precompiled for each enum.</remarks>
     public static SettingType<T> OneOf<T>()
-        where T : struct, Enum => new(
-        string.Join(", ", Enum.GetValues<T>().Select(Kebab)), (section, name, usual) => section.Choice(name, usual),
-        value => Kebab(value), value => Kebab(value));
+        where T : struct, Enum
+    {
+        static T Read(ConfigSection section, string name, T usual) => section.Choice(name, usual);
+        static JsonNode? Json(T value) => Kebab(value);
+        return new(string.Join(", ", typeof(T).GetEnumNames().Select(Hyphenate)), Read, Json, Kebab);
+    }
 
     /// <summary>Also accepts a keyword, which is read as null.</summary>
     public static SettingType<T?> Or<T>(this SettingType<T> type, string keyword, T example)
@@ -106,12 +110,14 @@ internal static class SettingType
             || (value is string text && section.Json(name) is not ['{', ..] && section.String(name, "") == text);
 
     public static string Kebab<T>(T choice)
-        where T : struct, Enum =>
-        string.Concat(choice.ToString().Select((letter, i) => char.IsUpper(letter) && i > 0 ? $"-{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
+        where T : struct, Enum => Hyphenate(choice.ToString());
 
     /// <summary>Makes a shallow copy of a record, like a <c>with</c> expression.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "MemberwiseClone")]
     public static extern object Clone(object options);
+
+    private static string Hyphenate(string name) => string.Concat(name.Select(
+        (letter, i) => char.IsUpper(letter) && i > 0 ? $"-{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
 
     private static JsonArray ListOf<T>(IReadOnlyList<T> values, Func<T, JsonNode?> write) => [.. values.Select(write)];
 

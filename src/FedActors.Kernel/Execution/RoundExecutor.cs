@@ -15,9 +15,6 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private readonly Queue<RoundEffect> _waiting = new();
     private bool _isWorking;
 
-    // Answers to queries need no validation or conversion, so adding one takes much less time per value.
-    private long FoldInTurnMax => ports.FoldInTurnMax * (aggregation.Sum is QuerySum ? 16L : 1);
-
     /// <summary>Starts a new run or resumes a run from its journal. Must be called before any input is processed.</summary>
     public void Begin(IExecutorHost<RunInput> host) =>
         host.RunWork(_work.Open, outcome => outcome.Status == WorkStatus.Completed ? outcome.Result : throw NotOpened(outcome));
@@ -115,7 +112,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                 case RoundEffect.OpenSum { Attempt: > 1 } when PlantedBugs.Selected == PlantedBug.SumOutlivesAttempt: break;
 #endif
                 case RoundEffect.OpenSum open: _work.Begin(open); break;
-                case RoundEffect.Fold { Order: var order } when aggregation.Dimension <= FoldInTurnMax:
+                case RoundEffect.Fold { Order: var order }
+                    when aggregation.Dimension <= (long)ports.FoldInTurnMax * aggregation.Sum.RelativeSpeed:
                     return new RunInput.ForRound(new RoundInput.Folded(order, FoldInTurn(order)));
                 case RoundEffect.Fold { Order: var order }:
                     // A failure here does not mean that the update is invalid, so the client is asked to upload the update

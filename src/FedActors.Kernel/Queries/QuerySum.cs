@@ -15,6 +15,8 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
     /// <remarks>Always true, because a body is read completely before it is added.</remarks>
     public bool IsIntact => true;
 
+    public int RelativeSpeed => 16;
+
     public int Dimension { get; private set; }
 
     public int Count { get; private set; }

@@ -84,6 +84,9 @@ internal interface ISumWork
     /// <summary>Whether the sum is usable. False if an update was only partly added.</summary>
     bool IsIntact { get; }
 
+    /// <summary>How many times faster a value is added than a model parameter, which needs validation and conversion.</summary>
+    int RelativeSpeed => 1;
+
     /// <summary>Loads the protocol's stored state when the run is opened. Returns the privacy budget, if there is one.</summary>
     PrivacyStanding? Load() => null;
 

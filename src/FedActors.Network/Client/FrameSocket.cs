@@ -103,15 +103,7 @@ internal sealed class FrameSocket : IDisposable
     {
         _frames.HasMore = hasMore;
         _out.ResetWrittenCount();
-        if (Version >= ProtocolVersion.Binary)
-        {
-            _binary.Write(message, _out);
-        }
-        else
-        {
-            WireCodec.Write(message, _out);
-        }
-
+        RoundFrames.Write(message, _out, Version >= ProtocolVersion.Binary ? _binary : null);
         WebSocketMessageType type = RoundFrames.Begins(_out.WrittenSpan)
             ? WebSocketMessageType.Binary : WebSocketMessageType.Text;
         return _socket.SendAsync(_out.WrittenMemory, type, endOfMessage: true, cancellation);

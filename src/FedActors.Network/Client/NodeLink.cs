@@ -29,6 +29,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private volatile NodeSession? _session;
     private volatile bool _isLeaving;
     private volatile bool _answersQueries;
+    private bool _hasDialled;
     private bool _hasServed, _awaitsRun;
     private string? _lastUpload;
     private ModelShape? _shape;
@@ -164,7 +165,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         try
         {
-            for (Task news = _transport.Contact.News; !_stopping.IsCancellationRequested;)
+            for (Task news = _transport.Contact.News.Next; !_stopping.IsCancellationRequested;)
             {
                 (Uri seed, TimeSpan wait) = _route.Next();
                 if (wait > TimeSpan.Zero)
@@ -174,7 +175,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
                     _stopping.Token.ThrowIfCancellationRequested();
                 }
 
-                (news, _awaitsRun) = (_transport.Contact.News, false);
+                (news, _awaitsRun) = (_transport.Contact.News.Next, false);
                 if (await VisitAsync(seed, client) is { } final)
                 {
                     _observe(new LinkEvent.GaveUp(seed, final));
@@ -194,7 +195,9 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         try
         {
-            (NodeSession? session, Refusal? refusal) = await NodeSession.OpenAsync(seed, _transport, _options, _route.Patience, _stopping.Token);
+            (bool isFirst, _hasDialled) = (!_hasDialled, true);
+            (NodeSession? session, Refusal? refusal) =
+                await NodeSession.OpenAsync(seed, _transport, _options, _route.Patience, isFirst, _stopping.Token);
             using (session)
             {
                 return session is null ? OnRefused(seed, refusal!) : await AttendAsync(seed, session, client);

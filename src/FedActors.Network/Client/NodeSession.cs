@@ -40,15 +40,20 @@ internal sealed class NodeSession : IDisposable
 
     /// <summary>Connects and performs the handshake. Returns either the session or the refusal.</summary>
     /// <param name="patienceFactor">The multiplier for the timeouts; at least 1.</param>
+    /// <param name="isFirst">
+    /// Whether to upgrade the connection over which the node has just asked about the run, which saves the TCP and TLS
+    /// handshakes. Later attempts follow a failure, after which pooled connections may be dead.
+    /// </param>
     public static async Task<(NodeSession? Session, Refusal? Refusal)> OpenAsync(
-        Uri seed, PeerTransport transport, NodeLinkOptions options, int patienceFactor, CancellationToken cancellation)
+        Uri seed, PeerTransport transport, NodeLinkOptions options, int patienceFactor, bool isFirst,
+        CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(transport.ConnectTimeout * patienceFactor);
         Func<ChannelQueue, IChannelEnd>? cluster = options.IsConcurrent ? null : transport.Cluster?.PrepareAttach();
         var address = new Uri(seed, LaneQuery.Add(WirePaths.Session, options.Lane));
         FrameSocket socket = await FrameSocket.DialAsync(
-            transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token);
+            isFirst ? transport.Bulk : transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token);
         try
         {
             patience.CancelAfter(options.WelcomeTimeout * patienceFactor);

@@ -57,7 +57,7 @@ internal sealed class PeerTransport : IDisposable
     /// <summary>The HTTP invoker for WebSockets. Each WebSocket has a dedicated connection.</summary>
     internal HttpMessageInvoker Control => Current().Control;
 
-    /// <summary>The HTTP invoker for requests other than WebSockets. It uses pooled connections.</summary>
+    /// <summary>The HTTP invoker for requests, and for a link's first session. It uses pooled connections.</summary>
     internal HttpMessageInvoker Bulk => Current().Bulk;
 
     internal string Explain(Exception error, Uri seed) =>

@@ -134,30 +134,12 @@ internal sealed class SeedClient
     /// The version from the last response, to wait briefly for a newer version; -1 to return immediately.
     /// </param>
     public Task<T> BriefAsync<T>(byte[]? table, int after, JsonTypeInfo<T> answer, CancellationToken cancellation = default) =>
-        AskLeaderAsync(
-            LaneQuery.Add($"{After(AdminPaths.Brief, after)}{(after < 0 ? '?' : '&')}{WirePaths.ProtocolQuery}={ProtocolVersion.Current}", Lane),
-            table, answer, cancellation);
+        AskLeaderAsync(LaneQuery.Add(OfNode(AdminPaths.Brief, after), Lane), table, answer, cancellation);
 
     /// <summary>Returns the active concurrent runs.</summary>
     /// <param name="after">The last version received; see <see cref="BriefAsync"/>.</param>
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int after, CancellationToken cancellation = default) =>
-        AskLeaderAsync(After(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
-
-    /// <summary>Connects to the leader in advance, so that the next session needs no TCP or TLS handshake.</summary>
-    public async Task PrepareSessionAsync()
-    {
-        using var patience = new CancellationTokenSource(AnswerTimeout);
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Leader ?? Seeds[0], WirePaths.ConcurrentRuns));
-        try
-        {
-            using HttpResponseMessage response = await _transport.Control.SendAsync(request, patience.Token);
-            await response.Content.CopyToAsync(Stream.Null, patience.Token);
-        }
-        catch (Exception error) when (DialFailure.IsExpected(error))
-        {
-            // The session connects by itself, and reports the failure.
-        }
-    }
+        AskLeaderAsync(OfNode(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
 
     /// <summary>Queues a run, which starts after the current run has ended.</summary>
     public Task<RunRow> StartAsync(string settings, CancellationToken cancellation = default) => AskAsync(
@@ -210,6 +192,9 @@ internal sealed class SeedClient
     private Task<T> AskAsync<T>(
         IReadOnlyList<Uri> seeds, HttpMethod method, string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskEachAsync(seeds, seed => AskOneAsync(seed, method, path, Json(body), type, cancellation), cancellation);
+
+    private static string OfNode(string path, int after) =>
+        $"{After(path, after)}{(after < 0 ? '?' : '&')}{WirePaths.ProtocolQuery}={ProtocolVersion.Current}";
 
     private static string After(string path, int version) => version < 0 ? path : $"{path}?after={version}";
 

@@ -7,7 +7,6 @@ internal sealed class SeedContact
 {
     private readonly Lock _gate = new();
     private Uri? _answering;
-    private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _trouble = "no seed node has answered yet";
 
     /// <summary>The reason why the node has no contact with the leader; null while it is in contact.</summary>
@@ -16,11 +15,8 @@ internal sealed class SeedContact
     /// <summary>Incremented each time the leader is found to be unreachable.</summary>
     public int Misses { get; private set; }
 
-    /// <summary>Completes when the leader next reports a change to its runs.</summary>
-    public Task News => Volatile.Read(ref _news).Task;
-
-    public void Announce() =>
-        Interlocked.Exchange(ref _news, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    /// <summary>Raised when the leader reports a change to its runs.</summary>
+    public ChangeSignal News { get; } = new();
 
     public void Hear(LinkEvent happened)
     {

@@ -10,12 +10,21 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
     // two megabytes.
     private const int TableBytesMax = 16 << 20;
 
+    // A run announces its first step just after it is listed. If it is slower, the node asks for the step itself.
+    private static readonly TimeSpan FirstStepMax = TimeSpan.FromMilliseconds(50);
+
     // For each node whose requests do not name a run, the session hub that served its last request.
     private readonly ConcurrentDictionary<ClientId, SessionHub> _lastLane = new();
 
     public async Task<Problem?> ListRuns(HttpContext context)
     {
+        string[] known = lanes.Listed;
         (ConcurrentRunList? list, Refusal? refusal) = await lanes.ListAsync(After(context), context.RequestAborted);
+        if (list?.Runs.Except(known).ToArray() is [_, ..] added && context.Request.Query.ContainsKey(WirePaths.ProtocolQuery))
+        {
+            list = list with { Briefs = await FirstStepsAsync(added, Peer.Of(context)) };
+        }
+
         return list is null ? Problem.From(refusal!)
             : await Send(context, JsonSerializer.SerializeToUtf8Bytes(list, AdminJson.Default.ConcurrentRunList));
     }
@@ -54,6 +63,22 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
 
         (byte[]? brief, Problem? problem) = await hub.Tables!.AnswerAsync(peer.Identity, body, after, context.RequestAborted);
         return brief is null ? problem : Outdated() ?? await Send(context, brief);
+    }
+
+    private async Task<Dictionary<string, JsonElement>> FirstStepsAsync(string[] runs, Peer peer)
+    {
+        var briefs = new Dictionary<string, JsonElement>();
+        Task late = Task.Delay(FirstStepMax);
+        foreach (string run in runs)
+        {
+            if (lanes.Find(run, peer.Client).Hub?.Tables?.AnswerAsync(peer.Identity, null, 0, default) is { } asking
+                && await Task.WhenAny(asking, late) == asking && await asking is ({ } brief, _))
+            {
+                briefs[run] = JsonElement.Parse(brief);
+            }
+        }
+
+        return briefs;
     }
 
     private bool HasChangedLane(ClientId node, SessionHub hub)

@@ -20,6 +20,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 
     public SessionHub Queue => queue;
 
+    public string[] Listed => _now.Listed;
+
     /// <summary>The number of runs that are offered under their names.</summary>
     public int Offered => _now.Lanes.Count(lane => lane.NeedsSites);
 
@@ -130,7 +132,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         await WaitForLeaderAsync(queue.UndecidedMax, cancellation);
         Snapshot found = await WaitAsync(now => now.NotLeading is null && now.Version == after, ListWaitMax, cancellation);
         return found.NotLeading is { } refusal ? (null, refusal)
-            : (new ConcurrentRunList(found.Version, [.. found.Lanes.Where(lane => lane.NeedsSites).Select(lane => lane.Run)])
+            : (new ConcurrentRunList(found.Version, found.Listed)
             {
                 Waiting = found.Waiting is [] ? null : found.Waiting, ProjectsVersion = found.ProjectsVersion,
             }, null);
@@ -181,6 +183,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 
     private sealed record Snapshot(int Version, Lane[] Lanes, int? QueueSince, Refusal? NotLeading)
     {
+        public string[] Listed => [.. Lanes.Where(lane => lane.NeedsSites).Select(lane => lane.Run)];
+
         public string[] Waiting { get; init; } = [];
 
         public int? ProjectsVersion { get; init; }

@@ -46,15 +46,7 @@ internal static class SessionFrames
     {
         ArrayBufferWriter<byte> buffer = s_spare ??= new ArrayBufferWriter<byte>(WireLimits.MessageBytesMax);
         buffer.ResetWrittenCount();
-        if (binary is null)
-        {
-            WireCodec.Write(message, buffer);
-        }
-        else
-        {
-            binary.Write(message, buffer);
-        }
-
+        RoundFrames.Write(message, buffer, binary);
         return buffer.WrittenSpan.ToArray();
     }
 }

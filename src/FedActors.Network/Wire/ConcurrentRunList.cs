@@ -14,4 +14,8 @@ internal sealed record ConcurrentRunList(int Version, IReadOnlyList<string> Runs
     /// <summary>Changes whenever the projects may have changed. Null from seed nodes of earlier releases.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ProjectsVersion { get; init; }
+
+    /// <summary>The first step of each run that was listed while the request waited, which saves the node a round trip.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, JsonElement>? Briefs { get; init; }
 }

@@ -16,6 +16,19 @@ internal sealed class RoundFrames
 
     public static bool Begins(ReadOnlySpan<byte> frame) => frame is [>= 0x80, ..];
 
+    /// <param name="binary">The encoder of a session that reads binary frames; null for an older session.</param>
+    public static void Write(WireMessage message, IBufferWriter<byte> destination, RoundFrames? binary)
+    {
+        if (binary is null)
+        {
+            WireCodec.Write(message, destination);
+        }
+        else
+        {
+            binary.Write(message, destination);
+        }
+    }
+
     /// <summary>Writes a message in binary if it has that form, and otherwise as JSON.</summary>
     /// <exception cref="WireException">The message cannot be encoded.</exception>
     public void Write(WireMessage message, IBufferWriter<byte> destination)

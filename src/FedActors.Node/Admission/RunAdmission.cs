@@ -10,6 +10,7 @@ namespace FedActors.Node.Admission;
 internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifecycle, string lane, ILogger log, TimeProvider time)
     : IDisposable
 {
+    private readonly ChangeWatch _changes = new(site.Decisions.Changed);
     private volatile SiteRun? _present;
     private SiteEffect.Review? _ordered;
     private (string Run, Sha256Digest? Digest)? _requested;
@@ -51,7 +52,23 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
     public void Join() => lifecycle.Tell(new SiteInput.Joined(lane));
 
     /// <summary>Frees the run's place. If the run is offered again, it is reviewed afresh.</summary>
-    public void Release() => lifecycle.Tell(new SiteInput.RunEnded(lane));
+    public void Release()
+    {
+        lifecycle.Tell(new SiteInput.RunEnded(lane));
+        site.Decisions.Changed.Raise();
+    }
+
+    /// <summary>Waits until the decision on the present run may have changed.</summary>
+    /// <param name="repeatAfter">The time after which the seed node must hear the decision again, as a sign of life.</param>
+    public Task AwaitChangeAsync(TimeSpan repeatAfter, CancellationToken cancellation)
+    {
+        if (_present is { Approval: not null } or { Project: not null })
+        {
+            site.Decisions.WatchApprovals(log);
+        }
+
+        return _changes.WaitAsync(repeatAfter, cancellation);
+    }
 
     /// <summary>Handles an announced end, which belongs to a later run if the node was disconnected.</summary>
     public void End(RunBrief brief)

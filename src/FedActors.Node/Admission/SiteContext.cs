@@ -6,6 +6,8 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 {
     public Approvals Approvals { get; } = new(Options.State);
 
+    public DecisionWatch Decisions => LazyInitializer.EnsureInitialized(ref field, () => new(Approvals));
+
     public TableCache Tables { get; init; } = new();
 
     public SiteProjects Projects => field ??= new(Options.State, Approvals);

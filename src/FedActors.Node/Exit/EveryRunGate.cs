@@ -67,7 +67,7 @@ internal sealed class EveryRunGate(
             return;
         }
 
-        for (; ; await Task.Delay(AskAgain, cancellation))
+        for (; ; await admission.AwaitChangeAsync(AskAgain, cancellation))
         {
             part = _examined = admission.Consider(part.Run, description);
             SiteDecision decision = part.Decision();

@@ -17,6 +17,7 @@ internal sealed class SiteExit(
     private static readonly TimeSpan LogAgain = TimeSpan.FromSeconds(30);
 
     private readonly SeedClient _seeds = new(transport, seeds) { Lane = lane };
+    private volatile ConcurrentDictionary<string, JsonElement> _firstSteps = [];
     private (string? Text, long At) _trouble;
     private (string Run, SiteDecision Decision)? _told;
 
@@ -24,7 +25,10 @@ internal sealed class SiteExit(
     public SiteExit ForLane(string run, ILogger runLog)
     {
         Uri[] known = _seeds.Leader is { } leader ? [.. _seeds.Seeds.Prepend(leader).Distinct()] : [.. _seeds.Seeds];
-        return new(transport, [.. known.Select(seed => seed.GetLeftPart(UriPartial.Authority))], record, runLog, time, run);
+        return new(transport, [.. known.Select(seed => seed.GetLeftPart(UriPartial.Authority))], record, runLog, time, run)
+        {
+            FirstStep = _firstSteps.TryRemove(run, out JsonElement step) ? step : null,
+        };
     }
 
     /// <param name="sum">Describes the session's updates if they are sums of statistics; null for training.</param>
@@ -33,6 +37,9 @@ internal sealed class SiteExit(
         NodeLinkOptions options, RunGate gate, DataSetRules rules, long examples, SumRelease? sum, Action<LinkEvent> observe) =>
         new(new NodeLink(options with { Seeds = seeds, Gate = gate, Lane = lane }, transport, observe), gate,
             sum is { Kind: ScoresKind } ? rules.Metrics : rules.Metrics.For(examples), sum, this, time);
+
+    /// <summary>The run's first <c>RunBrief</c>, if it came with the list of runs.</summary>
+    public JsonElement? FirstStep { get; private init; }
 
     public bool IsConcurrent => lane.Length > 0;
 
@@ -52,9 +59,10 @@ internal sealed class SiteExit(
     public async Task<ConcurrentRunList> ConcurrentRunsAsync(int known, CancellationToken cancellation)
     {
         ConcurrentRunList list = await _seeds.ConcurrentRunsAsync(known, cancellation);
+        _firstSteps = new(list.Briefs?.ToArray() ?? []);
         if (known >= 0 && list.Version != known)
         {
-            transport.Contact.Announce();
+            transport.Contact.News.Raise();
         }
 
         return list;
@@ -226,9 +234,6 @@ internal sealed class SiteExit(
     /// <summary>Asks the seed nodes which of a run's models is the exported model.</summary>
     public Task<ModelPlace> ModelAsync(string run, IReadOnlyList<Uri> known, CancellationToken cancellation) =>
         SeedsAt(known).ModelAsync(run, cancellation: cancellation);
-
-    /// <inheritdoc cref="SeedClient.PrepareSessionAsync"/>
-    public void PrepareSession() => _ = _seeds.PrepareSessionAsync();
 
     public void LeaveCluster(TimeSpan patience) => transport.Cluster?.Leave(patience);
 

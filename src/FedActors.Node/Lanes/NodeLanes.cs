@@ -50,6 +50,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
     public void Dispose()
     {
         _prepared?.Processes?.Dispose();
+        node.Site.Decisions.Dispose();
         _closing.Dispose();
     }
 

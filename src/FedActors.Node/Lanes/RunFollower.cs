@@ -25,19 +25,15 @@ internal sealed class RunFollower(
     private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
     private (SiteRun? Part, SiteScores? Scores) _evaluated = evaluated;
     private int _evaluationReportedIn;
-    private string? _bystanderOf, _prepared;
+    private string? _bystanderOf;
     private HostExit? _end;
 
     public HostExit Run()
     {
-        if (!node.Lane.IsQueue)
-        {
-            _exit.PrepareSession();
-        }
-
         try
         {
-            for (RunBrief? brief = null; !_stop.IsRequested && _end is null;)
+            RunBrief? brief = _exit.FirstStep?.Deserialize(AgreementJson.Default.RunBrief);
+            while (!_stop.IsRequested && _end is null)
             {
                 brief = brief is null ? Await(token => _exit.AskAsync(-1, token)) : Follow(brief);
                 if (brief is null && _end is null)
@@ -110,12 +106,6 @@ internal sealed class RunFollower(
     private SiteRun Consider(RunBrief brief)
     {
         RunDescription? description = BriefedRun.DescriptionOf(brief);
-        if (description is { Study: not null, Run: var run } && node.Lane.IsQueue
-            && Interlocked.Exchange(ref _prepared, run) != run)
-        {
-            _exit.PrepareSession();
-        }
-
         Task<SiteRun> reading = Task.Run(() => node.Admission.Consider(BriefedRun.NameOf(brief), description));
         for (TimeSpan wait = ReadQuietly;
             description is not null && Task.WaitAny([reading, _stop.Requested], wait) < 0;
@@ -146,7 +136,7 @@ internal sealed class RunFollower(
             return Next(brief);
         }
 
-        _stop.Wait(AskAgain);
+        Task.WaitAny(_stop.Requested, node.Admission.AwaitChangeAsync(AskAgain, CancellationToken.None));
         return next;
     }
 
@@ -281,11 +271,11 @@ internal sealed class RunFollower(
         using var watching = new CancellationTokenSource();
         Task over = Task.Run(async () =>
         {
-            while (!watching.IsCancellationRequested
-                && (await _exit.AskAsync(brief.Version, watching.Token) is not { } next
-                    || (next.Stage == brief.Stage && next.Run == brief.Run)))
+            for (RunBrief known = brief; known.Stage == brief.Stage && known.Run == brief.Run;)
             {
-                await Task.Delay(10, watching.Token);
+                RunBrief? next = await _exit.AskAsync(known.Version, watching.Token);
+                await Task.Delay(next is null ? AskAgain : TimeSpan.Zero, watching.Token);
+                known = next ?? known;
             }
         });
         try

@@ -63,6 +63,7 @@ internal sealed class RunListWatch(NodeContext node, RunMailbox<SiteInput> site,
                 site.Tell(listed);
             }
 
+            node.Site.Decisions.Changed.Raise();
             return list;
         }
         catch (Exception error)

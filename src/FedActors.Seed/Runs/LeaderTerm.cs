@@ -6,7 +6,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _over = new();
     private readonly List<RunScope> _runs = [];
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ChangeSignal _changed = new();
 
     public SeedServices Seed => seed;
 
@@ -27,7 +27,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     /// Completes when a run finishes or an operator sends a command. Read this property before reading the state that may
     /// change.
     /// </summary>
-    public Task Changed => Volatile.Read(ref _changed).Task;
+    public Task Changed => _changed.Next;
 
     /// <summary>Runs a short action whose effect is visible to nodes or operators, unless the leadership term is over.</summary>
     /// <exception cref="OperationCanceledException">The term is over.</exception>
@@ -48,9 +48,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         NotifyChanged();
     }
 
-    public void NotifyChanged() =>
-        Interlocked.Exchange(ref _changed,
-            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    public void NotifyChanged() => _changed.Raise();
 
     /// <summary>Writes the record of an active run.</summary>
     public void Save(RunRecord record) => RequireLease(seed.Store.Records.Save(record, seed.Self, epoch));

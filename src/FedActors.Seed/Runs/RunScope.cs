@@ -5,7 +5,7 @@ namespace FedActors.Seed.Runs;
 /// </summary>
 internal sealed class RunScope
 {
-    private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3), EvaluationPoll = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3);
 
     private readonly Action<LifecycleInput> _tell;
     private ClientId[] _evaluating = [];
@@ -101,7 +101,7 @@ internal sealed class RunScope
             Interrupt();
         }
 
-        Lane.Tables.Heard?.Invoke();
+        Lane.Tables.Heard.Raise();
     }
 
     /// <summary>Applies an operator's change of the quorum, and announces it to the sites.</summary>
@@ -240,10 +240,11 @@ internal sealed class RunScope
     public async Task WaitForEvaluationsAsync()
     {
         long began = TimeProvider.System.GetTimestamp();
+        var heard = new ChangeWatch(Lane.Tables.Heard);
         while ((!_evaluating.All(Lane.Tables.Judged.ContainsKey) || Lane.Tables.Decisions.Sentences().Count > 0)
-            && TimeProvider.System.GetElapsedTime(began) < EvaluationMax)
+            && EvaluationMax - TimeProvider.System.GetElapsedTime(began) is { Ticks: > 0 } left)
         {
-            await Task.Delay(EvaluationPoll, Term.Over);
+            await heard.WaitAsync(left, Term.Over);
         }
 
         Term.Seed.Results.SayJudged(Name);

@@ -49,10 +49,9 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         CancellationToken cancellation)
     {
         (TableRegistry tables, TimeProvider time) = (run.Lane.Tables, TimeProvider.System);
-        var heard = new SemaphoreSlim(0);
+        var heard = new ChangeWatch(tables.Heard);
         run.Term.WhileLeading(() =>
         {
-            tables.Heard = () => heard.Release();
             tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = run.Options.Run.Encryption is not null }, isAgain);
         });
         (int count, long changed) = (0, time.GetTimestamp());

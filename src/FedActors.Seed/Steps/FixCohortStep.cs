@@ -9,7 +9,6 @@ internal sealed class FixCohortStep : IRunStep
     // How long to wait for a connected site that has not responded, even if the run has enough sites without it.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly SemaphoreSlim _heard = new(0);
     private readonly long _began = TimeProvider.System.GetTimestamp();
     private (string Cause, long Since) _shown;
     private RunNotice? _logged;
@@ -25,13 +24,13 @@ internal sealed class FixCohortStep : IRunStep
         if (cohort is null)
         {
             run.CloseSessions(TableRegistry.ColumnsFirst);
-            run.Lane.Tables.Heard = () => _heard.Release();
+            var heard = new ChangeWatch(run.Lane.Tables.Heard);
 
             // A region only sums responses, so it needs no analysis method.
             AnalysisNeeds? needs = run.Options.Run.IsRegion ? null : InstalledMethods.NeedsOf(run.Options);
             while ((cohort = TryAgree(run, needs)) is null)
             {
-                await _heard.WaitAsync(PollInterval, cancellation);
+                await heard.WaitAsync(PollInterval, cancellation);
             }
 
             // A formula that does not match the columns fails the run here, before any site computes.

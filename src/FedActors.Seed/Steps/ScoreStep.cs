@@ -65,12 +65,11 @@ internal sealed class ScoreStep : IRunStep
     private static async Task<JudgedModel[]> EvaluateAsync(RunScope run, ClientId[] sites, CancellationToken cancellation)
     {
         (TableRegistry tables, RunOptions options) = (run.Lane.Tables, run.Options.Run);
-        var heard = new SemaphoreSlim(0);
+        var heard = new ChangeWatch(tables.Heard);
         run.Term.WhileLeading(() =>
         {
             run.Term.Seed.Router.SetNeedsSites(run.Lane.Sessions, true);
             run.CloseSessions(TableRegistry.ScoresFirst);
-            tables.Heard = () => heard.Release();
             tables.Judge(new RunBrief(run.Name, RunStage.Judge));
         });
         long began = TimeProvider.System.GetTimestamp();

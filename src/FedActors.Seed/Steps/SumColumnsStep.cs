@@ -6,7 +6,7 @@ namespace FedActors.Seed.Steps;
 /// </summary>
 internal sealed class SumColumnsStep : IRunStep
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100), SumMax = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan SumMax = TimeSpan.FromMinutes(2);
 
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
@@ -124,10 +124,12 @@ internal sealed class SumColumnsStep : IRunStep
         };
         Task<RunEnd> ending = run.Aggregator.Start(options, tables.RefusalOf).Result;
         run.Brief(new RunBrief(sums.Name, RunStage.Sum) { Schema = draft.Schema, RowsUnit = draft.RowsUnit });
+        var heard = new ChangeWatch(tables.Heard);
         long began = TimeProvider.System.GetTimestamp();
-        while (!ending.IsCompleted && TimeProvider.System.GetElapsedTime(began) < SumMax && tables.AllGiveSums(giving))
+        while (!ending.IsCompleted && tables.AllGiveSums(giving)
+            && SumMax - TimeProvider.System.GetElapsedTime(began) is { Ticks: > 0 } left)
         {
-            await Task.WhenAny(ending, Task.Delay(PollInterval, cancellation));
+            await Task.WhenAny(ending, heard.WaitAsync(left, cancellation));
             cancellation.ThrowIfCancellationRequested();
         }
 

@@ -51,8 +51,7 @@ internal sealed class ValidateStep : IRunStep
 
     private static async Task<ReportedTable[]> SitesAsync(RunScope run, Func<int> needed, CancellationToken cancellation)
     {
-        var heard = new SemaphoreSlim(0);
-        run.Lane.Tables.Heard = () => heard.Release();
+        var heard = new ChangeWatch(run.Lane.Tables.Heard);
         while (true)
         {
             ReportedTable[] sites =

@@ -21,7 +21,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private readonly SortedDictionary<ClientId, ReportedTable> _told = [];
     private readonly HashSet<ClientId> _askers = [];
     private readonly SortedDictionary<ClientId, JudgedModel> _judged = [];
-    private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ChangeSignal _news = new();
     private RunBrief? _brief;
     private bool _isBriefExpected;
     private int _version;
@@ -35,7 +35,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>The digest of the run description that is sent to nodes; null before the first run.</summary>
     public Sha256Digest? DescriptionDigest => _gate.Read(() => _described?.Digest);
 
-    public Action? Heard { get; set; }
+    /// <summary>Raised when a site reports something.</summary>
+    public ChangeSignal Heard { get; } = new();
 
     /// <summary>Called with the node's name and the reason when a node's data file does not match the run.</summary>
     public Action<string, string>? MisfitReport { get; set; }
@@ -154,16 +155,14 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>Announces a step of the run to the nodes. Pass null if this seed node is not the leader.</summary>
     public void Tell(RunBrief? brief)
     {
-        TaskCompletionSource news;
         lock (_gate)
         {
             RunDescription? description = _described?.Description is { } known && brief is not null && known.Covers(brief.Run) ? known : null;
             _brief = brief is null ? null : brief with { Version = ++_version, Description = description };
-            (news, _isBriefExpected) = (_news, false);
-            _news = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _isBriefExpected = false;
         }
 
-        news.TrySetResult();
+        _news.Raise();
     }
 
     /// <summary>
@@ -184,7 +183,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
                 node.Name, null, now, ReadsSchema: false) { SinceAt = known?.SinceAt ?? now, Client = node.Client.Value };
         }
 
-        Heard?.Invoke();
+        Heard.Raise();
     }
 
     /// <summary>
@@ -233,7 +232,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
                 _gate.Read(() => _told.Remove(client));
             }
 
-            Heard?.Invoke();
+            Heard.Raise();
 
             // Answer without registering the node as polling. Nodes without a table also send decisions, and the run must not
             // wait for their evaluations when it ends.
@@ -247,7 +246,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
                 _judged[client] = judged;
             }
 
-            Heard?.Invoke();
+            Heard.Raise();
         }
         else if (said is not null)
         {
@@ -290,7 +289,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
                 (table is null ? null : Described)?.Invoke(node.Name, table!);
             }
 
-            Heard?.Invoke();
+            Heard.Raise();
         }
 
         if (said is null && after < 0)
@@ -310,7 +309,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         {
             _gate.Read(() => _told.Remove(node.Client!.Value));
             decisions.Hear(new SiteVerdict(node.Name, Acceptance.Declined));
-            Heard?.Invoke();
+            Heard.Raise();
         }
 
         return decisions.IsOutsider(node.Name);
@@ -371,7 +370,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             ReportedTable? told;
             lock (_gate)
             {
-                (brief, news) = (BriefFor(name), _news.Task);
+                (brief, news) = (BriefFor(name), _news.Next);
                 isNews = brief is null ? !_isBriefExpected : brief.Version != after;
                 _askers.Add(client);
                 hasSaid = _told.TryGetValue(client, out told) && told.ReadsSchema;

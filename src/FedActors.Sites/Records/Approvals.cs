@@ -17,6 +17,8 @@ internal sealed class Approvals(string state)
     // The length of the file when it was last read, and the end of its last complete line.
     private (long Length, long Complete) _read;
 
+    public string DecisionsPath => _decisions.FullName;
+
     private string ConcurrentPath => Path.Combine(_directory, "concurrent");
 
     private string RequestsPath => Path.Combine(_directory, "requests");

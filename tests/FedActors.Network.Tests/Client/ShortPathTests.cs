@@ -111,7 +111,7 @@ public sealed class ShortPathTests : IAsyncDisposable
                 seed.Sessions.Lead(seed.Terms);
             }
 
-            transport.Contact.Announce();
+            transport.Contact.News.Raise();
         });
 
         link.Start(_bench.Inbox);

@@ -124,6 +124,34 @@ public sealed class LaneRouterTests
     }
 
     [Fact]
+    public async Task A_waiting_node_gets_the_first_step_of_a_new_run_with_the_list()
+    {
+        await using SeedFixture seed = await SeedFixture.Start(view: new EmptyView());
+        using HttpClient http = seed.Http();
+        async Task<ConcurrentRunList> List(string query) =>
+            (await http.GetFromJsonAsync<ConcurrentRunList>($"{WirePaths.ConcurrentRuns}?{query}", Stop))!;
+        Add(seed, "old").Hub.Tables = new EmptyView();
+        SessionHub hub = Add(seed, "new").Hub;
+        hub.Tables = new EmptyView();
+
+        // A request that arrives after the change gets no step, so repeat with more time to arrive.
+        ConcurrentRunList? list = null;
+        for (int pause = 20; list?.Briefs is null && pause < 8000; pause *= 2)
+        {
+            seed.Lanes.SetNeedsSites(hub, false);
+            string after = $"after={(await List("")).Version}";
+            (Task<ConcurrentRunList> current, Task<ConcurrentRunList> older) = (List($"{after}&protocol=6"), List(after));
+            await Task.Delay(pause, Stop);
+            seed.Lanes.SetNeedsSites(hub, true);
+            list = await current;
+            Assert.Null((await older).Briefs);
+        }
+
+        Assert.Equal(["old", "new"], list!.Runs);
+        Assert.Equal(["new"], list.Briefs!.Keys);
+    }
+
+    [Fact]
     public async Task The_spools_of_all_runs_share_the_seeds_limit()
     {
         await using SeedFixture seed =
