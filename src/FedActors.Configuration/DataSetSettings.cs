@@ -15,9 +15,9 @@ internal static class DataSetSettings
     private static readonly SettingSection<ExampleBudget> Budget = new SettingSection<ExampleBudget>()
         .Set("epsilon-max", Number(above: 0, max: 1e6).OrNull(1), o => o.EpsilonMax == 0 ? null : o.EpsilonMax, (o, v) => o with { EpsilonMax = v ?? 0 },
             "The node refuses, before training, any task that would raise the total epsilon above this value, and any task "
-            + "without example-level privacy. Runs with person-privacy need this budget and share it. Training still discloses "
-                + "exact row counts unless node.policy withholds them; if that lists analyses or a count-offer, training cannot "
-                + "filter rows. null sets no limit.")
+            + "without example-level privacy. Runs with person-privacy need this budget, and share it if node.policy has "
+                + "analyses or a count-offer. Training at such a site needs data.schema, discloses row counts only if "
+                + "node.policy.metrics lists them, and can filter or derive only with approval = manual. null sets no limit.")
         .Set("delta", Number(above: 0, below: 1), o => o.Delta,
             "The delta at which this node computes epsilon, regardless of the task's delta. Choose a value below 1 / (number "
             + "of examples).")
@@ -57,10 +57,15 @@ internal static class DataSetSettings
             "How many other sites may collude with the seed node without weakening person-privacy. Each of k masked sites adds "
                 + "1 / (k - colluders) of the noise variance. With k - 1 or more, or without masks, each adds all of it. "
                 + "This setting does not enable the policy.")
+        .Set("sites-per-person", Whole(1, PersonPrivacy.CountMax), o => o.SitesPerPerson,
+            "At how many sites one of this site's people may have rows. The site declines a run whose "
+                + "person-privacy.sites-per-person is lower, unless that covers all of run.sites. This setting does not enable "
+                + "the policy.")
         .Set("count-offer", Number(PersonPrivacy.EpsilonMin, PersonPrivacy.EpsilonMax).OrNull(1), o => o.CountOffer,
             "A standing approval for noisy counts (fedactors count --epsilon) outside approved projects, up to this total "
-                + "epsilon; null offers none. Anybody who can start a run can use it up, filter on any offered column "
-                + "and so learn whether it exists. Such counts pass approval, require-project, "
+                + "epsilon; null offers none. All researchers share it, so one can use it up; \"fedactors site budget\" "
+                + "shows who did. A filter reveals for free whether a column exists, unless data.csv.ignored hides it. "
+                + "Such counts pass approval, require-project, "
                 + "runs and analyses, and also count towards node.example-privacy. This setting does not enable the policy.")
         .Set("permissions", PermissionList, o => PermissionNames.Of(o.Permissions),
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
@@ -129,8 +134,7 @@ internal static class DataSetSettings
     private static bool HasAllowList(ConfigSection section) =>
         section.HasValue("policy") && KeysOf(section, "policy") is var keys
             && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "cell-min-scope" or "approval" or "permissions"
-                or "require-project" or "colluders"
-                or "count-offer")));
+                or "require-project" or "colluders" or "sites-per-person" or "count-offer")));
 
     private static string[] KeysOf(ConfigSection section, string name)
     {

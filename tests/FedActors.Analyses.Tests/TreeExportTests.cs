@@ -43,19 +43,23 @@ public sealed class TreeExportTests
     {
         (TreeModel Model, BoostTable Rows) binary = Trained(2);
         TreeModel[] models = [binary.Model, binary.Model with { BaseMargins = [13] }, Trained(0).Model, Trained(3).Model, Numeric(binary.Rows)];
+        (TreeModel Model, BoostTable Rows)[] noisy = [PrivateTrees.Trained(0), PrivateTrees.Trained(2), PrivateTrees.Trained(3)];
+        models = [.. models, .. noisy.Select(each => each.Model)];
+        BoostTable RowsOf(TreeModel model) => Array.Find(noisy, each => each.Model == model).Rows ?? binary.Rows;
 
         double[][][] answers = Ask(Load, models.Select(model => new
         {
             model = System.Text.Encoding.UTF8.GetString(XGBoostJson.Write(new TreeModelFile(model, []))),
             names = XGBoostJson.FeatureNames(model), categorical = model.Features.Select(column => column.Levels is not null),
             cells = model.Features.Select((column, feature) => Enumerable.Range(0, binary.Rows.Rows).Select(row =>
-                binary.Rows.Row(row)[feature] is var value && float.IsNaN(value) ? null : column.Levels?[(int)value] ?? (object)value)),
+                RowsOf(model).Row(row)[feature] is var value && float.IsNaN(value)
+                    ? null : column.Levels?[(int)value] ?? (object)value)),
         }));
 
         Assert.Equal(["rate (%)_", "rate (%)", "größe \"_5\" 🙂"], XGBoostJson.FeatureNames(binary.Model).Take(3));
         Assert.All(models.Zip(answers), each =>
         {
-            float[][] rows = [.. Enumerable.Range(0, binary.Rows.Rows).Select(binary.Rows.Row)];
+            float[][] rows = [.. Enumerable.Range(0, binary.Rows.Rows).Select(RowsOf(each.First).Row)];
             var shap = new TreeShap(each.First);
             AssertClose(rows.SelectMany(row => Scores(each.First, row).TakeLast(each.First.Outputs)), each.Second[0]);
             AssertClose(rows.SelectMany(row => shap.Of(row).SelectMany(margin => margin)), each.Second[1]);
@@ -82,9 +86,12 @@ public sealed class TreeExportTests
     [InlineData(0)]
     [InlineData(2)]
     [InlineData(3)]
-    public void ONNX_Runtime_gives_the_same_predictions_from_raw_columns(int classes)
+    [InlineData(0, true)]
+    [InlineData(2, true)]
+    [InlineData(3, true)]
+    public void ONNX_Runtime_gives_the_same_predictions_from_raw_columns(int classes, bool isPrivate = false)
     {
-        (TreeModel model, BoostTable table) = Trained(classes);
+        (TreeModel model, BoostTable table) = isPrivate ? PrivateTrees.Trained(classes) : Trained(classes);
         Array.ForEach(table.Values, column => column[0] = double.NaN);
         (string, Array)[] columns = [.. model.Features.Zip(table.Values, (column, cells) => (column.Name, column.Levels is { } levels
             ? (Array)cells.Select((cell, row) => !double.IsNaN(cell) ? $" {levels[(int)cell]}" : row % 2 == 0 ? "" : "unknown").ToArray()

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Privacy;
 using FedActors.Configuration.Options;
 using FedActors.Core.Randomness;
@@ -51,6 +53,32 @@ public sealed class PrivacyAuditTests : IDisposable
     public void The_audit_catches_a_person_whose_rows_are_not_clipped() => Assert.InRange(
         Audit("analysis.kind = describe", fault: table => new([.. table.People, .. table.People.Skip(40)])), 1.8, 2.2);
 
+    [Fact]
+    public void The_audit_catches_values_that_are_not_clipped() =>
+        Assert.InRange(Audit("analysis { kind = totals, norm = 2 }", clips: false), 40, 50);
+
+    [Fact]
+    public void Pairs_are_clipped_like_single_values_even_if_they_repeat()
+    {
+        var random = new Random(1);
+        (PersonContribution quick, PersonContribution plain, long[] found, long[] expected) =
+            (new(12), new(12), new long[12], new long[12]);
+        for (int row = 0; row < 2000; row++)
+        {
+            int[] pairs = random.GetItems<int>([0, 1, 2, 3, 4], random.Next(4));
+            (double first, double second) = (random.Next(50) == 0 ? double.NaN : random.Next(-4, 5), random.Next(3));
+            quick.AddToPairs(pairs, offset: 1, first, second);
+            Array.ForEach(pairs, pair => plain.Add((2 * pair) + 2, first));
+            Array.ForEach(pairs, pair => plain.Add((2 * pair) + 3, second));
+            if (random.Next(3) > 0)
+            {
+                quick.MoveTo(found, norm: 3, steps: 1024);
+                plain.MoveTo(expected, norm: 3, steps: 1024);
+                Assert.Equal(expected, found);
+            }
+        }
+    }
+
     [Theory]
     [InlineData(0, "", 4)]
     [InlineData(1, "person-privacy.colluders = 0", 3)]
@@ -80,9 +108,20 @@ public sealed class PrivacyAuditTests : IDisposable
         Assert.Equal(answers, sites.Answers(run, Query()));
     }
 
+    /// <summary>Returns the sums of a faulty site, which keeps the grid but has no effective bound.</summary>
+    private static long[] Unclipped(PrivateStudy study, PrivateTable table, byte[] query)
+    {
+        Study agreed = study.For(PrivateSites.Names, true, 1);
+        ((Computation steps, IAnswersByRow rows), JsonElement asked) =
+            (study.Create(agreed)[0], PrivateQuery.Read(query).Analyses[0]!.Value);
+        NoisyLayout layout = new StudyNoise(agreed, 1).For(steps.Layout(asked));
+        return (layout with { Norm = layout.Norm * 1024, Steps = layout.Steps * 1024 })
+            .Sum(table.People.Select(person => Array.ConvertAll(person, rows.Encode)), rows.Answer(asked));
+    }
+
     /// <summary>Returns the largest standardised shift over all queries, as a multiple of what the guarantee allows.</summary>
     /// <param name="draws">The number of noisy answers that a faulty site averages.</param>
-    private double Audit(string text, int draws = 1, Func<PrivateTable, PrivateTable>? fault = null)
+    private double Audit(string text, int draws = 1, Func<PrivateTable, PrivateTable>? fault = null, bool clips = true)
     {
         FederationOptions run = PrivateSites.Run(text);
         (PrivateStudy study, PrivatePart usual) = (run.PrivateStudy()!, _sites.Review(run).Data!.Private!);
@@ -95,7 +134,9 @@ public sealed class PrivacyAuditTests : IDisposable
             return all.Select(site => site.Answer(query, CancellationToken.None));
         });
         long[][] Replay(PrivateTable table, int seed) =>
-            Site(table, seed) is var site ? [.. queries.Select(query => site.Answer(query, CancellationToken.None)[..^1])] : [];
+            !clips && table.People is not [] ? [.. queries.Select(query => Unclipped(study, table, query))]
+            : Site(table, seed) is var site
+                ? [.. queries.Select(query => site.Answer(query, CancellationToken.None)[..^1])] : [];
 
         // A table without people answers with noise alone. Three of the four sites are honest.
         long[][] before = Replay(usual.Table, 0);

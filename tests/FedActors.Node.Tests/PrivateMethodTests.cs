@@ -1,7 +1,9 @@
+using FedActors.Analyses.Privacy;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.StudyResults;
 using FedActors.Analyses.TreeFiles;
 using FedActors.Analyses.TreeModels;
+using FedActors.Core.Randomness;
 using Shared.Privacy;
 
 namespace FedActors.Node.Tests;
@@ -39,6 +41,22 @@ public sealed class PrivateMethodTests
         Assert.InRange(results.Count(result => result.Statistics!["logRankPValue"] < 0.05), 12, 38);
         Assert.InRange(results.Select(result => result.Curves![0].Points[4])
             .Count(point => point.Lower < Math.Exp(-0.4) && Math.Exp(-0.4) < point.Upper), 462, 488);
+    }
+
+    [Fact]
+    public void The_predicted_margin_of_the_AUC_is_close_to_the_reported_one()
+    {
+        var random = new SeededRandom(1, 0, 0, RandomPurpose.DataGeneration);
+        double[][] rows = [.. Enumerable.Range(0, 8000).Select(row => row % 5 == 0 ? 1 : 0)
+            .Select(y => new[] { y, (1.19 * y) + random.NextGaussian(), random.NextDouble() })];
+        var trial = new PrivateTrial(
+            "model.kind = trees, data.label = y, person-privacy { epsilon = 1, bounds.x = [-4, 5], levels.y = [a, b] }");
+
+        double predicted = trial.Study.Create(trial.Agreed)[0]
+            .Errors(rows.Length, layout => new StudyNoise(trial.Agreed, 1).For(layout).Deviation).Last().Margin;
+
+        Interval auc = trial.Run(rows, seed: 1).Analyses[0].Validation![0].All.Auc!;
+        Assert.InRange((auc.Estimate - auc.Lower!.Value) / predicted, 0.8, 1.3);
     }
 
     [Fact]

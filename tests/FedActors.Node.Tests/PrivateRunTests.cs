@@ -3,10 +3,13 @@ using System.Text.Json.Nodes;
 using FedActors.Analyses.Privacy;
 using FedActors.Analyses.StudyResults;
 using FedActors.Configuration.Options;
+using FedActors.Core.Edges;
 using FedActors.Core.Policy;
 using FedActors.Core.Queries;
 using FedActors.Data.Sources;
+using FedActors.Network.Identity;
 using FedActors.Sites.Publishing;
+using Shared;
 using static FedActors.Node.Tests.PrivateSites;
 
 namespace FedActors.Node.Tests;
@@ -84,12 +87,58 @@ public sealed class PrivateRunTests : IDisposable
         Assert.False(request.Permits(signed with { Run = "run-2", Sites = ["a", "b", "c"] }));
     }
 
+    [Theory]
+    [InlineData("analyses=[trees]", false)]
+    [InlineData("count-offer=1", false)]
+    [InlineData("enabled=false", true)]
+    public void A_site_with_a_budget_allows_either_private_runs_or_free_filters_in_training(string rule, bool filters)
+    {
+        string[] rules = ["node.policy.analyses=[]", $"node.policy.{rule}"];
+        FederationOptions training = FederationReader.ReadText("""
+            training.example-privacy.noise-multiplier = 1
+            data { source = declared, label = died, where = "age > 50" }
+            data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }
+            """, "run.conf");
+
+        Assert.Equal(filters, _sites.Review(training, "a", rules).IsAccepted);
+        Assert.Equal(!filters, new[] { Count, "model.kind = trees, data.label = died" }
+            .Any(run => _sites.Review(Run(run), "a", rules).IsAccepted));
+        Assert.Equal(
+            Acceptance.Waiting, _sites.Review(training, "a", [.. rules, "node.policy.approval=manual"]).Decision().Decision);
+    }
+
+    [Theory]
+    [InlineData(2, 1, false)]
+    [InlineData(2, 2, true)]
+    [InlineData(9, 4, true)]
+    public void A_site_sets_a_floor_for_the_sites_of_a_person(int floor, int asked, bool accepts) => Assert.Equal(accepts,
+        _sites.Review(Run($"{Count}, person-privacy.sites-per-person = {asked}"), "a", $"node.policy.sites-per-person={floor}")
+            .IsAccepted);
+
     [Fact]
-    public void Training_cannot_count_a_selection_at_a_site_that_charges_for_counts() => Assert.Contains(
-        "exact counts",
-        _sites.Review(FederationReader.ReadText(
-            "data { source = declared, label = died, where = \"age > 50\" }", "run.conf"), "a", "node.policy.count-offer=1")
-            .Refusal!.ForSite);
+    public void Masks_are_shared_only_with_the_certified_names_of_the_run()
+    {
+        using var federation = new TestFederation();
+        CertificateTrust[] sites = [.. Names.Append("e")
+            .Select(name => CertificateTrust.Of(SiteKit.Load(federation.Node(name)), TimeProvider.System, out _)!)];
+        ISiteBook book = sites[0].Among(_sites.Join(Run(Count)).Terms.Peers).OpenBook();
+
+        book.Note(0, sites[1].Certificate, out string? ofPeer);
+        book.Note(1, sites[4].Certificate, out string? ofStranger);
+
+        Assert.Null(ofPeer);
+        Assert.Contains("not a site of the run", ofStranger);
+    }
+
+    [Fact]
+    public void The_sites_log_tells_text_from_numbers_outside_the_bounds()
+    {
+        _sites.Write("q,old,901,1,drug\n");
+
+        Assert.Matches(
+            "\"days\" outside its bounds: 1; values of \"age\" that count as missing because they are not numbers: 1$",
+            _sites.Review(Run(Table)).Data!.Private!.Table.Note);
+    }
 
     [Fact]
     public void Nothing_is_answered_if_the_charge_cannot_be_written()

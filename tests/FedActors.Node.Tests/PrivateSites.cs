@@ -39,6 +39,7 @@ internal sealed class PrivateSites : IDisposable
         Write();
         Array.ForEach(Names, site => File.WriteAllText(_directory[$"{site}.conf"], $$"""
             node { seeds = ["https://localhost:1"], state = {{site}}, example-privacy.epsilon-max = 9 }
+            node.policy { runs = ["*"], analyses = ["*"] }
             data { source = csv, csv { file = rows.csv, group = person } }
             """));
     }

@@ -54,6 +54,17 @@ internal static class PrivateResultsBench
                 note: $"{studies.Sum(each => each.Count(covers => covers is null))} intervals withheld");
             report.Ours($"{what}: highest coverage of a term", coverage.Max(), "%", atMost: hasMark ? 97 : null);
         }
+
+        // Stronger effects bring the outcome close to separation.
+        var logistic = PrivateTrial.Regression(isLogistic: true);
+        foreach (int strength in (int[])[2, 3, 4, 5, 6, 8, 12])
+        {
+            bool?[] all =
+                [.. Enumerable.Range(0, report.IsQuick ? 20 : 300).SelectMany(seed => logistic.Covers(10_000, seed, strength))];
+            report.Ours($"logistic, {strength} times the effects: coverage",
+                all.Average(covers => covers is null ? null : covers.Value ? 100.0 : (double?)0), "%",
+                note: $"{all.Count(covers => covers is null)} of {all.Length} intervals withheld");
+        }
     }
 
     public static void Curves(BenchReport report)
@@ -75,7 +86,10 @@ internal static class PrivateResultsBench
         }
     }
 
-    /// <summary>Times both kinds of training in the host of <c>fedactors run</c>, with masks and one thread.</summary>
+    /// <summary>
+    /// Times private trees in the host of <c>fedactors run</c>, with masks and one thread, beside the same queries without noise
+    /// and beside the trees of depth 6 that a run without <c>person-privacy</c> grows.
+    /// </summary>
     public static void Time(BenchReport report)
     {
         foreach ((string name, TreeTable all) in Tables(report).Take(1))
@@ -84,19 +98,26 @@ internal static class PrivateResultsBench
             TreeTable[] sites = [.. Enumerable.Range(0, all.Rows).GroupBy(row => row % TreeTable.SiteCount).Select(all.Subset)];
             RunOptions run = new RunOptions { RunId = "private", Seed = 1, RoundsMax = 1, CohortSize = 1 }
                 .ForQueries(new([.. sites.Select((_, site) => new ClientId(site))], IsMasked: true));
-            double Seconds(int seed)
+            double[][] rows = RowsOf(all, trial);
+            double Seconds(int seed, bool hasNoise)
             {
-                var (source, answerers) = trial.Prepare(RowsOf(all, trial), seed);
+                var (source, noisy) = trial.Prepare(rows, seed);
+                IQueryAnswerer[] answerers = hasNoise ? noisy
+                    : [.. sites.Select(site => new NoiselessSite(trial.Study, trial.Agreed, RowsOf(site, trial)))];
+                GC.Collect();
                 long began = Stopwatch.GetTimestamp();
                 QueryOutcome outcome = InProcessQueries.Run(run, default, source, site => answerers[site.Value], 1,
                     new MemoryJournal(), new MemoryModelStore(), observe: null, CancellationToken.None);
                 return outcome.Result is null ? double.NaN : Stopwatch.GetElapsedTime(began).TotalSeconds;
             }
 
-            (double Noisy, double Exact)[] times =
-                [.. Enumerable.Range(0, 5).Select(seed => (Seconds(seed), TimedTraining.Run(sites, 100).Seconds))];
+            (double Noisy, double Noiseless, double Exact)[] times = [.. Enumerable.Range(0, 5)
+                .Select(seed => (Seconds(seed, true), Seconds(seed, false), TimedTraining.Run(sites, 100).Seconds))];
+            double seconds = times.Min(each => each.Noisy);
+            report.Ours($"{name}: time of private trees over the same without noise",
+                seconds / times.Min(each => each.Noiseless), "times", atMost: 1.5);
             report.Ours($"{name}: time of private over exact trees",
-                times.Min(each => each.Noisy) / times.Min(each => each.Exact), "times", atMost: 1.5);
+                seconds / times.Min(each => each.Exact), "times", atMost: 1.5, note: $"{seconds:0.00} s");
         }
     }
 

@@ -6,7 +6,9 @@ internal sealed class PersonContribution(int length)
     private readonly double[] _values = new double[length];
     private readonly bool[] _isUsed = new bool[length];
     private readonly int[] _used = new int[length];
-    private int _count;
+    private readonly int[] _pairs = new int[length / 2];
+    private int _count, _pairCount;
+    private double _first, _second;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(int position, double value)
@@ -20,13 +22,44 @@ internal sealed class PersonContribution(int length)
     }
 
     /// <summary>
+    /// Adds the same two values at the positions 2i and 2i + 1, for each i = pair + offset. If the pairs ascend and the person
+    /// adds nothing else, the values are clipped and rounded only once.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void AddToPairs(ReadOnlySpan<int> pairs, int offset, double first, double second)
+    {
+        Expand();
+        (int[] held, int last, int count) = (_pairs, -1, 0);
+        foreach (int each in pairs)
+        {
+            // A query chooses the pairs, so they may repeat or lie outside the vector.
+            int pair = each + offset;
+            if (pair > last && pair < held.Length)
+            {
+                held[count++] = last = pair;
+            }
+            else
+            {
+                AddToPair(pair, first, second);
+            }
+        }
+
+        (_pairCount, _first, _second) = (count, first, second);
+    }
+
+    /// <summary>
     /// Clips the vector to the norm, adds it to the total and clears it. A vector that is not finite adds nothing.
     /// </summary>
     /// <param name="steps">The integer that the norm maps to. Rounding is towards zero, so it never lengthens the vector.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void MoveTo(long[] total, double norm, double steps)
     {
-        double squares = 0;
+        if (_count > 0)
+        {
+            Expand();
+        }
+
+        double squares = _pairCount == 0 ? 0 : _pairCount * ((_first * _first) + (_second * _second));
         foreach (int position in _used.AsSpan(0, _count))
         {
             squares += _values[position] * _values[position];
@@ -39,6 +72,30 @@ internal sealed class PersonContribution(int length)
             (_values[position], _isUsed[position]) = (0, false);
         }
 
-        _count = 0;
+        long first = double.ConvertToIntegerNative<long>(_first * scale);
+        long second = double.ConvertToIntegerNative<long>(_second * scale);
+        foreach (int pair in _pairs.AsSpan(0, isFinite ? _pairCount : 0))
+        {
+            total[2 * pair] += first;
+            total[(2 * pair) + 1] += second;
+        }
+
+        (_count, _pairCount) = (0, 0);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Expand()
+    {
+        while (_pairCount > 0)
+        {
+            AddToPair(_pairs[--_pairCount], _first, _second);
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void AddToPair(int pair, double first, double second)
+    {
+        Add(2 * pair, first);
+        Add((2 * pair) + 1, second);
     }
 }

@@ -62,6 +62,10 @@ internal sealed class PrivateStudy
             Privacy.RowsPerPerson, Privacy.SitesPerPerson),
     };
 
+    /// <inheritdoc cref="PrivateQuery.Question"/>
+    public string QuestionOf(Study study) =>
+        new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, []).Question();
+
     public PrivateAnalysis[] Create(Study study) =>
         [.. Plan.Analyses.Select(analysis => PrivateCatalogue.Create(analysis, _methods, study, Privacy))];
 

@@ -30,14 +30,15 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         Func<CellRows, bool?> selects = study.Filter is null ? _ => true : CellReader.Test(table, study.Filter);
         Func<CellRows, double[], (string Key, int Copy)?> personOf = Identify(table);
         var people = new OrderedDictionary<(string Key, int Copy), (long Line, List<double[]> Rows)>();
-        (int[] misfits, int complete) = (new int[columns.Count], 0);
+        (int[] unread, int[] outside, int complete) = (new int[columns.Count], new int[columns.Count], 0);
         foreach (CellRows row in table.EachRow().Where(row => selects(row) == true))
         {
             var values = new double[columns.Count + 1];
             for (int i = 0; i < columns.Count; i++)
             {
                 double value = values[i] = read[i](row);
-                misfits[i] += (double.IsNaN(value) ? !cells[i].IsMissing(row) : columns[i].Clamp(value) != value) ? 1 : 0;
+                unread[i] += double.IsNaN(value) && !cells[i].IsMissing(row) ? 1 : 0;
+                outside[i] += !double.IsNaN(value) && columns[i].Clamp(value) != value ? 1 : 0;
             }
 
             bool isComplete = study.Required.All(column => !double.IsNaN(values[column]));
@@ -58,8 +59,10 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
             $"people selected: {people.Count}",
             table.Options.Group is null ? "each row counts as a person, because data.csv.group is not set" : null,
             surplus > 0 ? $"rows without a group or beyond rows-per-person: {surplus}" : null,
-            .. columns.Select((column, i) => misfits[i] == 0 ? null
-                : $"values of \"{column.Name}\" outside its {(column.Levels is null ? "bounds" : "levels")}: {misfits[i]}"),
+            .. columns.Zip(outside, (column, count) =>
+                count == 0 ? null : $"values of \"{column.Name}\" outside its bounds: {count}"),
+            .. columns.Zip(unread, (column, count) => count == 0 ? null : $"values of \"{column.Name}\" that count as missing "
+                + $"because they are not {(column.Levels is null ? "numbers" : "declared levels")}: {count}"),
             cells.Any(cell => cell.HasOtherDecimal) ? "1,234 is read as 1234 unless data.csv.decimal is set" : null,
         ];
         return new([.. people.Values.Select(person => person.Rows.ToArray())])

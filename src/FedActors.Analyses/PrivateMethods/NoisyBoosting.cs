@@ -110,10 +110,18 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         };
     }
 
-    public override IEnumerable<(string Figure, double Margin)> Errors(double people, Func<SumLayout, double> deviationOf) =>
-        [($"{(_problem.Classes == 0 ? "the prediction" : "the probability")} for a tenth of the people, from one feature",
-            Z * deviationOf(Layout(new(1, [], new float[2 * _outputs]))) / Math.Sqrt(Options.Count)
-            * (_problem.Classes == 0 ? _problem.Label.Radius() : 1) / (people * (1 - Options.TestShare) / 10))];
+    public override IEnumerable<(string Figure, double Margin)> Errors(double people, Func<SumLayout, double> deviationOf)
+    {
+        double margin = Z * deviationOf(Layout(new(1, [], new float[2 * _outputs]))) / people;
+        (string figure, double unit) = _problem.Classes == 0 ? ("prediction", _problem.Label.Radius()) : ("probability", 1);
+        return
+        [
+            ($"the {figure} for a tenth of the people, from one feature",
+                10 * unit * margin / Math.Sqrt(Options.Count) / (1 - Options.TestShare)),
+            .. Options.TestShare == 0 ? []
+                : _scores.Errors(margin / _norm / Math.Sqrt((1 - Untested) * Options.Count) / Options.TestShare),
+        ];
+    }
 
     protected override RowAnswer Answer(BoostingQuery query)
     {
@@ -183,11 +191,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
                 ? Math.Exp(margins[output]) / total : 1 / (1 + Math.Exp(-margins[0]));
             double gradient = Math.Clamp(mean - (_outputs == 1 ? label : label == output ? 1 : 0), -1, 1);
             double hessian = _hessianWeight * (isNumber ? 1 : mean * (1 - mean));
-            foreach (int leaf in leaves)
-            {
-                sum.Add(2 * (leaf + output), gradient);
-                sum.Add((2 * (leaf + output)) + 1, hessian);
-            }
+            sum.AddToPairs(leaves, output, gradient, hessian);
         }
     }
 

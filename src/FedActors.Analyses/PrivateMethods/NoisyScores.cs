@@ -9,6 +9,9 @@ internal sealed class NoisyScores(TreeProblem problem)
     private const int Bins = 12;
     private const double BinWidth = 0.65;
 
+    // The norm of the AUC's gradient by the cells' shares, for normal margins, an AUC of 0.8 and events in a fifth of the rows.
+    private const double AucSlope = 7.9;
+
     public int Length => problem.Objective == TreeObjective.Logistic ? 2 * Bins : 2;
 
     /// <summary>
@@ -19,6 +22,15 @@ internal sealed class NoisyScores(TreeProblem problem)
         0 => (0, Math.Min(1, Math.Pow(margins[0] - label, 2))),
         2 => (((int)label * Bins) + (int)Math.Clamp(((margins[0] - centre) / BinWidth) + (Bins / 2), 0, Bins - 1), 1),
         _ => (0, Array.IndexOf(margins, margins.Max()) == label ? 1 : 0),
+    };
+
+    /// <summary>Predicts the noise in the score of a typical model, or nothing if it depends too much on the model.</summary>
+    /// <param name="margin">The margin of each cell, as a part of the test rows.</param>
+    public IEnumerable<(string Figure, double Margin)> Errors(double margin) => problem.Classes switch
+    {
+        0 => [],
+        2 => [("a test AUC near 0.8, if a fifth have the event", Math.Min(1, AucSlope * margin))],
+        _ => [("a test accuracy near 0.8", Math.Min(1, double.Hypot(0.8, 0.2) * margin))],
     };
 
     /// <summary>Returns null if the test rows are too few for the noise. Intervals include sampling and noise.</summary>

@@ -29,10 +29,15 @@ internal static class CountCommand
         {
             ClusterResults.AwaitEnd(cluster, started.RunId);
         }
-        catch (RunEndedException error) when (error.Run.IsDeclined)
+        catch (RunEndedException error) when (error.Run.IsDeclined || error.Run.Outcome == "failed")
         {
-            Print(parsed, started.RunId, result: null);
-            throw;
+            if (error.Run.IsDeclined)
+            {
+                Print(parsed, started.RunId, result: null);
+            }
+
+            // The seed node's advice is about run files and rounds.
+            throw new RunEndedException(error.Run with { Next = "change the options or ask those sites, and count again" });
         }
 
         Print(parsed, started.RunId, ClusterResults.Fetch(cluster, started.RunId, waits: true).Result);

@@ -36,16 +36,16 @@ internal static class StartCommand
             RunRow started = connection.Start(run, parsed.GetValue(now));
             if (parsed.GetValue(wait))
             {
-                Await(connection, parsed, started, isStudy: run.Study is not null);
+                Await(connection, parsed, started, run.Study);
             }
             else
             {
-                Print(parsed, started, isStudy: run.Study is not null);
+                Print(parsed, started, isStudy: run.Study is not null, isPrivate: run.PersonPrivacy is not null);
             }
         });
     }
 
-    public static void Print(ParseResult parsed, RunRow started, bool isStudy)
+    public static void Print(ParseResult parsed, RunRow started, bool isStudy, bool isPrivate = false)
     {
         ErrorLine.Warn(started.Warnings ?? []);
         if (parsed.WantsJson)
@@ -56,13 +56,13 @@ internal static class StartCommand
 
         string next = isStudy ? $"; to get its result: {CommandText.Of("results", "--run", started.RunId, "--wait")}"
             : started.IsConcurrent ? $"; to see its progress: {CommandText.Of("status", "--run", started.RunId)}" : "";
-        Console.Out.WriteLine(Screen.Printable(Sentence(started) + next));
+        Console.Out.WriteLine(Screen.Printable(Sentence(started, isPrivate) + next));
     }
 
-    private static void Await(ClusterConnection connection, ParseResult parsed, RunRow started, bool isStudy)
+    private static void Await(ClusterConnection connection, ParseResult parsed, RunRow started, StudyPlan? plan)
     {
         ErrorLine.Warn(started.Warnings ?? []);
-        Console.Error.WriteLine(Screen.Printable(Sentence(started)));
+        Console.Error.WriteLine(Screen.Printable(Sentence(started, isPrivate: plan?.Privacy is not null)));
         RunStatus ended;
         try
         {
@@ -75,7 +75,7 @@ internal static class StartCommand
         }
 
         string? directory = parsed.GetValue(To);
-        if (isStudy)
+        if (plan is not null)
         {
             StoredStudy study = ClusterResults.Fetch(connection, started.RunId, waits: true);
             StudyFacts facts =
@@ -108,7 +108,9 @@ internal static class StartCommand
         }
     }
 
-    private static string Sentence(RunRow started) =>
-        $"run {started.RunId} is started{(started.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")}"
-        + (started.IsConcurrent ? " as a concurrent run" : "; it will begin when the earlier runs have ended or are waiting");
+    private static string Sentence(RunRow started, bool isPrivate) =>
+        $"run {started.RunId} is {(isPrivate ? "submitted" : "started")}"
+        + (started.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")
+        + (started.IsConcurrent ? " as a concurrent run" : "; it will begin when the earlier runs have ended or are waiting")
+        + (isPrivate ? ", unless a site declines it for lack of privacy budget" : "");
 }

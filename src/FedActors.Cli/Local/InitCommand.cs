@@ -108,9 +108,16 @@ internal static class InitCommand
                 + "absent. To survive a dropout, add a site.";
         }
 
+        if (plan.Run.PersonPrivacy is not null && plan.NodeOf(plan.Sites[0]).Rules is { AnswersPrivately: false } rules
+            && !(rules.CountOffer is not null && plan.Run.Study!.CountsPeople))
+        {
+            yield return "The sites will decline this private run until each node.conf sets node.example-privacy.epsilon-max, "
+                + "node.policy.runs and node.policy.analyses.";
+        }
+
         if (File.Exists(InitProject.FileOf(federation)))
         {
-            yield return InitProject.Notice;
+            yield return InitProject.Notice(plan.NodeOf(plan.Sites[0]).Rules);
         }
 
         yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";

@@ -12,9 +12,11 @@ internal static class InitProject
 
     public static string FileOf(LocalFederation federation) => Path.Combine(federation.OperatorKit, RunSigner.DefaultFile);
 
-    public static string Notice =>
-        $"Because you hold these files, their sites have approved the project {Name}: runs that you start get exact "
-        + $"answers, and close questions are only logged. A run with project = {Project.None} holds back rows instead.";
+    public static string Notice(DataSetRules rules) =>
+        $"Because you hold these files, their sites have approved the project {Name}" + (rules.RequiresPrivacy
+            ? ". They still require differential privacy in every run."
+            : ": runs that you start get exact answers, and close questions are only logged. "
+                + $"A run with project = {Project.None} holds back rows instead.");
 
     public static void Write(LocalFederation federation, string[] sites)
     {

@@ -7,7 +7,7 @@ namespace FedActors.Cli.Site;
 internal static class BudgetCommand
 {
     public static Command Build() => new DocumentedCommand(
-        "budget", "Show the privacy budget that is spent and left, and the private runs that were answered.",
+        "budget", "Show the privacy budget that is spent, reserved and left, and the private runs that were answered.",
         "fedactors site budget --kit kits/anna").AtSite((_, parsed) =>
     {
         NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(SiteCommand.FileOf(parsed), parsed.Settings));
@@ -25,11 +25,12 @@ internal static class BudgetCommand
                 ["name"] = set.Name, ["spent"] = set.Ledger.Spent, ["delta"] = set.Ledger.Delta,
                 ["budget"] = JsonSerializer.SerializeToNode(set.Ledger.Total, PrivateJson.Default.BudgetBalance!),
                 ["countOffer"] = JsonSerializer.SerializeToNode(set.Ledger.Offer, PrivateJson.Default.BudgetBalance!),
-                ["runs"] =
-                    JsonAnswer.List(set.Ledger.Runs, run => JsonSerializer.SerializeToNode(run, PrivateJson.Default.PaidRun)),
+                ["runs"] = JsonAnswer.List(set.Ledger.Runs, JsonOf), ["reserved"] = JsonAnswer.List(set.Ledger.Reserved, JsonOf),
             })),
             sets.SelectMany(set => Lines(set.Name, set.Ledger)).Select(SafeText.Visible));
     });
+
+    private static JsonNode? JsonOf(PaidRun run) => JsonSerializer.SerializeToNode(run, PrivateJson.Default.PaidRun);
 
     private static IEnumerable<string> Lines(string name, PrivateLedger ledger) =>
     [
@@ -37,6 +38,8 @@ internal static class BudgetCommand
             : $"epsilon {ledger.Spent:0.##} spent at delta {ledger.Delta:0.##e0}. To limit it, set "
                 + "node.example-privacy.epsilon-max."),
         .. ledger.Offer is { } offer ? [$"Offer of counts: {offer}."] : Array.Empty<string>(),
+        .. ledger.Reserved.Select(run =>
+            $"Of what is left, run {SafeText.Line(run.Run)} has reserved epsilon {run.Epsilon} until it is answered or ends."),
         .. ledger.Runs is [] ? [] : StudyText.Table(
         [
             ["run", "by", "epsilon", ""],

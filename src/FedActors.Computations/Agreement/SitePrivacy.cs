@@ -20,7 +20,7 @@ internal sealed record SitePrivacy(
         (string Site, SitePrivacy Terms)[] all = [.. sites.Select(each =>
             (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
         Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
-        string question = new PrivateQuery(run.Subject, study.Sites, isMasked, study.Privacy!.Colluders, 0, []).Question();
+        string question = run.QuestionOf(study);
         BudgetBalance BudgetOf((string Site, SitePrivacy Terms) each) => each.Terms switch
         {
             _ when each.Terms.Stored.ContainsKey(question) => each.Terms.Before,
@@ -30,7 +30,7 @@ internal sealed record SitePrivacy(
         };
         return study with
         {
-            Privacy = study.Privacy with
+            Privacy = study.Privacy! with
             {
                 Budgets = all.ToDictionary(each => each.Site, BudgetOf), HasGroups = all.All(each => each.Terms.HasGroups),
                 StoredOn = all.Min(each => each.Terms.Stored.TryGetValue(question, out DateOnly day) ? day : (DateOnly?)null),

@@ -45,14 +45,24 @@ internal sealed record DataSetRules
     /// <summary>The total epsilon of noisy counts that need no approval; null if the site offers none.</summary>
     public double? CountOffer { get; init; }
 
+    /// <summary>The lowest <c>person-privacy.sites-per-person</c> that a run may have.</summary>
+    public int SitesPerPerson { get; init; } = 1;
+
+    /// <summary>
+    /// Whether the site spends its budget on runs with <c>person-privacy</c>. Training must then not give away the counts that
+    /// those runs pay for.
+    /// </summary>
+    public bool AnswersPrivately => ExampleBudget is not null && (CountOffer is not null || Policy is { Analyses: [_, ..] });
+
     public bool RequiresPrivacy => ExampleBudget is not null || Policy is { PrivacyRequired: not PrivacyUnit.None }
         or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null };
 
     /// <summary>Whether losses are reported even if a task uses example-level privacy.</summary>
     public bool TellsLosses { get; init; }
 
-    /// <summary>The metrics that may be sent with updates.</summary>
-    public MetricsPolicy Metrics => MetricsPolicy.Of(Policy) with { CellMin = RowsMin };
+    /// <summary>The metrics that may be sent with updates. A site that answers privately must list counts.</summary>
+    public MetricsPolicy Metrics => (MetricsPolicy.Of(Policy) with { CellMin = RowsMin })
+        .Within(AnswersPrivately && Policy is null ? ~(SiteMetrics.Examples | SiteMetrics.Steps) : SiteMetrics.All);
 }
 
 internal enum ApprovalMode { Automatic, Manual }

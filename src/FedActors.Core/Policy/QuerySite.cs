@@ -13,4 +13,7 @@ internal sealed record QuerySite(bool IsMasked, Sha256Digest Subject)
     /// Replaces the limit on cohorts. It returns why the site must not answer among these certified sites, or null.
     /// </summary>
     public Func<ClientId[], string?>? AdmitCohort { get; init; }
+
+    /// <summary>The certified names of the only sites with which a node shares masks; null for any.</summary>
+    public IReadOnlyList<string>? Peers { get; init; }
 }

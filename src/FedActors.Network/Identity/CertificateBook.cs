@@ -1,7 +1,8 @@
 namespace FedActors.Network.Identity;
 
 /// <summary>Maps the slots of one cohort to the validated certificates of the federation's nodes.</summary>
-internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) : ISiteBook
+/// <param name="awaited">The names that may still take a slot; null for any.</param>
+internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time, HashSet<string>? awaited = null) : ISiteBook
 {
     private readonly Dictionary<int, Seat> _seats = [];
     private readonly Dictionary<ClientId, int> _slots = [];
@@ -42,6 +43,7 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) :
             : _seats.TryGetValue(slot, out Seat? seat) && seat.Client != client ? $"slot {slot} belongs to client {seat.Client.Value}, not to {verdict.Identity}"
             : !shown.IsOnCurve ? $"the key of {verdict.Identity} is not an elliptic curve key and cannot sign in secure "
                 + "aggregation"
+            : seat is null && awaited?.Remove(verdict.Identity.Name) == false ? $"{verdict.Identity} is not a site of the run"
             : null;
         if (refusal is not null)
         {

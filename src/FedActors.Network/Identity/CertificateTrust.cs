@@ -13,6 +13,7 @@ internal sealed class CertificateTrust : ISiteTrust
     private readonly Lock _signing = new();
     private X509Certificate2? _opened;
     private ECDsa? _key;
+    private IReadOnlyList<string>? _peers;
 
     private CertificateTrust(SiteKit kit, TimeProvider time) => (_kit, _time) = (kit, time);
 
@@ -53,5 +54,8 @@ internal sealed class CertificateTrust : ISiteTrust
         }
     }
 
-    public ISiteBook OpenBook() => new CertificateBook(_kit.Anchors, _time);
+    /// <summary>Returns an identity that accepts only sites of these names, each once; null accepts all.</summary>
+    public CertificateTrust Among(IReadOnlyList<string>? peers) => new(_kit, _time) { _peers = peers };
+
+    public ISiteBook OpenBook() => new CertificateBook(_kit.Anchors, _time, _peers?.ToHashSet());
 }

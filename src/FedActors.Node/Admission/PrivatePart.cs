@@ -10,9 +10,13 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     /// <summary>What the site sends instead of a description of its table.</summary>
     public SiteTable Statement => new("", []) { GivesSums = false, Privacy = terms };
 
+    /// <inheritdoc cref="PrivateLedger.Reserve"/>
+    public ReservationRefusal? Reserve(IReadOnlyList<string> sites, int colluders) =>
+        ledger.Reserve(run with { Question = study.QuestionOf(study.For(sites, run.IsMasked, colluders)) });
+
     /// <summary>
     /// Returns the terms and the answerer for these sites. The noise is sized for their number, so the terms let no answer leave
-    /// unless as many certified sites share its masks.
+    /// unless the holders of exactly these names share its masks.
     /// </summary>
     /// <param name="answered">See <see cref="PrivateAnswerer.Answered"/>.</param>
     public (QuerySite Terms, IQueryAnswerer Answerer) Join(
@@ -24,6 +28,6 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
         string? Admit(ClientId[] cohort) => answerer.Bind(cohort) ? null
             : $"{QueryWork.Refused}the sites that share masks are not those for which the noise was drawn. To pay for a new "
                 + "answer, start the run with another random seed";
-        return (new(run.IsMasked, default) { AdmitCohort = Admit }, answerer);
+        return (new(run.IsMasked, default) { AdmitCohort = Admit, Peers = sites }, answerer);
     }
 }

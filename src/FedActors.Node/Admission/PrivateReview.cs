@@ -12,6 +12,9 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
     /// <summary>Null if the run has no project, or if the standing offer admits it.</summary>
     public ProjectReview? Project { get; private set; }
 
+    private string Listing => "the site must allow private runs, for example with node.policy { runs = [\"*\"], analyses = ["
+        + $"{SafeText.Line(string.Join(", ", run.Study!.Analyses.Select(each => each.Kind).Distinct()))}] }}";
+
     public SiteRun Examine(NodeOptions options, bool hasPlace)
     {
         bool isOffer = run.Study!.CountsPeople && options.Rules.CountOffer is not null;
@@ -62,7 +65,7 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
         var cost = new PaidRun(
             run.Run, study.Subject, study.Privacy.Epsilon, study.Privacy.Delta, run.Protection.IsMasked, isOffer)
         {
-            Day = DateOnly.FromDateTime(site.Time.GetUtcNow().UtcDateTime), By = Project?.By ?? run.RequestedBy,
+            Day = DateOnly.FromDateTime(site.Time.GetUtcNow().UtcDateTime), By = Project?.By ?? run.RequestedBy, Lane = lane,
         };
         PrivateLedger ledger = site.Ledgers.Private(options);
         SitePrivacy? terms = ledger.Quote(cost) is not { } quote ? null
@@ -70,7 +73,9 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
         RunRefusal? refusal = terms switch
         {
             // Without a limit, repeated runs would average the noise away, and no threshold would be left.
-            null => Refuse(DeclineCause.Policy, "policy: budget: the site must first set node.example-privacy.epsilon-max"),
+            null => Refuse(DeclineCause.Policy, "policy: budget: the site must first set node.example-privacy.epsilon-max"
+                + (options.Rules.Policy is null ? $". Also, {Listing}" : "")),
+            _ when !isOffer && !options.Rules.AnswersPrivately => Refuse(DeclineCause.Policy, $"policy: analyses: {Listing}"),
             { Excess: { } excess, Stored.Count: 0 } => Refuse(DeclineCause.Policy, $"policy: budget: {excess}"),
             _ => Project?.ValidateColumns(request),
         };

@@ -40,6 +40,8 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
         }
 
         SiteRun present = _present!;
+        bool hasLeft = present.Decision().Cause is not (null or DeclineCause.Busy or DeclineCause.Unavailable);
+        site.Ledgers.Release(site.Options, lane, kept: hasLeft ? null : run);
         Record(present);
         return present;
     }
@@ -75,6 +77,7 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
 
         Dispose();
         _decided = null;
+        site.Ledgers.Release(site.Options, lane);
         site.Approvals.ClearCurrent(lane);
     }
 

@@ -5,12 +5,23 @@ namespace FedActors.Node.Admission;
 /// <param name="ForSite">A sentence for the site's own logs, with the fix.</param>
 internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string ForSite)
 {
+    public const string NeedsSchema = "under differential privacy, sites do not describe their tables, so the run must declare "
+        + "its columns in data.schema. `fedactors data show FILE` prints the schema of a sample table";
+
     public static RunRefusal Busy(int runsMax)
     {
         string full = $"has reached its limit of {Figures.Count(runsMax, "run")} at once (node.runs-max), and will join when one "
             + "of its runs ends";
         return new(DeclineCause.Busy, $"it {full}", $"this node {full}");
     }
+
+    /// <summary>The site's model differs from the run's.</summary>
+    public static RunRefusal OfModel(SiteRun? part, string detail) => part is
+    {
+        Data.Rows: not null, Description: { Schema: null, Protection: not { Privacy: null, ExamplePrivacy: null } },
+    }
+        ? new(DeclineCause.Misfit, NeedsSchema, $"{NeedsSchema}. The model was {detail}")
+        : new(DeclineCause.Misfit, "its model does not fit the run; the site's log has the reason", detail);
 
     /// <summary>A fault of the node. Its text may quote data, so it stays at the site.</summary>
     public static RunRefusal Fault(string text) =>

@@ -56,7 +56,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
         _study = description?.Study is null ? null : new StudyReview(description, options, site.Tables);
         RunRefusal? ofPolicy = _study is not null ? _study.Validate()
-            : ValidatePolicy(options, run, description) is not { } broken ? null
+            : ValidatePolicy(options, run, description) is not { } broken ? GuardPrivateResults(options, description)
             : new(DeclineCause.Policy, $"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}");
         if (ofPolicy is not null)
         {
@@ -108,18 +108,29 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
                 : rules.Policy?.JudgeName(run);
         }
 
-        // Training checks and announces its exact rows, which would give away the counts that this site charges for.
-        if (rules is { ExampleBudget: not null } and ({ CountOffer: not null } or { Policy.Analyses: [_, ..] })
-            && description.Data is not { Where: null, Derive: null })
-        {
-            return new PolicyRefusal("example-privacy", $"run {run}: data.where and data.derive would disclose exact counts");
-        }
-
         return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
             ? new PolicyRefusal("example-privacy",
                 $"run {run}: training.example-privacy is not set, but node.example-privacy.epsilon-max requires it")
             : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, site.Ledgers.Memory(options))
                 ?? (options.Federation.Model.IsOfSiteCode ? description.Method.Script?.Judge(policy, run) : null);
+    }
+
+    /// <summary>
+    /// Refuses training that would reveal for free what private runs pay for. Even if counts are withheld, the threshold tells
+    /// whether a filter selects anybody, and a model without a schema has one input for each level in the rows.
+    /// </summary>
+    private static RunRefusal? GuardPrivateResults(NodeOptions options, RunDescription? description)
+    {
+        string? problem = description switch
+        {
+            _ when !options.Rules.AnswersPrivately => null,
+            { Data: not { Where: null, Derive: null } } when options.Rules.Approval != ApprovalMode.Manual =>
+                "in training, data.where and data.derive disclose exact counts, so they need node.policy.approval = manual",
+            { Schema: null or { IsPart: true } } when RunData.FollowsSchema(options) && options.Federation.Data.IsTable =>
+                RunRefusal.NeedsSchema,
+            _ => null,
+        };
+        return problem is null ? null : new(DeclineCause.Policy, $"policy: example-privacy: {problem}", problem);
     }
 
     /// <param name="ofRows">

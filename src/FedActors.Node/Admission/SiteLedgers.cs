@@ -22,6 +22,23 @@ internal sealed class SiteLedgers(ILogger log)
     public PrivateLedger Private(NodeOptions options) =>
         Open(options, () => new PrivateLedger(options.State, Examples(options), options.Rules));
 
+    /// <inheritdoc cref="PrivateLedger.Release"/>
+    public void Release(NodeOptions node, string lane, string? kept = null)
+    {
+        foreach (NodeOptions set in node.DataSets.Select(set => node.WithDataSet(set.Name)!).Append(node)
+            .Where(set => Reservations.ExistIn(set.State)))
+        {
+            try
+            {
+                Private(set).Release(lane, kept);
+            }
+            catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+            {
+                log.Event(LogLevel.Warning, "example-privacy", $"reserved budget could not be released: {error.Message}");
+            }
+        }
+    }
+
     public RowHistory Rows(NodeOptions options) => Open(options, () => RowHistory.In(options.State, options.Rules.CellMin));
 
     public StudyHistory Studies(NodeOptions options) =>

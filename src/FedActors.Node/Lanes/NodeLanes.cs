@@ -131,6 +131,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
         {
             _hasRetried = true;
             lane.LogTrouble(failure);
+            node.Site.Ledgers.Release(node.Site.Options, lane.Lane.Name);
         }
 
         node.Training.Forget(lane.Lane.Name);

@@ -5,6 +5,11 @@ namespace FedActors.Node.Lanes;
 /// <summary>A site's participation in the compute step of a run with <c>person-privacy</c>.</summary>
 internal static class PrivateStep
 {
+    // How long a run waits for budget that another has reserved. If two runs each hold some sites, the one whose name sorts
+    // last gives up first, so that the other can proceed.
+    private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(2), LongWait = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(100);
+
     /// <inheritdoc cref="StudyStep.Run"/>
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, bool hasServed)
     {
@@ -13,6 +18,15 @@ internal static class PrivateStep
         {
             const string Problem = "a private run needs the sites of its description, without regions";
             part.Setback = new(DeclineCause.Policy, Problem, Problem);
+            return null;
+        }
+
+        // The seed node sends no query until every site has a session. So no site pays unless all have reserved.
+        if (Reserve(node, brief, own) is var (reason, holders))
+        {
+            part.Setback = new(DeclineCause.Policy, $"policy: budget: {reason}", reason);
+            node.Exit.Warn("passed-over", SafeText.Line(
+                $"run {part.Run} is declined: {reason}{(holders is [] ? "" : $" ({string.Join(", ", holders)})")}"));
             return null;
         }
 
@@ -35,5 +49,18 @@ internal static class PrivateStep
         using IDisposable? batching = isLong ? node.Site.Ledgers.Memory(part.Options).SaveInBatches(brief.Run) : null;
         return NodeHost.RunOnce(node with { Options = part.Options with { Rules = rules } }, null, new SingleRunGate(part), run)
             .Exit;
+    }
+
+    private static ReservationRefusal? Reserve(NodeContext node, RunBrief brief, PrivatePart own)
+    {
+        for (TimeSpan waited = TimeSpan.Zero; ; waited += AskAgain)
+        {
+            ReservationRefusal? refusal = own.Reserve(brief.Sites!, brief.Colluders ?? PersonPrivacy.ColludersDefault);
+            if (refusal is not { Holders: [_, ..] holders } || node.Stop.Wait(AskAgain)
+                || waited >= (holders.Any(other => string.CompareOrdinal(other, brief.Run) < 0) ? ShortWait : LongWait))
+            {
+                return refusal;
+            }
+        }
     }
 }

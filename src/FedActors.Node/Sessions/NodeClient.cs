@@ -11,7 +11,7 @@ internal static class NodeClient
         var security = new SiteSecurity
         {
             Secrets = SystemRandomness.Instance,
-            Trust = TrustOf(node),
+            Trust = TrustOf(node)?.Among(queries?.Peers),
             Policy = node.Options.Rules.Policy,
             Metrics = metrics,
             Memory = node.Site.Ledgers.Memory(node.Options),

@@ -204,8 +204,7 @@ internal sealed class NodeHost : IAsyncDisposable
                 _stepEnded.TrySetResult();
                 break;
             case LinkEvent.Refused { Refusal: { Reason: Reasons.BadTensors } misfit }:
-                Decline(new RunRefusal(DeclineCause.Misfit, "its model does not fit the run; the site's log has the reason",
-                    $"refused ({misfit.Reason}): {misfit.Detail}"));
+                Decline(RunRefusal.OfModel(_gate.Part, $"refused ({misfit.Reason}): {misfit.Detail}"));
                 break;
             case LinkEvent.GaveUp { Refusal: { Reason: Reasons.RunEnded or Reasons.UnknownRun } over }:
                 _ = EndRunAsync(over.Detail, exits || !isOfOneRun);
@@ -214,7 +213,8 @@ internal sealed class NodeHost : IAsyncDisposable
                 // A model mismatch stops only this run. All other refusals concern the node or its certificate, and stop the
                 // whole node.
                 StopRequest stop = refusal.Reason == Reasons.BadTensors ? _node.Stop : _node.Process;
-                stop.Ask($"refused ({refusal.Reason}): {refusal.Detail}", HostExit.Refused);
+                string why = $"refused ({refusal.Reason}): {refusal.Detail}";
+                stop.Ask(stop == _node.Stop ? RunRefusal.OfModel(_gate.Part, why).ForSite : why, HostExit.Refused);
                 break;
         }
     }

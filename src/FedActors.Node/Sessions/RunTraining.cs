@@ -80,6 +80,7 @@ internal sealed class RunTraining : IDisposable
             text => node.Log.Event(LogLevel.Information, "example-privacy", text))
         {
             AddsNoise = task.AddsNoise,
+            Reserved = rules.AnswersPrivately ? node.Site.Ledgers.Private(node.Options).ReservedCost : null,
         };
     }
 

@@ -23,7 +23,10 @@ internal sealed class ComputeStep : IRunStep
             AggregatorHostOptions options = MainRounds.Observed(run, run.Aggregator.OptionsFor(run.Options, source, cohort),
                 lines.Observe);
             AggregatorHost host = run.Aggregator.Start(options);
-            run.Brief(new RunBrief(run.Name, RunStage.Compute) { Sites = study.Sites, IsMasked = study.IsMasked });
+            run.Brief(new RunBrief(run.Name, RunStage.Compute)
+            {
+                Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
+            });
             RunEnd end = await host.Result.WaitAsync(cancellation);
             string done = run.Record.Kind == RunKind.Trees ? StoredEnds.GrownDetail : StoredEnds.ComputedDetail;
             return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;

@@ -167,11 +167,12 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         (Schema schema, IReadOnlyList<string> classes) = (draft.Schema, draft.Schema.Label.Classes);
         string inputs = schema.Picture is { } picture ? $"images of {picture}"
             : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)";
+        int described = sites.Count(site => site.Table is not null);
         string answer = schema.Label.IsClass
             ? $"the classes {string.Join(", ", classes.Take(10))}{(classes.Count > 10 ? ", ..." : "")} of \"{schema.Label.Name}\""
             : $"the numeric label \"{schema.Label.Name}\"";
         run.Log.Event(LogLevel.Information, "columns",
-            $"{sites.Count(site => site.Table is not null)} sites agree on {inputs} and {answer}",
+            $"{(described == 1 ? "1 site has" : $"{described} sites agree on")} {inputs} and {answer}",
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
         IEnumerable<string> unknown = run.Options.Data.RequestForSites.Ignored
             .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))

@@ -14,6 +14,9 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
     /// </summary>
     public bool AddsNoise { get; init; } = true;
 
+    /// <inheritdoc cref="PrivateLedger.ReservedCost"/>
+    public Func<PrivacyEvent[]>? Reserved { get; init; }
+
     public long Examples => inner.Examples;
 
     public double LearningRateMax(LocalTraining local) => inner.LearningRateMax(local);
@@ -41,7 +44,7 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
         }
 
         int steps = task.Local.GradientOnly ? 1 : task.Local.StepsOn(Examples);
-        if (ledger.Charge(ExampleUse.Of(task.Local, Examples), _accountant, budget) is { } refusal)
+        if (ledger.Charge(ExampleUse.Of(task.Local, Examples), _accountant, budget, Reserved) is { } refusal)
         {
             report($"{task.Client} will not train in round {task.Round}: {refusal}; {Standing(privacy)}");
             return Refused(task, refusal);

@@ -15,7 +15,6 @@ internal sealed class ExampleLedger
 
     private readonly string _path;
     private readonly IDisk? _disk;
-    private readonly Lock _gate = new();
     private Dictionary<PrivacyEvent, long> _steps = [];
 
     /// <summary>Opens the ledger. A missing file means that nothing has been spent.</summary>
@@ -45,7 +44,10 @@ internal sealed class ExampleLedger
         }
     }
 
-    public IReadOnlyList<PrivacyEvent> Spent => _gate.Read(() => EventsOf(_steps));
+    /// <summary>Held during each charge, so that a reservation cannot overlap with one.</summary>
+    public Lock Gate { get; } = new();
+
+    public IReadOnlyList<PrivacyEvent> Spent => Gate.Read(() => EventsOf(_steps));
 
     /// <summary>Opens the ledger in a data set's state directory.</summary>
     public static ExampleLedger In(string state) => new(Path.Combine(state, "example-ledger.json"));
@@ -55,11 +57,14 @@ internal sealed class ExampleLedger
     /// be used until the charge is recorded.
     /// </summary>
     /// <param name="budget">The site's budget; null for no limit.</param>
+    /// <param name="reserved">Returns what the budget must also have room for.</param>
     /// <returns>Null if the charge was recorded; otherwise the reason for the refusal.</returns>
     /// <exception cref="IOException">The ledger file could not be written, so the examples must not be used.</exception>
-    public string? Charge(IReadOnlyList<PrivacyEvent> uses, IPrivacyAccountant accountant, ExampleBudget? budget)
+    public string? Charge(
+        IReadOnlyList<PrivacyEvent> uses, IPrivacyAccountant accountant, ExampleBudget? budget,
+        Func<PrivacyEvent[]>? reserved = null)
     {
-        lock (_gate)
+        lock (Gate)
         {
             var after = new Dictionary<PrivacyEvent, long>(_steps);
             foreach (PrivacyEvent use in uses)
@@ -73,9 +78,11 @@ internal sealed class ExampleLedger
                     + "private training";
             }
 
-            if (budget is not null && accountant.Epsilon(EventsOf(after), budget.Delta) is var epsilon && !(epsilon <= budget.EpsilonMax))
+            PrivacyEvent[] held = reserved?.Invoke() ?? [];
+            if (budget is not null && !(accountant.Epsilon([.. EventsOf(after), .. held], budget.Delta) <= budget.EpsilonMax))
             {
-                return "it would exceed this site's example-level privacy budget";
+                return "it would exceed this site's example-level privacy budget"
+                    + (held is [] ? "" : ", part of which another run has reserved");
             }
 
             LedgerLine[] lines = [.. EventsOf(after).Select(LedgerLine.Of)];

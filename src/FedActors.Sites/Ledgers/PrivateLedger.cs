@@ -9,11 +9,12 @@ namespace FedActors.Sites.Ledgers;
 /// <param name="all">The data set's ledger, which private training shares.</param>
 internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRules rules)
 {
-    private const string Folder = "private";
+    public const string Folder = "private";
 
     private static readonly RdpAccountant Accountant = new();
 
-    private readonly Lock _gate = new();
+    private readonly Lock _gate = all.Gate;
+    private readonly Reservations _reservations = new(state);
     private readonly ExampleLedger _offered = new(Path.Combine(state, Folder, "count-offer-ledger.json"));
     private readonly Dictionary<string, WeakReference<AnswerBook>> _books = [];
 
@@ -29,6 +30,9 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
 
     /// <summary>The runs that have been answered, oldest first.</summary>
     public IReadOnlyList<PaidRun> Runs => _gate.Read(() => Paid.DistinctBy(each => (each.Run, each.Question)).ToArray());
+
+    /// <summary>The runs that are about to be charged.</summary>
+    public IReadOnlyList<PaidRun> Reserved => _reservations.Runs;
 
     private List<PaidRun> Paid => field ??= [.. JsonLines.Read(PathOf("runs"), PrivateJson.Default.PaidRun).OfType<PaidRun>()];
 
@@ -46,24 +50,47 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
         return Tightest() is { } before ? new(rules.Colluders, before, Tightest(cost)!, stored, Excess(accounts, run)) : null;
     }
 
+    /// <summary>Makes sure that <see cref="Pay"/> will accept the run whatever other runs spend, or returns why not.</summary>
+    public ReservationRefusal? Reserve(PaidRun run)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        ReservationRefusal? refusal = Refusal(run);
+        if (refusal is null && Due(run) is not [])
+        {
+            _reservations.Add(run);
+        }
+
+        return refusal;
+    }
+
+    /// <summary>Frees what was reserved at an address, except for the run that goes on there.</summary>
+    public void Release(string lane, string? kept)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        _reservations.Remove(each => each.Lane == lane && each.Run != kept);
+    }
+
+    /// <summary>Returns the part of the budget that training must leave.</summary>
+    public PrivacyEvent[] ReservedCost() => _gate.Read(() => CostOf(Holders(all, asking: null)));
+
     /// <summary>Pays for a run's question unless that is done, and returns its answers so far.</summary>
     /// <exception cref="QueryRefusedException">A budget is too small, or the run or the stored answers have changed.</exception>
     public AnswerBook Pay(PaidRun run)
     {
         using Lock.Scope turn = _gate.EnterScope();
         List<PaidRun> same = Paid.FindAll(each => each.Question == run.Question);
-        Account[] due = [.. AccountsOf(run).Where(account => !same.Exists(each => each.IsOffer || account.Ledger == all))];
-        string? refusal = Paid.Exists(each => each.Run == run.Run && each.Question != run.Question)
-            ? "a run of this name has asked with other settings, sites or noise. Start it under another name"
-            : Excess(due, run)
-                ?? due.Select(each => each.Ledger.Charge([CostOf(run.Epsilon, run.Delta)], Accountant, each.Budget))
+        string? refusal = Refusal(run)?.Reason
+            ?? Due(run).Select(each => each.Ledger.Charge([CostOf(run.Epsilon, run.Delta)], Accountant, each.Budget))
                 .FirstOrDefault(why => why is not null);
         AnswerBook book = refusal is null ? Open(run.Question!, isNew: same is []) : throw new QueryRefusedException(refusal);
         run = same is [var first, ..] ? run with { IsRepeat = true, Day = first.Day } : run;
         JsonLines.Append(PathOf("runs"), PrivateJson.Default.PaidRun, run);
         Paid.Add(run);
+        _reservations.Remove(each => each.Run == run.Run);
         return book;
     }
+
+    private static PrivacyEvent[] CostOf(IEnumerable<PaidRun> runs) => [.. runs.Select(run => CostOf(run.Epsilon, run.Delta))];
 
     private static PrivacyEvent CostOf(double epsilon, double delta) =>
         new PrivacyEvent.SampledGaussian(StudyNoise.Multiplier(epsilon, delta), 1, 1);
@@ -96,6 +123,29 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
     {
         Account total = new("node.example-privacy.epsilon-max", all, rules.ExampleBudget);
         return run.IsOffer ? [total, new("node.policy.count-offer", _offered, OfferBudget)] : [total];
+    }
+
+    /// <summary>Returns the accounts that have not paid for a run's question yet.</summary>
+    private Account[] Due(PaidRun run) => [.. AccountsOf(run)
+        .Where(account => !Paid.Exists(each => each.Question == run.Question && (each.IsOffer || account.Ledger == all)))];
+
+    /// <summary>Returns one reservation for each question that a ledger has yet to pay for.</summary>
+    private IEnumerable<PaidRun> Holders(ExampleLedger ledger, PaidRun? asking) => Reserved
+        .Where(each => each.Run != asking?.Run && each.Question != asking?.Question && Due(each).Any(due => due.Ledger == ledger))
+        .DistinctBy(each => each.Question);
+
+    private ReservationRefusal? Refusal(PaidRun run)
+    {
+        string? final = Paid.Exists(each => each.Run == run.Run && each.Question != run.Question)
+            ? "a run of this name has asked with other settings, sites or noise. Start it under another name"
+            : Excess(Due(run), run);
+        return final is not null ? new(final, []) : (
+            from account in Due(run)
+            let holders = Holders(account.Ledger, run)
+            where EpsilonOf(account.Ledger, CostOf(holders.Append(run))) > account.Budget?.EpsilonMax
+            select new ReservationRefusal(
+                $"epsilon {run.Epsilon} would exceed {account.Setting}, because another run has reserved part of it. Try again "
+                + "when that run has ended", [.. holders.Select(each => each.Run)])).FirstOrDefault();
     }
 
     private string? Excess(Account[] accounts, PaidRun run) => accounts
@@ -136,7 +186,10 @@ internal sealed record PaidRun(string Run, string Subject, double Epsilon, doubl
 {
     public string? By { get; init; }
 
-    /// <summary>See <see cref="PrivateQuery.Question"/>; null before the first query.</summary>
+    /// <summary>The address at which the node follows the run; empty for the run queue.</summary>
+    public string? Lane { get; init; }
+
+    /// <summary>See <see cref="PrivateQuery.Question"/>; null until the run's sites are fixed.</summary>
     public string? Question { get; init; }
 
     /// <summary>The day on which the question was first asked.</summary>
@@ -144,6 +197,8 @@ internal sealed record PaidRun(string Run, string Subject, double Epsilon, doubl
 
     /// <summary>Whether the question had been paid for before.</summary>
     public bool IsRepeat { get; init; }
+
+    public bool IsValid() => Run is not null && Lane is not null && new PersonPrivacy(Epsilon, Delta).IsValid();
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

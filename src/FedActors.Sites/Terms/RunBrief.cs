@@ -37,6 +37,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>For <see cref="RunStage.Compute"/>: the sites that answer every query, sorted by ordinal comparison.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
+    /// <summary>For <see cref="RunStage.Compute"/> with <c>person-privacy</c>: the number that the queries will state.</summary>
+    public int? Colluders { get; init; }
+
     /// <summary>
     /// For <see cref="RunStage.Compute"/> in a region: the region's name and the sites of the parent run. Otherwise null.
     /// </summary>

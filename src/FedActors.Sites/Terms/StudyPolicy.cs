@@ -15,7 +15,8 @@ internal static class StudyPolicy
     /// </param>
     public static PolicyRefusal? Validate(RunDescription run, AnalysisNeeds needs, DataSetRules rules, out string? forOperator)
     {
-        (string Rule, string Problem)? broken = OwnRule(run.Study!, Required(needs, run.Protection.IsMasked), rules);
+        (string Rule, string Problem)? broken = OwnRule(run.Study!, Required(needs, run.Protection.IsMasked), rules)
+            ?? OverlapRule(run, Math.Min(rules.SitesPerPerson, run.Sites?.Count ?? int.MaxValue));
         PolicyRefusal? refusal = rules.Policy?.JudgeName(run.Run);
         if (refusal is null && broken is var (rule, problem))
         {
@@ -100,6 +101,10 @@ internal static class StudyPolicy
             ("noise-min", $"the site requires a noise multiplier of {least}; lower the epsilon"),
         _ => null,
     };
+
+    private static (string Rule, string Problem)? OverlapRule(RunDescription run, int least) =>
+        run.Study!.Privacy?.SitesPerPerson < least
+            ? ("sites-per-person", $"the site shares people with others; set person-privacy.sites-per-person = {least}") : null;
 
     private static bool Lists(SitePolicy policy, string kind) =>
         policy.Analyses.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, kind, ignoreCase: false));

@@ -17,6 +17,8 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
 
     public PrivateStudy Study { get; } = FederationReader.ReadText(settings, "private.conf").PrivateStudy()!;
 
+    public Study Agreed => Study.For(Sites, isMasked: true, colluders);
+
     public static PrivateTrial Regression(bool isLogistic, int colluders = 0) => new($$"""
         analysis { kind = glm, family = {{(isLogistic ? "binomial" : "gaussian")}}, formula = "y ~ a + b + c + d + e" }
         person-privacy { epsilon = 1, bounds { a = [-5, 5], b = [-6, 6], c = [0, 15], d = [20, 80] }, levels.e = [f, m] }
@@ -65,7 +67,7 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
     /// <param name="rows">The values in the order of the study's columns. Trees need a last value that selects test rows.</param>
     public (PrivateSource Source, PrivateAnswerer[] Sites) Prepare(double[][] rows, int seed)
     {
-        Study agreed = Study.For(Sites, isMasked: true, colluders);
+        Study agreed = Agreed;
         return (new(Study, agreed), [.. Sites.Select((_, site) => new PrivateAnswerer(
             Study, agreed, new([.. rows.Where((_, row) => row % Sites.Length == site).Select(row => new[] { row })]),
             new SeededSecrets((ulong)seed, 0, site), _ => AnswerBook.InMemory()))]);
