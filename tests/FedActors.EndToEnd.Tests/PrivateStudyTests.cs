@@ -70,7 +70,7 @@ public sealed class PrivateStudyTests : IDisposable
     {
         const string Long = $"{Trees}, model.trees.count = 2000";
         Site seed = Begin().Seed;
-        int Round() => _banks.Status("trees").GetProperty("round").GetInt32();
+        int Round() => _banks.Status("trees").GetProperty("committed").GetInt32();
         _banks.Start("trees", Long);
         Until("the first answers", () => Round() > 2);
         Stop(seed);
@@ -104,16 +104,19 @@ public sealed class PrivateStudyTests : IDisposable
     [Fact]
     public void Private_training_needs_a_schema_and_gets_no_row_count_from_a_site_that_charges_for_counts()
     {
-        const string Noisy = "model.kind = mlp, data.label = died, run.rounds = 1, training.example-privacy.noise-multiplier = 9";
+        const string Noisy = $"{Training}, training.example-privacy.noise-multiplier = 9";
         const string Schema = "data.schema { label = died, classes = [no, yes], columns = [{ name = age, kind = number }] }";
         _banks.Seed();
         _banks.Node(0, Budget);
-        Assert.Contains("data.schema", Text(_banks.Run("blind", $"{Noisy}, run.sites = [node-0]", "failed"), "detail"));
         _banks.Node(1, Budget, Offer);
+        _banks.Node(2, Budget, Offer);
+        string detail = Text(_banks.Run("blind", Noisy, "declined"), "detail");
+        Assert.Equal(2, detail.AsSpan().Count("must declare its columns in data.schema"));
 
-        _banks.Run("declared", $"{Noisy}, {Schema}, data.test-share = 0, run.sites = [node-0, node-1]");
+        _banks.Run("declared", $"{Noisy}, {Schema}, data.test-share = 0, run.uploads-min = 3");
 
-        Assert.Equal("121", Text(_banks.Rounds("declared")[0], "examples"));
+        Assert.Contains("joined with weight 120;", OperatorCommand.Run("site", "log", "--json", "--kit", KitOf(0)));
+        Assert.Contains("joined with weight 1;", OperatorCommand.Run("site", "log", "--json", "--kit", KitOf(1)));
     }
 
     [Fact]
@@ -126,7 +129,7 @@ public sealed class PrivateStudyTests : IDisposable
 
         // 1.96 deviations of 4.531, for four, three and one honest sites of four.
         Assert.Equal([8.9, 10.3, 17.8], margins);
-        Assert.Matches(@"test AUC.*± 0\.0", OperatorCommand.Run(
+        Assert.Matches(@"test AUC.*± 0\.1", OperatorCommand.Run(
             "privacy", "error", "--config", _banks.PathOf("trees.conf"), "--people", "9000", "--sites", "3"));
     }
 

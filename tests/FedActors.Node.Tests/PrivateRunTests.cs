@@ -242,7 +242,8 @@ public sealed class PrivateRunTests : IDisposable
 
     [Fact]
     public void A_site_that_demands_privacy_publishes_only_column_names() => Assert.Equivalent(
-        new PublishedDataSet("default", [new("arm")]), CataloguePublication.Of("default", _sites.Open().Options, ["arm"]),
+        new PublishedDataSet("default", [new("arm")]),
+        CataloguePublication.Of("default", _sites.Open("a", "node.policy.metrics=[columns, examples]").Options, ["arm"]),
         strict: true);
 
     [Fact]
