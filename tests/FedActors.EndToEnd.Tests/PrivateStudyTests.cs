@@ -146,6 +146,17 @@ public sealed class PrivateStudyTests : IDisposable
         Assert.Contains("node.policy.analyses", said);
     }
 
+    [Fact]
+    public void Init_warns_of_a_decimal_comma_before_anything_is_spent()
+    {
+        File.WriteAllText(_banks.PathOf("trees.conf"), Trees);
+        File.WriteAllText(_banks.PathOf("0.csv"), "age;died\n41,125;no\n52,5;yes\n");
+
+        Assert.Matches("warning: .*0.csv.*data.csv.decimal", OperatorCommand.Try(
+            "init", "--to", _banks.PathOf("new"), "--run", _banks.PathOf("trees.conf"),
+            $"north={_banks.PathOf("0.csv")}", $"south={_banks.PathOf("1.csv")}").Errors);
+    }
+
     private (Site Seed, Site Last) Begin(params string[] settingsOfLast)
     {
         Site seed = _banks.Seed();

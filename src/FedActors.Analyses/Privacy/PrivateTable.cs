@@ -12,6 +12,9 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>How well the rows fit the declarations. This must not leave the site.</summary>
     public string Note { get; init; } = "";
 
+    /// <summary>Whether cells may have been misread, as <see cref="Note"/> explains. This must not leave the site.</summary>
+    public bool HasDoubts { get; init; }
+
     /// <summary>Turns off the detection of footers and encodings, by which one row could change how others are read.</summary>
     public static DataOptions Source(DataOptions data)
     {
@@ -68,6 +71,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         return new([.. people.Values.Select(person => person.Rows.ToArray())])
         {
             Lines = [.. people.Values.Select(person => person.Line)], Note = string.Join("; ", notes.OfType<string>()),
+            HasDoubts = unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal),
         };
     }
 

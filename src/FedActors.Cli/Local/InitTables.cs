@@ -73,7 +73,9 @@ internal static class InitTables
     private static long CountRows(PrivateStudy study, DataOptions data)
     {
         using SiteRows rows = SiteRows.OpenForStudy(PrivateTable.Source(data), DataRequest.None, []);
-        return PrivateTable.Read(rows.Table, study).People.Sum(person => person.Length);
+        var table = PrivateTable.Read(rows.Table, study);
+        ErrorLine.Warn(table.HasDoubts ? [$"{data.Csv.File}: {table.Note}"] : []);
+        return table.People.Sum(person => person.Length);
     }
 
     private static long CountRows(FederationOptions run, AnalysisNeeds? needs, DataOptions data)

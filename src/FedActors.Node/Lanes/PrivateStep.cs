@@ -42,7 +42,7 @@ internal static class PrivateStep
             Sum = release, HasServed = hasServed, Queries = (terms, new QuietAnswerer(answerer, node.Log)),
             HasManyRounds = isLong,
         };
-        node.Log.Event(LogLevel.Information, "computing",
+        node.Log.Event(own.Table.HasDoubts ? LogLevel.Warning : LogLevel.Information, "computing",
             SafeText.Line($"run {part.Run} has epsilon {description.Study.Privacy!.Epsilon}; {own.Table.Note}"),
             ("run", part.Run));
         DataSetRules rules = part.Rules with { Policy = StudyPolicy.ForQueries(part.Rules.Policy, isPrivate: true) };
