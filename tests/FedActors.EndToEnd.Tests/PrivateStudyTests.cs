@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FedActors.Network.Identity;
+using FedActors.Sites.Records;
 using static FedActors.EndToEnd.Tests.StandingCluster;
 
 namespace FedActors.EndToEnd.Tests;
@@ -115,8 +116,9 @@ public sealed class PrivateStudyTests : IDisposable
 
         _banks.Run("declared", $"{Noisy}, {Schema}, data.test-share = 0, run.uploads-min = 3");
 
-        Assert.Contains("joined with weight 120;", OperatorCommand.Run("site", "log", "--json", "--kit", KitOf(0)));
-        Assert.Contains("joined with weight 1;", OperatorCommand.Run("site", "log", "--json", "--kit", KitOf(1)));
+        string LogOf(int site) => string.Concat(SiteLog.Read(Path.Combine(KitOf(site), "state")));
+        Assert.Contains("joined with weight 120;", LogOf(0));
+        Assert.Contains("joined with weight 1;", LogOf(1));
     }
 
     [Fact]

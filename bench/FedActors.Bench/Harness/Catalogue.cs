@@ -118,7 +118,7 @@ internal static class Catalogue
         new("private-trees", "test AUC of trees with person-privacy", PrivateResultsBench.Trees),
         new("private-intervals", "coverage of private regressions' intervals", PrivateResultsBench.Intervals),
         new("private-curves", "error of private survival curves", PrivateResultsBench.Curves),
-        new("private-time", "time of private trees, compared with exact ones", PrivateResultsBench.Time),
+        new("private-time", "time of private trees, compared with noiseless and exact ones", PrivateResultsBench.Time),
         new("hocon", "parsing a 1 MB configuration", HoconBench.Run),
     ];
 
