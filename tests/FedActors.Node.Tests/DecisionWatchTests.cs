@@ -1,4 +1,7 @@
 using Contracts;
+using FedActors.Configuration.Sections;
+using FedActors.Core.Policy;
+using FedActors.Network.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;

@@ -61,15 +61,14 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
     }
 
     /// <summary>Waits until the decision on the present run may have changed.</summary>
-    /// <param name="repeatAfter">The time after which the seed node must hear the decision again, as a sign of life.</param>
-    public Task AwaitChangeAsync(TimeSpan repeatAfter, CancellationToken cancellation)
+    public Task AwaitChangeAsync(TimeSpan timeMax, CancellationToken cancellation)
     {
         if (_present is { Approval: not null } or { Project: not null })
         {
             site.Decisions.WatchApprovals(log);
         }
 
-        return _changes.WaitAsync(repeatAfter, cancellation);
+        return _changes.WaitAsync(timeMax, cancellation);
     }
 
     /// <summary>Handles an announced end, which belongs to a later run if the node was disconnected.</summary>
@@ -92,9 +91,9 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
             site.Ledgers.Strategies(ended.Options).Retire(ended.Run);
         }
 
+        site.Ledgers.Release(site.Options, lane);
         Dispose();
         _decided = null;
-        site.Ledgers.Release(site.Options, lane);
         site.Approvals.ClearCurrent(lane);
     }
 

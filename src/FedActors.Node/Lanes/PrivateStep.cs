@@ -8,7 +8,6 @@ internal static class PrivateStep
     // How long a run waits for budget that another has reserved. If two runs each hold some sites, the one whose name sorts
     // last gives up first, so that the other can proceed.
     private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(2), LongWait = TimeSpan.FromSeconds(8);
-    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(100);
 
     /// <inheritdoc cref="StudyStep.Run"/>
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, bool hasServed)
@@ -53,11 +52,14 @@ internal static class PrivateStep
 
     private static ReservationRefusal? Reserve(NodeContext node, RunBrief brief, PrivatePart own)
     {
-        for (TimeSpan waited = TimeSpan.Zero; ; waited += AskAgain)
+        long began = TimeProvider.System.GetTimestamp();
+        while (true)
         {
             ReservationRefusal? refusal = own.Reserve(brief.Sites!, brief.Colluders ?? PersonPrivacy.ColludersDefault);
-            if (refusal is not { Holders: [_, ..] holders } || node.Stop.Wait(AskAgain)
-                || waited >= (holders.Any(other => string.CompareOrdinal(other, brief.Run) < 0) ? ShortWait : LongWait))
+            TimeSpan left = (refusal is not { Holders: [_, ..] holders } ? TimeSpan.Zero
+                : holders.Any(other => string.CompareOrdinal(other, brief.Run) < 0) ? ShortWait : LongWait)
+                - TimeProvider.System.GetElapsedTime(began);
+            if (left <= TimeSpan.Zero || Task.WaitAny(node.Stop.Requested, node.Admission.AwaitChangeAsync(left, default)) == 0)
             {
                 return refusal;
             }

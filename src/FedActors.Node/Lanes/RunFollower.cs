@@ -136,6 +136,7 @@ internal sealed class RunFollower(
             return Next(brief);
         }
 
+        // An unchanged decision is repeated as a sign of life.
         Task.WaitAny(_stop.Requested, node.Admission.AwaitChangeAsync(AskAgain, CancellationToken.None));
         return next;
     }
