@@ -65,10 +65,10 @@ internal abstract record RunNotice
         bool isMasked = run?.ForStudyOf(all).Run.Encryption is not null;
         bool losesMasks = isMasked && all - sites.Count < SecAggSetting.CohortMin;
         return sites.Count == all || (losesMasks && !run!.MasksByDefault) ? null
-            : run?.Study?.Privacy is not null ? "start a new run that lists the remaining sites in run.sites"
+            : run?.Study?.Privacy is not null ? "`fedactors start` can begin a new run with only the others in run.sites"
             : $"`fedactors resume {string.Join(' ', sites.Select(site => $"--without {site}"))}` restarts the run with the remaining sites"
-                + (run?.Study?.TrainsTrees == true ? ", and keeps the trees grown so far" : "")
                 + (losesMasks ? ", which are too few for secure aggregation" : "")
+                + (hasAnswers && run?.Study?.TrainsTrees == true ? ", and keeps the trees grown so far" : "")
                 + (hasAnswers || isMasked ? $"; {DifferencingRule}" : "");
     }
 

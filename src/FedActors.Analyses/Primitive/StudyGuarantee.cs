@@ -22,6 +22,7 @@ internal sealed record StudyGuarantee(double Epsilon, double Delta, int Colluder
 internal sealed record BudgetBalance(double Spent, double EpsilonMax, double Delta, double Left)
 {
     public override string ToString() => $"epsilon {Spent:0.###} of {EpsilonMax} spent at delta {Delta:0.##e0}; "
-        + (Left > 0 ? $"one more run can have epsilon {Left} at the default delta (epsilons add up to less than their sum)"
+        + (Left > 0 ? $"one more run can have epsilon {Left} at the default delta of 1e-6 "
+            + "(epsilons add up to less than their sum, and count for less at a larger delta)"
             : "nothing is left");
 }

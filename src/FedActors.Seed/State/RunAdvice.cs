@@ -105,6 +105,8 @@ internal static partial class RunAdvice
         {
             string fetch = committed == 0 || record.IsDeleted ? ""
                 : record.Kind == RunKind.Training ? "`fedactors model export --to model.safetensors` fetches the run's model; "
+                : end.Outcome != RunOutcome.Finished && options?.PersonPrivacy is not null
+                    ? "a private run keeps no partial result, but the same settings under a new name cost no further budget; "
                 : end.Outcome == RunOutcome.Finished || record.Kind == RunKind.Trees ? "`fedactors results` shows the results; "
                 : "";
             return $"{fetch}`fedactors start FILE.conf` begins the next run{(Further(record) is { } further ? $". {further}" : "")}";

@@ -284,7 +284,7 @@ internal sealed class RunProgress
     {
         IReadOnlyList<string> undecided = Decisions?.Sentences() ?? [];
         bool isDeclined = Decisions?.IsDeclined() == true;
-        string[] reading = Decisions?.With(Acceptance.Considering) ?? [], objecting = [.. Decisions?.Objecting ?? []];
+        string[] coming = Decisions?.Coming ?? [], objecting = [.. Decisions?.Objecting ?? []];
         lock (_gate)
         {
             if (_ledIn is null || _committed is not { } committed)
@@ -302,8 +302,8 @@ internal sealed class RunProgress
             // Before the first answer, a silent site is missing only once the life cycle has stopped allowing for its start.
             bool isStarting = committed == 0 && Record?.State is LifecycleState.Running;
             string? next = notice is RunNotice.SitesMissing missing
-                && missing.Sites.All(site => reading.Contains(site) || (isStarting && !objecting.Contains(site)))
-                ? "no action is needed while these sites prepare for the run" : notice?.Next;
+                && missing.Sites.All(site => coming.Contains(site) || (isStarting && !objecting.Contains(site)))
+                ? "no action is needed while these sites prepare for the run or finish others" : notice?.Next;
             if (undecided.Count > 0 && _end is null)
             {
                 cause = string.Join(". ", undecided.Prepend(cause).OfType<string>());

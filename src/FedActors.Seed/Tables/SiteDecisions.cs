@@ -30,6 +30,11 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     /// <summary>The sites that are waiting for manual approval or have declined the run.</summary>
     public IEnumerable<string> Objecting => Current().Where(verdict => verdict.Objects).Select(verdict => verdict.Site);
 
+    /// <summary>The sites that will join without anybody's help, when they have read their data or have a free place.</summary>
+    public string[] Coming => [.. Current()
+        .Where(verdict => verdict is { Decision: Acceptance.Considering } or { Cause: DeclineCause.Busy })
+        .Select(verdict => verdict.Site)];
+
     /// <summary>The sites that waiting would not bring back.</summary>
     public IEnumerable<string> Lost => Current().Where(verdict => verdict.IsFinal).Select(verdict => verdict.Site);
 

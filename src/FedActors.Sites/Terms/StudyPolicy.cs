@@ -70,7 +70,9 @@ internal static class StudyPolicy
 
         if (rules.Policy is { } policy && plan.Analyses.FirstOrDefault(analysis => !Lists(policy, analysis.Kind)) is { } unlisted)
         {
-            return ("analyses", $"the site must add \"{SafeText.Line(unlisted.Kind)}\" to node.policy.analyses");
+            return ("analyses", $"the site must add \"{SafeText.Line(unlisted.Kind)}\" to node.policy.analyses"
+                + (plan is { CountsPeople: true, Privacy: not null } && rules.CountOffer is not null
+                    ? "; its offer of counts applies with --project none" : ""));
         }
 
         if (plan.Privacy is not null)
