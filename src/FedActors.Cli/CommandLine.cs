@@ -9,6 +9,9 @@ internal static class CommandLine
     private const string Description =
         "Federated learning and analysis: train a model or compute statistics across sites that cannot share their data.";
 
+    // Built once, because the shared options keep a reference to every command that they are added to.
+    private static readonly Lazy<RootCommand> Root = new(Build);
+
     /// <returns>The exit code; see <see cref="ExitCode"/>.</returns>
     public static int Run(string[] arguments)
     {
@@ -22,7 +25,7 @@ internal static class CommandLine
             Cluster.Preload.ForStart();
         }
 
-        RootCommand root = Build();
+        RootCommand root = Root.Value;
         if (arguments.Length == 0)
         {
             arguments = ["--help"];

@@ -6,6 +6,9 @@ namespace FedActors.Federation.InProcess;
 /// </summary>
 internal static class InProcessFederation
 {
+    // A process compiles its code once, however many runs or sites it hosts.
+    private static readonly ConcurrentDictionary<string, bool> Rehearsed = new();
+
     /// <summary>Starts the run, or resumes it after the last round in the journal, and returns when the run has ended.</summary>
     /// <param name="journal">The journal of committed rounds. The caller owns it.</param>
     /// <param name="models">The store of global models. The caller owns it.</param>
@@ -24,6 +27,11 @@ internal static class InProcessFederation
     /// </summary>
     public static void Rehearse(string settings, CancellationToken stop)
     {
+        if (!Rehearsed.TryAdd(settings, true))
+        {
+            return;
+        }
+
         FederationOptions options = FederationReader.ReadText(settings, "rehearsal");
         Run(new ActorTree(), options, FederatedTaskFactory.Create(options), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0),
             contributions: null, stop);

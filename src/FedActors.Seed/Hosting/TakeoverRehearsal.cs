@@ -14,9 +14,17 @@ internal static class TakeoverRehearsal
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(20), EndMax = TimeSpan.FromSeconds(1);
 
+    private static bool _hasBegun;
+
     /// <param name="state">The seed node's state directory, which holds the rehearsal's temporary files.</param>
     public static void Run(string state, CancellationToken stopping)
     {
+        // A process compiles its code once, however many seed nodes it hosts.
+        if (Interlocked.Exchange(ref _hasBegun, true))
+        {
+            return;
+        }
+
         string directory = Path.Combine(state, Name);
         Delete(directory);
         try
