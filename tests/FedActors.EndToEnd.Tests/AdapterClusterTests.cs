@@ -28,7 +28,9 @@ public sealed class AdapterClusterTests
             training.clip-norm = 50, data.centres = 4
             """);
         File.WriteAllText(Path.Combine(directory, "hold"), "");
-        HostProcess[] seeds = [cluster.SeedOf(1), cluster.SeedOf(2)];
+        HostProcess leader = cluster.SeedProcess(Cluster.LongLease);
+        leader.Until("leads");
+        Site standby = cluster.Seed(2, Cluster.LongLease);
         const string Policy = """runs = [adapted], cell-min = 1, encryption-required = true, settings = ["*"], arguments = ["--scale"]""";
         own = [.. own, "node.log.level=debug", $"node.policy={{ {Policy} }}"];
         Site strict = cluster.Node(Sites, [.. own, "node.policy.cohort-min=4"]);
@@ -36,11 +38,11 @@ public sealed class AdapterClusterTests
         Site[] nodes = [.. Enumerable.Range(0, Sites).Select(site => cluster.Node(site, [.. own, "node.policy.metrics=[examples]"]))];
 
         // The leader dies while the sites train for round 2.
-        var leader = (HostProcess)cluster.Log.Until("round 1 is committed", line => line.Event == "round", 0).Who;
+        leader.UntilRound(1);
         Assert.All(nodes, node => node.Await("training", line => line.GetProperty("round").GetInt32() == 2));
         leader.Kill();
         File.Delete(Path.Combine(directory, "hold"));
-        seeds.Single(seed => seed != leader).Until("run-ended");
+        standby.Until("run-ended");
 
         using FederationStore store = cluster.OpenStore();
         AuditReport report = StoreAudit.Check(store, "adapted");

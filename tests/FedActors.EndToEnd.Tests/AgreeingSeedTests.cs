@@ -7,6 +7,7 @@ namespace FedActors.EndToEnd.Tests;
 public sealed class AgreeingSeedTests
 {
     private const int Sites = 3;
+    private const string Exit = "seed-node.exit-when-run-ends=true";
 
     private static readonly Lazy<string> Undisturbed = new(() => Train(new ClusterShape()));
 
@@ -31,7 +32,7 @@ public sealed class AgreeingSeedTests
         Assert.Equal(Undisturbed.Value, Train(new ClusterShape(), later: cluster =>
         {
             KillAt(moment, cluster);
-            StartSeed(1, cluster);
+            cluster.Seed(Exit);
         }));
 
     [Fact]
@@ -40,13 +41,11 @@ public sealed class AgreeingSeedTests
         {
             HostProcess first = LeaderOf(cluster);
             string kit = cluster.Operator();
-            while (OperatorCommand.Ask("status", "--kit", kit).GetProperty("sessions").GetInt32() < Sites - 1)
-            {
-                // Wait while the other nodes start.
-            }
+            StandingCluster.Until("the other nodes",
+            () => OperatorCommand.Ask("status", "--kit", kit).GetProperty("sessions").GetInt32() >= Sites - 1);
 
             first.Kill();
-            StartSeed(1, cluster);
+            cluster.Seed(Exit);
         }));
 
     [Fact]
@@ -70,14 +69,14 @@ public sealed class AgreeingSeedTests
 
     private static HostProcess LeaderOf(Cluster cluster) => (HostProcess)cluster.Log.Until("a seed leads", line => line.Event == "leads").Who;
 
-    private static void StartSeed(int number, Cluster cluster) => cluster.SeedOf(number, "seed-node.exit-when-run-ends=true");
-
     private static string Train(ClusterShape shape, Action<Cluster>? beforeLast = null, Action<Cluster>? later = null)
     {
         using var cluster = new Cluster($"{PatientTables.Run("none", Sites)}\nrun.uploads-min = {Sites}", shape);
-        for (int seed = 1; seed <= shape.Seeds; seed++)
+        Site first = (beforeLast ?? later) is null ? cluster.Seed(Exit) : cluster.SeedProcess(Exit, Cluster.LongLease);
+        first.Until("leads");
+        if (shape.Seeds > 1)
         {
-            StartSeed(seed, cluster);
+            cluster.Seed(2, Exit, Cluster.LongLease).Until("follows");
         }
 
         string file = PatientTables.Write(cluster, Sites, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));

@@ -70,11 +70,11 @@ public sealed class AnalysisClusterTests
         PostgresServer.Require();
         string store = PostgresServer.Shared.Address($"analysis_{Environment.ProcessId}");
         using var cluster = new Cluster("", new ClusterShape { Seeds = 2, Store = store, IsProxied = true });
-        string[] run = [.. OwnRun, $"run.members-min={Sites}"];
+        string[] run = [.. OwnRun, $"run.members-min={Sites}", Cluster.LongLease];
         cluster.Proxy(1).Delay = Distance;
         HostProcess first = cluster.SeedOf(1, run);
         first.Until("leads");
-        HostProcess second = cluster.SeedOf(2, run);
+        Site second = cluster.Seed(2, run);
         second.Until("follows");
         StartNodes(cluster);
 

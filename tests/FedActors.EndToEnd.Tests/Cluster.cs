@@ -21,6 +21,16 @@ namespace FedActors.EndToEnd.Tests;
 /// </summary>
 internal sealed class Cluster : IDisposable
 {
+    /// <summary>
+    /// A node setting that limits an endless run to ten rounds a second, so that it leaves the processor idle while a test waits.
+    /// </summary>
+    public const string Paced = "node.emulate.overhead=100ms";
+
+    /// <summary>
+    /// A seed node setting that keeps a leader in office on a busy machine. A leader that is killed is still replaced at once.
+    /// </summary>
+    public const string LongLease = "seed-node.lease.ttl=20s";
+
     private readonly TestFederation _federation = new();
     private readonly List<Site> _sites = [];
     private readonly ClusterShape _shape;
@@ -64,7 +74,11 @@ internal sealed class Cluster : IDisposable
     public int Port(int seed = 1) => _ports[seed - 1];
 
     /// <summary>Starts or restarts the only seed node in this process.</summary>
-    public Site Seed(params string[] settings) => Keep(HostedSite.Seed(Log, "seed-1", _federation.KitOf("seed-1"), settings));
+    public Site Seed(params string[] settings) => Seed(1, settings);
+
+    /// <summary>Starts or restarts the seed node with the given one-based number in this process.</summary>
+    public Site Seed(int number, params string[] settings) =>
+        Keep(HostedSite.Seed(Log, $"seed-{number}", _federation.KitOf($"seed-{number}"), settings));
 
     /// <summary>Starts or restarts the only seed node in a separate process, which can be killed.</summary>
     public HostProcess SeedProcess(params string[] settings) => SeedOf(1, settings);

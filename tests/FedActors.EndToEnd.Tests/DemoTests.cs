@@ -59,12 +59,7 @@ public sealed class DemoTests : IDisposable
         IReadOnlyList<int> children = ChildrenOf(demo, 5);
         demo.Kill();
         demo.WaitForExit();
-        long began = Stopwatch.GetTimestamp();
-        Assert.All(children, child =>
-        {
-            SpinWait.SpinUntil(() => IsGone(child), Patience - Stopwatch.GetElapsedTime(began));
-            Assert.True(IsGone(child), $"Process {child} outlives the demo.");
-        });
+        Assert.All(children, child => StandingCluster.Until($"process {child} to end with the demo", () => IsGone(child)));
     }
 
     private Process Start(params string[] arguments)
@@ -82,7 +77,7 @@ public sealed class DemoTests : IDisposable
     private static int[] ChildrenOf(Process process, int least)
     {
         int[] children = [];
-        Assert.True(SpinWait.SpinUntil(() => (children = Children(process.Id)).Length >= least || process.HasExited, Patience));
+        StandingCluster.Until("the children", () => (children = Children(process.Id)).Length >= least || process.HasExited);
         Assert.InRange(children.Length, least, 6);
         return children;
     }

@@ -4,7 +4,7 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Invites, renews and revokes with real processes.</summary>
+/// <summary>Invites, renews and revokes on a running cluster.</summary>
 public sealed class JoiningTests : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("fedactors-joining-").FullName;
@@ -17,29 +17,29 @@ public sealed class JoiningTests : IDisposable
     {
         OperatorCommand.Run("init", "--to", At("study"), $"north={Table("north", 1)}", $"south={Table("south", 2)}",
             "--label", "outcome", "--port", $"{_port}", "--set", "run.rounds=100000");
-        using var seed = HostProcess.Seed(_log, "seed", At("study/kits/seed-1"));
-        using var north = HostProcess.Node(_log, "north", At("study/kits/north"));
-        using var south = HostProcess.Node(_log, "south", At("study/kits/south"));
+        using var seed = HostedSite.Seed(_log, "seed", At("study/kits/seed-1"));
+        using var north = HostedSite.Node(_log, "north", At("study/kits/north"), [Cluster.Paced]);
+        using var south = HostedSite.Node(_log, "south", At("study/kits/south"), []);
         seed.UntilRound(2);
         void UntilUpdates(int count) => seed.Until("round", line => line.GetProperty("counted").GetInt32() == count, _log.Count);
 
         Process invite = Begin("study", "invite", "berlin");
         string[] join = (invite.StandardOutput.ReadLine() ?? invite.StandardError.ReadToEnd()).Split(' ')[1..];
-        End(Begin("hospital", [.. join, "--data", "missing.csv"]), code: 2);
+        Run("hospital", [.. join, "--data", "missing.csv"], code: 2);
         End(Begin("hospital", [.. join, "--data", Table("berlin", 3)]));
         End(invite);
         using var berlin = HostProcess.Node(_log, "berlin", At("hospital/berlin"));
         UntilUpdates(3);
-        Assert.Contains("already been used", End(Begin("elsewhere", join), code: 3), StringComparison.Ordinal);
+        Assert.Contains("already been used", Run("elsewhere", join, code: 3), StringComparison.Ordinal);
 
         // The running nodes hear of the new root only after the seed node has dropped the old one.
         OperatorCommand.Run("provision", "rotate", "--ca", At("study/ca"));
         OperatorCommand.Run("provision", "retire-root", "--ca", At("study/ca"), "--force");
-        End(Begin("study", "provision", "publish"));
-        Array.ForEach([north, south, berlin], node => node.Until("kit-updated"));
+        Run("study", ["provision", "publish"]);
+        Array.ForEach<Site>([north, south, berlin], node => node.Until("kit-updated"));
         UntilUpdates(3);
 
-        End(Begin("study", "revoke", "berlin"));
+        Run("study", ["revoke", "berlin"]);
         Assert.Equal(3, berlin.End().Code);
         UntilUpdates(2);
     }
@@ -49,13 +49,13 @@ public sealed class JoiningTests : IDisposable
     {
         Assert.Contains("only this machine", OperatorCommand.Run("init", "--to", At("study"), $"north={Table("north", 1)}",
             "--label", "outcome", "--port", $"{_port}", "--no-run", "--set", "run.rounds=100000"), StringComparison.Ordinal);
-        using var seed = HostProcess.Seed(_log, "seed", At("study/kits/seed-1"));
-        using var north = HostProcess.Node(_log, "north", At("study/kits/north"));
+        using var seed = HostedSite.Seed(_log, "seed", At("study/kits/seed-1"));
+        using var north = HostedSite.Node(_log, "north", At("study/kits/north"), [Cluster.Paced]);
         seed.Until("serving");
         void Join(string name, string role, params string[] options)
         {
             Process invite = Begin("study", "invite", name, "--role", role);
-            End(Begin("away", [.. invite.StandardOutput.ReadLine()!.Split(' ')[1..], .. options]));
+            Run("away", [.. invite.StandardOutput.ReadLine()!.Split(' ')[1..], .. options]);
             Assert.Contains("root key beside the seed node", End(invite), StringComparison.Ordinal);
         }
 
@@ -77,7 +77,7 @@ public sealed class JoiningTests : IDisposable
         seed.UntilRound(2);
 
         Join("berlin", "node", "--data", Table("berlin", 3), "--approve", version, "--set", "node.policy.require-project=true");
-        using var berlin = HostProcess.Node(_log, "berlin", At("away/berlin"));
+        using var berlin = HostedSite.Node(_log, "berlin", At("away/berlin"), []);
         seed.Until("round", line => line.GetProperty("counted").GetInt32() == 2);
         OperatorCommand.Run("stop", "--yes", "--kit", At("away/rita"));
 
@@ -87,7 +87,13 @@ public sealed class JoiningTests : IDisposable
         OperatorCommand.Run([.. start, "--set", "project=closed", "--set", "name=hidden-2", "--now"]);
         OperatorCommand.Run(
             [.. start, "--set", "name=both", "--set", "data.centres=2", "--set", "run.cohort=2", "--set", "run.uploads-min=2"]);
-        Assert.DoesNotContain("hidden", OperatorCommand.Run("site", "log", "--kit", At("away/berlin")), StringComparison.Ordinal);
+
+        // The log is written as bytes, which only the standard output of a separate process captures.
+        Process command = Begin("away", "site", "log", "--kit", "berlin");
+        string log = command.StandardOutput.ReadToEnd();
+        End(command);
+        Assert.Contains("both", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", log, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -98,12 +104,12 @@ public sealed class JoiningTests : IDisposable
         string site = federation.Issue(new IssueOrder { Role = PeerRole.Node, Name = "north" }, address);
         string person = federation.Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" }, address);
         federation.Authority.SignAhead().WriteTo(kit);
-        using var seed = HostProcess.Seed(_log, "seed", kit, $"seed-node.listen=\"127.0.0.1:{_port}\"");
+        using var seed = HostedSite.Seed(_log, "seed", kit, $"seed-node.listen=\"127.0.0.1:{_port}\"");
         seed.Until("serving");
-        using var node = HostProcess.Node(_log, "north", site, PatientTables.Data(Table("north", 1)));
+        using var node = HostedSite.Node(_log, "north", site, PatientTables.Data(Table("north", 1)));
         node.Until("kit-updated");
         Assert.Null(SiteKit.Load(site).Validate(DateTimeOffset.UtcNow));
-        Assert.Equal("", End(Begin("office", "runs", "--kit", person)));
+        Assert.Equal("", Run("office", ["runs", "--kit", person]));
     }
 
     [Fact]
@@ -135,11 +141,18 @@ public sealed class JoiningTests : IDisposable
         Directory.Delete(_root, recursive: true);
     }
 
-    private static string End(Process command, int code = 0)
+    private static string End(Process command)
     {
         Assert.True(command.WaitForExit(TimeSpan.FromMinutes(2)), "The command still runs.");
         string errors = command.StandardError.ReadToEnd();
-        Assert.True(command.ExitCode == code, $"exit code {command.ExitCode}: {errors}");
+        Assert.True(command.ExitCode == 0, $"exit code {command.ExitCode}: {errors}");
+        return errors;
+    }
+
+    private string Run(string directory, string[] arguments, int code = 0)
+    {
+        (int actual, _, string errors) = OperatorCommand.In(Directory.CreateDirectory(At(directory)).FullName, arguments);
+        Assert.True(actual == code, $"exit code {actual}: {errors}");
         return errors;
     }
 

@@ -22,12 +22,12 @@ public sealed class KilledNodeTests
         data { source = none, centres = 2 }
         """;
 
-    /// <summary>A run whose training takes several seconds.</summary>
+    /// <summary>A run with real training.</summary>
     private static readonly string Trained = $$"""
         name = killed
         seed = 3
         run { rounds = {{Rounds}}, cohort = 2, uploads-min = 2, members-min = 2, deadline = 60 s, attempts-max = 1000, retry-delay = 100 ms }
-        training { epochs = 2000, batch-size = 4, learning-rate = 0.001 }
+        training { epochs = 2, batch-size = 4, learning-rate = 0.001 }
         data { source = blobs, centres = 2, blobs { features = 8, classes = 4, examples = 200, test-examples = 50 } }
         """;
 
@@ -36,7 +36,7 @@ public sealed class KilledNodeTests
     {
         using var cluster = new Cluster(Trained);
         Site seed = Begin(cluster);
-        HostProcess node = cluster.NodeProcess(0, Debugging);
+        HostProcess node = cluster.NodeProcess(0, Debugging, "node.emulate.overhead=1s");
         cluster.Node(1, Debugging);
         seed.UntilRound(2);
         int mark = cluster.Log.Count;

@@ -20,7 +20,7 @@ public sealed class LongRehearsalTests
         using var database = new PostgresServer();
         using var six = new SixNodes(database, isProxied: true, nodesDie: true);
         six.Log.Note($"test: FEDACTORS_REHEARSAL_SEED={seed} FEDACTORS_REHEARSAL_SECONDS={seconds}");
-        six.Start();
+        six.Start(processes: SixNodes.Seeds);
         var rehearsal = new Rehearsal(six, database, seed);
         rehearsal.Run(TimeSpan.FromSeconds(seconds));
 

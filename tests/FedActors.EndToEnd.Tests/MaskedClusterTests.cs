@@ -14,29 +14,29 @@ public sealed class MaskedClusterTests
     private const int Nodes = 5;
 
     [Theory]
-    [InlineData("secagg-plus")]
-    [InlineData("paillier")]
-    public void Hidden_updates_sum_up_to_the_model_that_one_process_trains(string encryption)
+    [InlineData("secagg-plus", 4)]
+    [InlineData("paillier", 2)]
+    public void Hidden_updates_sum_up_to_the_model_that_one_process_trains(string encryption, int rounds)
     {
-        using var cluster = new Cluster(Run(rounds: 4, epochs: 5, encryption));
+        using var cluster = new Cluster(Run(rounds, encryption));
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
         Site[] nodes = [.. Enumerable.Range(0, Nodes).Select(node => cluster.Node(node, "node.exit-when-run-ends=true"))];
         string model = seed.Until("run-ended").GetProperty("model").GetString()!;
         Assert.Equal((0, ""), seed.End());
         Assert.All(nodes, node => Assert.Equal((0, ""), node.End()));
         RunEnd alone = cluster.InProcess();
-        Assert.Equal((RunEndReason.RoundsDone, 4, alone.Model.ToString()), (alone.Reason, alone.CommittedRounds, model));
-        AssertSound(cluster, 4);
+        Assert.Equal((RunEndReason.RoundsDone, rounds, alone.Model.ToString()), (alone.Reason, alone.CommittedRounds, model));
+        AssertSound(cluster, rounds);
     }
 
     [Fact]
     public void A_node_that_is_killed_after_sharing_its_secrets_costs_the_round_only_its_own_update()
     {
-        using var cluster = new Cluster(Run(rounds: 4, epochs: 2000));
+        using var cluster = new Cluster(Run(rounds: 4));
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
 
-        // With 500 times as many examples as the others, this node is still training when it is killed.
-        HostProcess victim = cluster.NodeProcess(3, "data.blobs.examples=100000", "node.log.level=debug");
+        // This node is still training when it is killed.
+        HostProcess victim = cluster.NodeProcess(3, "node.emulate.overhead=50s", "node.log.level=debug");
         Site[] others = [.. Enumerable.Range(0, Nodes).Where(node => node != 3).Select(node => cluster.Node(node, "node.exit-when-run-ends=true"))];
         victim.Await("training");
 
@@ -62,9 +62,10 @@ public sealed class MaskedClusterTests
     public void A_leader_that_is_killed_in_a_masked_round_is_followed_by_another_that_begins_it_anew()
     {
         PostgresServer.Require();
-        using var six = new SixNodes(PostgresServer.Shared, epochs: 1000, settings: "aggregation { encryption = secagg-plus, dropout-rate = 0.1, corruption-rate = 0 }\ntraining.clip-norm = 1");
+        using var six = new SixNodes(PostgresServer.Shared, trainingTime: "500ms", settings:
+            "aggregation { encryption = secagg-plus, dropout-rate = 0.1, corruption-rate = 0 }\ntraining.clip-norm = 1");
         six.Start();
-        HostProcess killed = six.SeedAt(six.UntilLed());
+        HostProcess killed = six.LeadingProcess();
         int open = six.LastRound() + 1;
         six.NodeAt(0).Await("training", line => line.GetProperty("round").GetInt32() >= open);
         int mark = six.Log.Count;
@@ -86,12 +87,12 @@ public sealed class MaskedClusterTests
         return records;
     }
 
-    private static string Run(int rounds, int epochs, string encryption = "secagg-plus") => $$"""
+    private static string Run(int rounds, string encryption = "secagg-plus") => $$"""
         name = masked
         seed = 7
         aggregation { encryption = {{encryption}}, dropout-rate = 0.2, corruption-rate = 0, stage-timeout = 30 s }
         run { rounds = {{rounds}}, cohort = {{Nodes}}, uploads-min = 4, members-min = {{Nodes}}, deadline = 60 s, reconnect-grace = 0.5 s }
-        training { epochs = {{epochs}}, batch-size = 10, learning-rate = 0.002, clip-norm = 1 }
+        training { epochs = 5, batch-size = 10, learning-rate = 0.002, clip-norm = 1 }
         data { source = blobs, centres = {{Nodes}}, blobs { features = 8, classes = 4, examples = 200, test-examples = 50 } }
         """;
 }

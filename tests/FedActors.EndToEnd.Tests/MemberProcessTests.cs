@@ -19,7 +19,7 @@ public sealed class MemberProcessTests
         using var cluster = new Cluster(Run);
         Site seed = cluster.Seed("seed-node.limits.ping-interval=300ms", "seed-node.limits.ping-timeout=600ms");
         string kit = cluster.Operator();
-        cluster.Node(1);
+        cluster.Node(1, Cluster.Paced);
         HostProcess node = cluster.NodeProcess(0);
         await UntilAsync("up");
 

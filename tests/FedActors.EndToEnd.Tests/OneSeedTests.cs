@@ -31,7 +31,7 @@ public sealed class OneSeedTests
     {
         using var cluster = new Cluster(Long(members: 2));
         Site seed = cluster.Seed();
-        cluster.Node(0);
+        cluster.Node(0, Cluster.Paced);
         cluster.Node(1);
         seed.UntilRound(2);
         cluster.Node(2).Until("task", line => line.GetProperty("answer").GetString() == "Counted");
@@ -43,7 +43,7 @@ public sealed class OneSeedTests
     {
         using var cluster = new Cluster(Long(members: 2));
         Site seed = cluster.Seed();
-        Site[] nodes = [cluster.Node(0), cluster.Node(1)];
+        Site[] nodes = [cluster.Node(0, Cluster.Paced), cluster.Node(1)];
         seed.UntilRound(2);
 
         (int code, string errors) = cluster.NodeProcess(0).End();
@@ -80,7 +80,7 @@ public sealed class OneSeedTests
     {
         using var cluster = new Cluster(Long(members: 1));
         Site seed = cluster.Seed();
-        cluster.Node(0);
+        cluster.Node(0, Cluster.Paced);
         HostProcess killed = cluster.NodeProcess(1);
         seed.Until("joined", line => line.GetProperty("site").GetString() == "node-1");
         seed.UntilRound(2);
@@ -125,13 +125,12 @@ public sealed class OneSeedTests
     public void A_run_takes_other_settings_until_a_round_is_committed_and_names_them_afterwards()
     {
         using var cluster = new Cluster(Long(members: 1));
-        HostProcess first = cluster.SeedProcess("training.learning-rate=8");
+        Site first = cluster.Seed("training.learning-rate=8");
         first.Until("waiting");
-        first.Kill();
-
+        StandingCluster.Stop(first);
         HostProcess corrected = cluster.SeedProcess();
         Assert.Equal("training.learning-rate = 8 (here 0.05)", corrected.Until("corrected").GetProperty("before").GetString());
-        cluster.Node(0);
+        cluster.Node(0, Cluster.Paced);
         corrected.UntilRound(1);
         corrected.Kill();
 
@@ -139,7 +138,7 @@ public sealed class OneSeedTests
         Assert.Contains("this seed node does not lead, because the run has begun with other settings: training.learning-rate = 0.05 (here 0.5).", reason, StringComparison.Ordinal);
     }
 
-    /// <summary>Returns a run file with three sites and rounds of at least 0.1 s, which runs longer than any test.</summary>
+    /// <summary>Returns a run file with three sites that runs longer than any test.</summary>
     private static string Long(int members) => $$"""
         name = trial
         seed = 7

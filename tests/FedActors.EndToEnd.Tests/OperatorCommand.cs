@@ -13,39 +13,35 @@ internal static class OperatorCommand
     /// <summary>Runs a command in this process, asserts that it succeeds and returns its output.</summary>
     public static string Run(params string[] arguments)
     {
-        (int code, string output) = Redirected(arguments);
-        Assert.True(code == 0, $"{string.Join(' ', arguments)} has failed; the reason is on the standard error.");
+        (int code, string output, string errors) = In(".", arguments);
+        Assert.True(code == 0, $"{string.Join(' ', arguments)} has failed: {errors}");
         return output;
     }
 
     /// <summary>Runs a command that may fail, and returns its exit code and standard error.</summary>
     public static (int Code, string Errors) Try(params string[] arguments)
     {
-        TextWriter console = Console.Error;
-        using var errors = new StringWriter();
+        (int code, _, string errors) = In(".", arguments);
+        return (code, errors);
+    }
+
+    /// <summary>Runs a command that may fail in the given working directory.</summary>
+    public static (int Code, string Output, string Errors) In(string directory, params string[] arguments)
+    {
+        (TextWriter Out, TextWriter Error, string Directory) before = (Console.Out, Console.Error, Environment.CurrentDirectory);
+        using StringWriter output = new(), errors = new();
+        Environment.CurrentDirectory = directory;
+        Console.SetOut(output);
         Console.SetError(errors);
         try
         {
-            return (Redirected(arguments).Code, $"{errors}");
+            return (CommandLine.Run(arguments), $"{output}", $"{errors}");
         }
         finally
         {
-            Console.SetError(console);
-        }
-    }
-
-    private static (int Code, string Output) Redirected(string[] arguments)
-    {
-        TextWriter console = Console.Out;
-        using var said = new StringWriter();
-        Console.SetOut(said);
-        try
-        {
-            return (CommandLine.Run(arguments), $"{said}");
-        }
-        finally
-        {
-            Console.SetOut(console);
+            Console.SetOut(before.Out);
+            Console.SetError(before.Error);
+            Environment.CurrentDirectory = before.Directory;
         }
     }
 }

@@ -18,7 +18,7 @@ public sealed class OperatorTests
     {
         using var cluster = new Cluster(Run);
         Site seed = cluster.Seed();
-        cluster.Node(0);
+        cluster.Node(0, Cluster.Paced);
         seed.UntilRound(2);
         string kit = cluster.Operator(), store = cluster.Store, model = Path.Combine(kit, "model.safetensors");
 

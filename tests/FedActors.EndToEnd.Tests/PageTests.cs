@@ -25,8 +25,8 @@ public sealed partial class PageTests
     public async Task Operators_see_all_sites_and_a_node_its_own_by_a_link_that_opens_once()
     {
         using var cluster = new Cluster(Run);
-        HostProcess seed = cluster.SeedProcess();
-        cluster.Node(0);
+        Site seed = cluster.Seed();
+        cluster.Node(0, Cluster.Paced);
         cluster.Node(1);
         seed.UntilRound(2);
 
@@ -107,8 +107,8 @@ public sealed partial class PageTests
         string? browser = Browsers.FirstOrDefault(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(place => File.Exists(Path.Combine(place, name))));
         Assert.SkipWhen(browser is null, "There is no Chromium on this machine.");
         using var cluster = new Cluster(Run);
-        HostProcess seed = cluster.SeedProcess();
-        cluster.Node(0);
+        Site seed = cluster.Seed();
+        cluster.Node(0, Cluster.Paced);
         cluster.Node(1);
         seed.UntilRound(3);
         using var page = new PageProcess(cluster.Operator());

@@ -21,7 +21,7 @@ public sealed class PeopleClusterTests : IDisposable
     public async Task Two_researchers_see_only_their_own_work_and_the_auditor_reads_who_did_what()
     {
         Site seed = _federation.Seed();
-        Array.ForEach([0, 1, 2], site => _federation.Node(site));
+        Array.ForEach([0, 1, 2], site => _federation.Node(site, Cluster.Paced));
         string anna = Cluster.Person(PeerRole.Researcher, "anna"), bruno = Cluster.Person(PeerRole.Researcher, "bruno");
         string ida = Cluster.Person(PeerRole.Auditor, "ida"), csv = _federation.PathOf("audit.csv");
         await Save(Heart(anna) with { IsOptional = true });
@@ -72,7 +72,7 @@ public sealed class PeopleClusterTests : IDisposable
     public async Task Only_sites_that_accepted_get_the_outputs_of_a_binding_project_also_after_a_restart()
     {
         Site seed = _federation.Seed();
-        Array.ForEach([0, 1, 2], site => _federation.Node(site));
+        Array.ForEach([0, 1, 2], site => _federation.Node(site, Cluster.Paced));
         string anna = Cluster.Person(PeerRole.Researcher, "anna");
         await Save(Heart(anna));
         Start(anna, $"name = study, project = heart, {Glm}");

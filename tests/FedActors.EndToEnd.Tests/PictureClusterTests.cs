@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using FedActors.Federation.Programs;
+using FedActors.Federation.Tests.Tasks;
 using Sdcb.SimdCodecs.Png;
 
 namespace FedActors.EndToEnd.Tests;
@@ -92,24 +92,6 @@ public sealed class PictureClusterTests
             Assert.Skip(error.Message);
         }
 
-        string?[] candidates = [Environment.GetEnvironmentVariable("FEDACTORS_PYTHON"), "python3", "/usr/bin/python3"];
-        string? python = candidates.FirstOrDefault(command => !string.IsNullOrEmpty(command) && HasTorch(command));
-        Assert.SkipWhen(python is null, "No Python here has PyTorch; ./fedactors test installs it if micromamba is on the PATH.");
-        return python!;
-    }
-
-    private static bool HasTorch(string python)
-    {
-        try
-        {
-            using Process asked = Process.Start(new ProcessStartInfo(python, ["-c", "import torch"]) { RedirectStandardError = true })!;
-            asked.StandardError.ReadToEnd();
-            asked.WaitForExit();
-            return asked.ExitCode == 0;
-        }
-        catch (System.ComponentModel.Win32Exception)
-        {
-            return false;
-        }
+        return Python.With("torch");
     }
 }

@@ -11,26 +11,26 @@ namespace FedActors.EndToEnd.Tests;
 /// </summary>
 public sealed class PrivateClusterTests
 {
-    // A node logs the start of training only at the debug level.
-    private const string Debug = "node.log.level=debug";
-
     private const int Nodes = 10;
+
+    // A node logs the start of training only at the debug level. The training lasts long enough to kill the node during it.
+    private static readonly string[] Mortal = ["node.log.level=debug", "node.emulate.overhead=2s", "node.membership=guest"];
 
     [Fact]
     public void Scenario_private_ends_at_its_budget_and_verifies_although_a_fifth_of_the_nodes_is_killed_in_each_round()
     {
         using var cluster = new Cluster(Run);
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
-        HostProcess[] mortal = [.. Enumerable.Range(0, 4).Select(node => cluster.NodeProcess(node, Debug))];
+        HostProcess[] mortal = [.. Enumerable.Range(0, 2).Select(node => cluster.NodeProcess(node, Mortal))];
         for (int node = mortal.Length; node < Nodes; node++)
         {
             cluster.Node(node);
         }
 
         int killed = 0;
-        for (int turn = 0, round = 1, attempt = 1, after = 0; ; turn++)
+        for (int round = 1, attempt = 1, after = 0; ;)
         {
-            HostProcess[] victims = turn % 2 == 0 ? mortal[..2] : mortal[2..];
+            HostProcess[] victims = [.. mortal];
             if (victims.Any(victim => !Trains(cluster, victim, round, after)))
             {
                 break;
@@ -53,7 +53,7 @@ public sealed class PrivateClusterTests
             foreach (HostProcess victim in victims)
             {
                 int number = Array.IndexOf(mortal, victim);
-                mortal[number] = cluster.NodeProcess(number, Debug);
+                mortal[number] = cluster.NodeProcess(number, Mortal);
             }
         }
 
@@ -74,7 +74,7 @@ public sealed class PrivateClusterTests
     }
 
     /// <summary>
-    /// The scenario with fewer sites, a budget for a few rounds, and training that lasts long enough to kill a node during it.
+    /// The scenario with fewer sites and a budget for a few rounds.
     /// </summary>
     private static string Run => $$"""
         {{File.ReadAllText(Path.Combine(Cluster.Root, "hocon", "scenarios", "private.conf"))}}
@@ -82,7 +82,7 @@ public sealed class PrivateClusterTests
         run { cohort = {{Nodes}}, uploads-min = 6, members-min = {{Nodes}}, deadline = 60 s, reconnect-grace = 0.3 s }
         privacy.epsilon = 1.8
         aggregation.stage-timeout = 30 s
-        training { epochs = 2000, batch-size = 10, learning-rate = 0.002 }
+        training { epochs = 2, batch-size = 10, learning-rate = 0.002 }
         """;
 
     /// <summary>Waits until a node trains for the given round or a later one. Returns false if the run ends first.</summary>

@@ -46,7 +46,7 @@ public sealed class RegionClusterTests
         using Cluster north = top.Region("north", 10, Run(asked: 2));
         Site seed = top.Seed();
         HostProcess killed = north.SeedProcess();
-        Site[] centres = [north.Node(0), north.Node(1), top.Node(3), top.Node(4)];
+        Site[] centres = [north.Node(0), north.Node(1), top.Node(3, Cluster.Paced), top.Node(4)];
         killed.UntilRound(1);
         killed.Kill();
         seed.Until("left", line => line.GetProperty("site").GetString() == "north");
@@ -73,7 +73,7 @@ public sealed class RegionClusterTests
         HostProcess first = top.SeedProcess(), killed = north.SeedProcess();
         foreach ((Cluster cluster, int node) in ((Cluster, int)[])[(north, 0), (north, 1), (top, 3), (top, 4)])
         {
-            cluster.Node(node);
+            cluster.Node(node, Cluster.Paced);
         }
 
         int missed = killed.UntilRound(1).GetProperty("round").GetInt32();

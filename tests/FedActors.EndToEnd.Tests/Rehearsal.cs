@@ -56,7 +56,7 @@ internal sealed class Rehearsal(SixNodes six, PostgresServer database, int seed)
     }
 
     private void HurtSeed(string what, int number, bool isKilled) =>
-        HurtProcess(what, $"seed-{number}", six.SeedAt(number), isKilled, () => six.StartSeed(number));
+        HurtProcess(what, $"seed-{number}", (HostProcess)six.SeedAt(number), isKilled, () => six.StartSeed(number));
 
     private void HurtNode(int number, bool isKilled) =>
         HurtProcess("node", $"node-{number}", (HostProcess)six.NodeAt(number), isKilled, () => six.StartNode(number));

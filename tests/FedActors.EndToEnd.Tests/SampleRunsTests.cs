@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Shared;
@@ -8,9 +7,9 @@ namespace FedActors.EndToEnd.Tests;
 /// <summary>Checks that each sample's documented command gives the documented result.</summary>
 public sealed class SampleRunsTests : IDisposable
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("fedactors-test-");
+    private readonly Clone _clone = new();
 
-    public void Dispose() => _directory.Delete(recursive: true);
+    public void Dispose() => _clone.Dispose();
 
     [Theory]
     [InlineData("Phones", "accuracy 72.5 %, loss 0.6484")]
@@ -62,30 +61,15 @@ public sealed class SampleRunsTests : IDisposable
         Assert.Contains(word, File.ReadAllText(Path.Combine(Cluster.Root, "samples", name, "README.md")), StringComparison.Ordinal);
     });
 
-    /// <summary>Copies a sample and adds a wrapper script with the name of the installed tool.</summary>
-    private void Copy(string name, params string[] scripts)
-    {
-        _directory.CreateSubdirectory($"samples/{name}");
-        foreach (string file in (string[])["common.sh", $"{name}/Data.cs", $"{name}/run", $"{name}/run.conf", .. scripts.Select(script => $"{name}/{script}")])
-        {
-            File.Copy(Path.Combine(Cluster.Root, "samples", file), Path.Combine(_directory.FullName, "samples", file));
-        }
+    private void Copy(string name, params string[] scripts) => _clone.Copy(
+        scripts.Concat(["Data.cs", "run", "run.conf"]).Select(file => $"samples/{name}/{file}").Append("samples/common.sh"));
 
-        string program = BuiltProgram.PathOf("FedActors.Cli");
-        File.WriteAllText(Path.Combine(_directory.CreateSubdirectory("tools").FullName, "fedactors"), $"#!/bin/sh\nexec dotnet '{program}' \"$@\"\n");
-    }
-
-    private async Task<string> RunAsync(string command, int code = 0)
-    {
-        var start = new ProcessStartInfo("bash", ["-c", $"chmod +x tools/fedactors && PATH=\"$PWD/tools:$PATH\" FEDACTORS=fedactors {command} 2>&1"])
-        {
-            WorkingDirectory = _directory.FullName,
-            RedirectStandardOutput = true,
-        };
-        using Process process = Process.Start(start)!;
-        string output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.True(process.ExitCode == code, output);
-        return output;
-    }
+    /// <summary>Runs a script as a user of the installed tool would, and checks its exit code.</summary>
+    private Task<string> RunAsync(string command, int code = 0) => _clone.RunAsync($"""
+        mkdir -p tools && mv fedactors tools
+        code=0
+        PATH="$PWD/tools:$PATH" FEDACTORS=fedactors {command} || code=$?
+        echo "exit code $code"
+        test $code = {code}
+        """);
 }

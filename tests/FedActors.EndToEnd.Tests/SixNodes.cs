@@ -16,24 +16,28 @@ internal sealed class SixNodes : IDisposable
 
     private static int _count;
 
-    private readonly HostProcess?[] _seeds = new HostProcess?[Seeds];
+    private readonly Site?[] _seeds = new Site?[Seeds];
     private readonly Site?[] _nodes = new Site?[Nodes];
     private readonly bool _nodesDie;
+    private readonly string _trainingTime;
 
     /// <param name="server">The server that hosts the store.</param>
     /// <param name="isProxied">Whether there is a proxy in front of each seed node.</param>
     /// <param name="storePort">The port of a proxy in front of the store, or null to connect directly.</param>
-    /// <param name="epochs">The number of local epochs, which determines the training time.</param>
+    /// <param name="trainingTime">The minimum duration of a node's task.</param>
     /// <param name="nodesDie">
     /// Whether the nodes run as separate processes, so that they can be killed like the seed nodes.
     /// </param>
     /// <param name="settings">Additional lines for the run file.</param>
-    public SixNodes(PostgresServer server, bool isProxied = false, int? storePort = null, int epochs = 60, bool nodesDie = false, string settings = "")
+    public SixNodes(
+        PostgresServer server, bool isProxied = false, int? storePort = null, string trainingTime = "200ms",
+        bool nodesDie = false, string settings = "")
     {
-        _nodesDie = nodesDie;
+        (_nodesDie, _trainingTime) = (nodesDie, trainingTime);
         string schema = $"endtoend_{Environment.ProcessId}_{Interlocked.Increment(ref _count)}";
         Store = server.Address(schema);
-        Cluster = new Cluster($"{Run(epochs)}\n{settings}", new ClusterShape { Seeds = Seeds, Store = server.Address(schema, storePort), IsProxied = isProxied });
+        Cluster = new Cluster($"{Run()}\n{settings}",
+            new ClusterShape { Seeds = Seeds, Store = server.Address(schema, storePort), IsProxied = isProxied });
     }
 
     public Cluster Cluster { get; }
@@ -43,12 +47,21 @@ internal sealed class SixNodes : IDisposable
 
     private string Store { get; }
 
-    /// <summary>Starts all processes and waits for the first round.</summary>
-    public void Start()
+    /// <summary>Starts the cluster and waits for the first rounds.</summary>
+    /// <param name="processes">The number of seed nodes that run as separate processes. One of them leads first.</param>
+    public void Start(int processes = 1)
     {
-        for (int seed = 1; seed <= Seeds; seed++)
+        for (int seed = 1; seed <= processes; seed++)
         {
             StartSeed(seed);
+        }
+
+        // Until its warm-up ends, a process may be too busy to renew its lease.
+        Array.ForEach(_seeds[..processes], seed => Log.Until(
+            "the end of the warm-up", line => line.Who == seed && line.Event is "warmed-up" or "not-warmed-up"));
+        for (int seed = processes + 1; seed <= Seeds; seed++)
+        {
+            HostSeed(seed);
         }
 
         for (int node = 0; node < Nodes; node++)
@@ -59,18 +72,36 @@ internal sealed class SixNodes : IDisposable
         UntilRound(2);
     }
 
-    /// <summary>Starts or restarts the seed node with the given one-based number.</summary>
+    /// <summary>Starts or restarts the seed node with the given one-based number in a separate process.</summary>
     public void StartSeed(int number) => _seeds[number - 1] = Cluster.SeedOf(number);
+
+    /// <summary>Starts or restarts the seed node with the given one-based number in this process.</summary>
+    public void HostSeed(int number) => _seeds[number - 1] = Cluster.Seed(number);
+
+    /// <summary>Returns the leader's process. A seed node in the test process that has taken over must hand back first.</summary>
+    public HostProcess LeadingProcess()
+    {
+        int leader;
+        while (SeedAt(leader = UntilLed()) is HostedSite hosted)
+        {
+            int mark = Log.Count;
+            StandingCluster.Stop(hosted);
+            UntilOtherLeads(hosted, mark);
+            HostSeed(leader);
+        }
+
+        return (HostProcess)SeedAt(leader);
+    }
 
     /// <summary>Starts or restarts the node with the given zero-based number.</summary>
     public void StartNode(int number)
     {
-        string[] settings = ["node.log.level=debug", "node.exit-when-run-ends=true"];
+        string[] settings = ["node.log.level=debug", "node.exit-when-run-ends=true", $"node.emulate.overhead={_trainingTime}"];
         _nodes[number] = _nodesDie ? Cluster.NodeProcess(number, settings) : Cluster.Node(number, settings);
     }
 
-    /// <summary>Returns the current process of a seed node.</summary>
-    public HostProcess SeedAt(int number) => _seeds[number - 1]!;
+    /// <summary>Returns the current incarnation of a seed node.</summary>
+    public Site SeedAt(int number) => _seeds[number - 1]!;
 
     /// <summary>Returns the current incarnation of a node.</summary>
     public Site NodeAt(int number) => _nodes[number]!;
@@ -146,14 +177,14 @@ internal sealed class SixNodes : IDisposable
     /// <inheritdoc/>
     public void Dispose() => Cluster.Dispose();
 
-    private static string Run(int epochs) => $$"""
+    private static string Run() => $$"""
         name = {{RunId}}
         seed = 11
         run {
           rounds = 100000, cohort = {{Nodes}}, uploads-min = {{Nodes}}, members-min = {{Nodes}}
           deadline = 20 s, attempts-max = 1000, retry-delay = 100 ms
         }
-        training { epochs = {{epochs}}, batch-size = 10, learning-rate = 0.05 }
+        training { epochs = 2, batch-size = 10, learning-rate = 0.05 }
         model { kind = mlp, hidden = [60] }
         data { source = blobs, centres = {{Nodes}}, blobs { features = 40, classes = 4, examples = 100, test-examples = 50 } }
         """;

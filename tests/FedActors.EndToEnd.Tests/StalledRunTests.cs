@@ -57,7 +57,9 @@ public sealed class StalledRunTests
         centres[0].Terminate();
         seed.Until("unfit", line => line.GetProperty("site").GetString() == "north");
         string kit = top.Operator();
-        Assert.True(SpinWait.SpinUntil(() => $"{RunOf(kit)}".Contains("1 of 2 can take part. north is connected but cannot be selected: the region is paused or has too few sites", StringComparison.Ordinal), TimeSpan.FromMinutes(2)));
+        StandingCluster.Until("the reason", () => $"{RunOf(kit)}".Contains(
+            "1 of 2 can take part. north is connected but cannot be selected: the region is paused or has too few sites",
+            StringComparison.Ordinal));
     }
 
     [Fact]

@@ -121,7 +121,9 @@ internal sealed class StandingCluster : IDisposable
 
     public static void Until(string wanted, Func<bool> isReached)
     {
-        for (long began = Stopwatch.GetTimestamp(); !isReached(); Thread.Sleep(150))
+        // Most conditions run a command, so the pauses grow during a long wait.
+        long began = Stopwatch.GetTimestamp();
+        for (int pause = 100; !isReached(); Thread.Sleep(pause = Math.Min(pause + 50, 500)))
         {
             Assert.True(Stopwatch.GetElapsedTime(began) < TimeSpan.FromMinutes(2), $"Timed out waiting for {wanted}.");
         }

@@ -42,7 +42,7 @@ public sealed class StandingClusterTests
             if (number == 14)
             {
                 seed.Kill();
-                seed = federation.Leading(federation.Cluster.SeedProcess(federation.Sites));
+                federation.Seed();
             }
 
             if (outcome == "stopped")

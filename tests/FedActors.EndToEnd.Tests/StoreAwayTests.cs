@@ -16,10 +16,10 @@ public sealed class StoreAwayTests
         PostgresServer.Require();
         await using var line = new FaultyProxy(PostgresServer.Shared.Port);
         using var six = new SixNodes(PostgresServer.Shared, storePort: line.Port);
-        six.Start();
+        six.Start(processes: 0);
         int mark = six.Log.Count;
         TimeSpan at = six.Log.Elapsed;
-        HostProcess leader = six.SeedAt(six.UntilLed());
+        Site leader = six.SeedAt(six.UntilLed());
         six.Log.Note($"test: the store is {(isRefusing ? "gone" : "silent")}");
         (line.IsRefusing, line.IsSilent) = (isRefusing, !isRefusing);
         if (isRefusing)

@@ -18,9 +18,6 @@ public sealed class StrategyListTests
 {
     private const int Nodes = 8, Rounds = 3;
 
-    // After a shorter session, a node backs off before it reconnects.
-    private static readonly TimeSpan LastingSession = TimeSpan.FromSeconds(0.5);
-
     private static readonly string Own = $"strategy.assembly=\"{typeof(Damped).Assembly.Location}\"";
 
     // These settings depend on timing, so their runs are not reproducible.
@@ -31,46 +28,54 @@ public sealed class StrategyListTests
     {
         using var cluster = new Cluster($$"""
             seed = 7
-            run { rounds = 100000, fedbuff.buffer = 4, cohort = 7, members-min = {{Nodes}}, deadline = 60 s }
+            run { rounds = {{Rounds}}, fedbuff.buffer = 4, cohort = 7, members-min = {{Nodes}}, deadline = 60 s }
             training { batch-size = 10, learning-rate = 0.05 }
             model { kind = mlp, hidden = [6], normalisation = layer }
             data { source = blobs, centres = {{Nodes}}, blobs { features = 8, classes = 4, examples = 40, test-examples = 10 } }
             """);
+
+        // A strategy's assembly is loaded from the seed node's own file, so the first run uses it.
+        Site seed = cluster.Seed(["name=line-0", Own, .. Lines().First()]);
         for (int node = 0; node < Nodes; node++)
         {
-            // Cluster members would restart their actor systems for every new seed node.
             cluster.Node(node, Own, "node.membership=guest");
         }
 
-        foreach (string[] line in Lines())
+        foreach ((int number, string[] line) in Lines().Index())
         {
             string name = string.Join(", ", line);
-            string[] models = Lead(cluster, name, [Own, .. line]);
+            string[] models = Train(cluster, seed, number, line);
             var simulated = Scenario.Load(cluster.RunFile, new ScenarioOverrides { Rounds = Rounds, Settings = [Own, .. line] });
             string model = ScenarioRun.Run(simulated, new RunLog(() => 0), CancellationToken.None).Summary.ModelDigest;
             Assert.True(
                 models.Distinct().Count() == Rounds && (models[^1] == model || Unrepeatable.Contains(line[0])),
                 $"{name}: the models {string.Join(", ", models)}; in the simulator {model}");
         }
-    }
 
-    /// <summary>Starts a seed node with a new run and stops it after some rounds. The nodes keep running.</summary>
-    private static string[] Lead(Cluster cluster, string run, string[] settings)
-    {
-        Site seed = cluster.Seed([$"name=\"{run}\"", .. settings]);
-        SaidLine last = seed.Await("joined", line => line.GetProperty("members").GetInt32() == Nodes);
-        cluster.Log.Until($"round {Rounds} of {run}", line => line.Who == seed && line.Event == "round" && line.Int("round") >= Rounds && line.At - last.At > LastingSession);
         seed.Terminate();
         Assert.Equal((0, ""), seed.End());
+    }
+
+    /// <summary>Starts a line's run, unless it is the seed node's own, and returns the digests of its models.</summary>
+    private static string[] Train(Cluster cluster, Site seed, int number, string[] settings)
+    {
+        string run = $"line-{number}";
+        if (number > 0)
+        {
+            OperatorCommand.Ask(["start", cluster.RunFile, "--kit", cluster.Operator(),
+                .. settings.Append($"name={run}").SelectMany(setting => new[] { "--set", setting })]);
+        }
+
+        seed.Until("run-ended", _ => seed.Said("run-ended").Length > number);
         using FederationStore store = cluster.OpenStore();
         return [.. store.ReadEntries(run).Take(Rounds).Select(entry => $"{entry.Open(store.Name).NextModel}")];
     }
 
     private static IEnumerable<string[]> Lines() =>
     [
+        ["strategy.name=damped"],
         .. StrategyCatalogue.BuiltIn.Names.Select(name => new[] { $"strategy.name={name}" }),
         [$"strategy.name={StrategyOptions.FedSgdName}"],
-        ["strategy.name=damped"],
         .. Each<RuleKind>("aggregation.rule"),
         .. Each<SelectionKind>("selection.name"),
         .. Each<ValueCode>("compression.values"),

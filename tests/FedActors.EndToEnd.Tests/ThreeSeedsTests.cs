@@ -3,7 +3,7 @@ using Contracts.Postgres;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// Tests that a run survives any failure of the leader, with three seed nodes on PostgreSQL and six nodes as real processes.
+/// Tests that a run survives any failure of the leader, with three seed nodes on PostgreSQL and six nodes.
 /// </summary>
 public sealed class ThreeSeedsTests
 {
@@ -16,9 +16,9 @@ public sealed class ThreeSeedsTests
     public void A_killed_leader_is_followed_by_another_that_goes_on_after_its_last_round()
     {
         using var six = new SixNodes(PostgresServer.Shared);
-        six.Start();
+        six.Start(processes: SixNodes.Seeds);
         int leader = six.UntilLed();
-        HostProcess killed = six.SeedAt(leader);
+        var killed = (HostProcess)six.SeedAt(leader);
         int mark = six.Log.Count;
         TimeSpan at = six.Log.Elapsed;
         killed.Kill();
@@ -45,7 +45,7 @@ public sealed class ThreeSeedsTests
     {
         using var six = new SixNodes(PostgresServer.Shared);
         six.Start();
-        HostProcess stopped = six.SeedAt(six.UntilLed());
+        HostProcess stopped = six.LeadingProcess();
         int mark = six.Log.Count;
         TimeSpan at = six.Log.Elapsed;
         stopped.Signal("STOP");
@@ -80,12 +80,12 @@ public sealed class ThreeSeedsTests
     [Fact]
     public void A_leader_that_is_told_to_stop_hands_over_and_nobody_trains_again()
     {
-        using var six = new SixNodes(PostgresServer.Shared, epochs: 600);
+        using var six = new SixNodes(PostgresServer.Shared, trainingTime: "700ms");
         six.Start();
         for (int times = 0; times < 2; times++)
         {
             int leader = six.UntilLed();
-            HostProcess stopped = six.SeedAt(leader);
+            Site stopped = six.SeedAt(leader);
             int mark = six.Log.Count;
             TimeSpan at = six.Log.Elapsed;
             stopped.Terminate();
@@ -94,7 +94,7 @@ public sealed class ThreeSeedsTests
             six.Log.Note($"test: from SIGTERM to the next leader {(leads.At - at).TotalSeconds:0.00} s, to its first round {(round.At - at).TotalSeconds:0.00} s");
             Assert.Equal((0, ""), stopped.End());
             Assert.False(stopped.HasSaid("lease-kept"));
-            six.StartSeed(leader);
+            six.HostSeed(leader);
             six.SeedAt(leader).Until("follows");
             six.UntilRound(round.Int("round") + 2, mark);
         }

@@ -28,11 +28,11 @@ public sealed class TreeClusterTests
         PostgresServer.Require();
         string store = PostgresServer.Shared.Address($"trees_{Environment.ProcessId}");
         using var cluster = new Cluster("", new ClusterShape { Seeds = 2, Store = store, IsProxied = true });
-        string[] run = [.. Run.Split('\n'), $"run.members-min={Banks}"];
+        string[] run = [.. Run.Split('\n'), $"run.members-min={Banks}", Cluster.LongLease];
         cluster.Proxy(1).Delay = TimeSpan.FromMilliseconds(50);
         HostProcess first = cluster.SeedOf(1, run);
         first.Until("leads");
-        HostProcess second = cluster.SeedOf(2, run);
+        Site second = cluster.Seed(2, run);
         second.Until("follows");
         Site[] banks = StartBanks(cluster);
 

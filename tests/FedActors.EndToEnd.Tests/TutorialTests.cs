@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using FedActors.Federation.Tests.Tasks;
 using Shared;
@@ -12,17 +11,18 @@ public sealed class TutorialTests : IDisposable
 {
     private const string FlowerStep = "## 2. Run the Flower app";
 
-    private readonly DirectoryInfo _clone = Directory.CreateTempSubdirectory("fedactors-test-");
+    private readonly Clone _clone = new();
 
-    public void Dispose() => _clone.Delete(recursive: true);
+    public void Dispose() => _clone.Dispose();
 
     [Fact]
     public async Task The_readme_leads_from_csv_files_to_predictions()
     {
+        _clone.StartsEveryCommand = true;
         foreach (string file in (string[])["north", "south", "east", "new"])
         {
             File.WriteAllLines(
-                Path.Combine(_clone.FullName, $"{file}.csv"),
+                Path.Combine(_clone.Root, $"{file}.csv"),
                 ["age,outcome", .. Enumerable.Range(0, 120).Select(row => $"{20 + (row % 60)},{(row % 60 < 30 ? "no" : "yes")}")]);
         }
 
@@ -116,24 +116,12 @@ public sealed class TutorialTests : IDisposable
 
     private static string[] Steps(string name) => Regex.Split(Page(name), "(?m)^(?=## )");
 
-    private string Read(string file) => File.ReadAllText(Path.Combine(_clone.FullName, file));
+    private string Read(string file) => File.ReadAllText(Path.Combine(_clone.Root, file));
 
-    /// <summary>Runs the commands in a folder that looks like a clone, but whose launcher starts the program that is already built.</summary>
     private Task<string> RunAsync(string commands, string? python = null)
     {
-        foreach (string sample in (string[])["samples/Hospitals", "samples/Banks"])
-        {
-            File.Copy(Path.Combine(Cluster.Root, sample, "Data.cs"), Path.Combine(_clone.CreateSubdirectory(sample).FullName, "Data.cs"));
-        }
-
-        string program = BuiltProgram.PathOf("FedActors.Cli");
-        File.WriteAllText(Path.Combine(_clone.FullName, "fedactors"), $"#!/bin/sh\nexec dotnet '{program}' \"$@\"\n");
-        var start = new ProcessStartInfo { WorkingDirectory = _clone.FullName };
-        if (Path.GetDirectoryName(python) is { Length: > 0 } folder)
-        {
-            start.Environment["PATH"] = $"{folder}:{start.Environment["PATH"]}";
-        }
-
-        return Tutorial.RunAsync($"chmod +x fedactors\n{commands}", start);
+        _clone.Copy("samples/Hospitals/Data.cs", "samples/Banks/Data.cs");
+        return _clone.RunAsync(
+            Path.GetDirectoryName(python) is { Length: > 0 } folder ? $"PATH='{folder}':$PATH\n{commands}" : commands);
     }
 }

@@ -19,7 +19,7 @@ public sealed class UnequalNodesTests : IDisposable
     public void The_advised_command_brings_a_straggler_into_the_model_and_outlasts_the_seed_node()
     {
         Site seed = _cluster.Seed();
-        _cluster.Node(0, "node.emulate.speed=20");
+        _cluster.Node(0, "node.emulate.speed=80");
         _cluster.Node(1);
         _cluster.Node(2);
         _cluster.Node(3);
@@ -49,8 +49,9 @@ public sealed class UnequalNodesTests : IDisposable
         PostgresServer.Require();
         using var pair = new StandingCluster(
             sites: 2, new ClusterShape { Seeds = 2, Store = PostgresServer.Shared.Address($"steered_{Environment.ProcessId}") });
-        HostProcess leader = pair.Leading(pair.Cluster.SeedOf(1, pair.Sites)), standby = pair.Cluster.SeedOf(2, pair.Sites);
-        pair.Node(0);
+        HostProcess leader = pair.Leading(pair.Cluster.SeedOf(1, pair.Sites, Cluster.LongLease));
+        Site standby = pair.Cluster.Seed(2, pair.Sites, Cluster.LongLease);
+        pair.Node(0, Cluster.Paced);
         pair.Node(1);
         standby.Until("follows");
         Assert.Equal(0, pair.Start("kept", $"{Endless}, run.members-min = 2").Code);
@@ -103,7 +104,7 @@ public sealed class UnequalNodesTests : IDisposable
     public void Steering_cannot_lower_a_quorum_that_masks_or_an_approval_rely_on(string settings, string reason)
     {
         _cluster.Seed();
-        _cluster.Node(0, Manual);
+        _cluster.Node(0, Manual, Cluster.Paced);
         _cluster.Node(1);
         _cluster.Node(2);
         _cluster.Node(3);
@@ -122,7 +123,8 @@ public sealed class UnequalNodesTests : IDisposable
         _cluster.Seed();
         Site[] nodes =
             [.. Enumerable.Range(0, 4).Select(site => _cluster.Node(site, isPermitted ? [] : ["node.policy.permissions=[]"]))];
-        Assert.Equal(0, _cluster.Start("trees", "data.label = died, model { kind = trees, trees { count = 300, depth = 2 } }").Code);
+        Assert.Equal(
+            0, _cluster.Start("trees", "data.label = died, model { kind = trees, trees { count = 150, depth = 2 } }").Code);
         Until("some trees", () => Text(_cluster.Status("trees"), "trees").Length > 1);
         Stop(nodes[3]);
         _cluster.Await("trees", "waiting");
@@ -135,7 +137,7 @@ public sealed class UnequalNodesTests : IDisposable
         }
 
         string[] grown = TreesOf("trees");
-        Assert.InRange(grown.Length, 5, 299);
+        Assert.InRange(grown.Length, 5, 149);
         (int code, string errors) = _cluster.Try("resume", "--run", "trees", "--without", "node-3");
         Assert.True(isPermitted ? code == 0 : errors.Contains("changed-sites"), errors);
         if (!isPermitted)
@@ -147,7 +149,7 @@ public sealed class UnequalNodesTests : IDisposable
         string next = _cluster.Listed().Select(line => line.Split(' ')[0]).Single(run => run != "trees");
         _cluster.Await(next, "finished");
         string[] all = TreesOf(next);
-        Assert.Equal(300, all.Length);
+        Assert.Equal(150, all.Length);
         Assert.Equal(grown, all[..grown.Length]);
     }
 
