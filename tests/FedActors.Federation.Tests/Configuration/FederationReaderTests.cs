@@ -15,6 +15,9 @@ namespace FedActors.Federation.Tests.Configuration;
 
 public sealed class FederationReaderTests
 {
+    // Without a noise multiplier, the reader would spend seconds on calibrating one.
+    private const string Central = "privacy { mechanism = central, noise-multiplier = 5 }";
+
     /// <summary>
     /// Each case has the file's text, the location and setting that the error starts with, and fragments of the message.
     /// </summary>
@@ -127,13 +130,13 @@ public sealed class FederationReaderTests
     [InlineData("privacy { mechanism = central, delta = 0.05 }", "privacy.delta")]
     [InlineData("privacy.mechanism = distributed", "privacy.mechanism")]
     [InlineData("privacy { mechanism = central, noise-multiplier = 0.1, epsilon = 0.5 }", "privacy.epsilon")]
-    [InlineData("aggregation.encryption = secagg\nprivacy.mechanism = central", "privacy.mechanism")]
+    [InlineData($"aggregation.encryption = secagg\n{Central}", "privacy.mechanism")]
     [InlineData("aggregation.encryption = secagg", "training.clip-norm")]
     [InlineData("aggregation.encryption = secagg\ntraining.clip-norm = 1\nrun.late = carry", "run.late")]
     [InlineData("aggregation.encryption = secagg\ntraining.clip-norm = 1\ncompression.values = float16", "compression.values")]
     [InlineData("aggregation.encryption = secagg\ntraining.clip-norm = 1\ncompression.top-k = 0.1", "compression.top-k")]
     [InlineData("aggregation.encryption = secagg\ntraining.clip-norm = 1\ncompression { values = int4, rotation = true }", "compression.rotation")]
-    [InlineData("privacy.mechanism = central\ncompression.top-k = 0.1", "compression.error-feedback")]
+    [InlineData($"{Central}\ncompression.top-k = 0.1", "compression.error-feedback")]
     [InlineData("compression.top-k = 0", "compression.top-k")]
     [InlineData("compression.top-k = 1.01", "compression.top-k")]
     [InlineData("compression.top-k = 0.6", "compression.top-k")]
@@ -153,16 +156,16 @@ public sealed class FederationReaderTests
     [InlineData("privacy { mechanism = central, clip-norm = 0 }", "privacy.clip-norm")]
     [InlineData("privacy { mechanism = central, population-size = 3 }", "privacy.population-size")]
     [InlineData("privacy { mechanism = central, noise-multiplier = 4, adaptive-clip { enabled = true, count-noise = 1 } }", "privacy.adaptive-clip.count-noise")]
-    [InlineData("privacy.mechanism = central\nrun.over-selection = 1.5", "run.over-selection")]
-    [InlineData("privacy.mechanism = central\nrun.late = carry", "run.late")]
-    [InlineData("privacy.mechanism = central\ntraining.clip-norm = 1", "training.clip-norm")]
-    [InlineData("privacy.mechanism = central\ntraining.evaluate-first = true", "training.evaluate-first")]
+    [InlineData($"{Central}\nrun.over-selection = 1.5", "run.over-selection")]
+    [InlineData($"{Central}\nrun.late = carry", "run.late")]
+    [InlineData($"{Central}\ntraining.clip-norm = 1", "training.clip-norm")]
+    [InlineData($"{Central}\ntraining.evaluate-first = true", "training.evaluate-first")]
     [InlineData("run { mode = fedbuff, over-selection = 1.5 }", "run.over-selection")]
     [InlineData("run { mode = fedbuff, late = carry }", "run.late")]
     [InlineData("run.late = carry\nstrategy.name = qfedavg", "run.late")]
     [InlineData("model { kind = mlp, hidden = [5], normalisation = batch }\nstrategy.name = fedavgm", "model.normalisation")]
     [InlineData("model { kind = mlp, hidden = [5], normalisation = batch }\nstrategy.name = perfedavg", "model.normalisation")]
-    [InlineData("model { kind = mlp, hidden = [5], normalisation = batch }\nprivacy.mechanism = central", "model.normalisation")]
+    [InlineData($"model {{ kind = mlp, hidden = [5], normalisation = batch }}\n{Central}", "model.normalisation")]
     [InlineData("model { kind = mlp, hidden = [8, 6], normalisation = group }", "model.groups")]
     [InlineData("model.kind = softmax\nstrategy.name = fedper", "strategy.name")]
     [InlineData("model { kind = mlp, hidden = [5] }\nstrategy.name = fedbn", "strategy.name")]
@@ -173,7 +176,7 @@ public sealed class FederationReaderTests
     [InlineData("aggregation.rule = centered-clipping\nstrategy.name = fedadam", "aggregation.rule")]
     [InlineData("run { mode = fedbuff, adaptive-deadline.enabled = true }", "run.adaptive-deadline.enabled")]
     [InlineData("run { mode = fedbuff, task-sizing.enabled = true }", "run.task-sizing.enabled")]
-    [InlineData("run.mode = fedbuff\nprivacy.mechanism = central", "privacy.mechanism")]
+    [InlineData($"run.mode = fedbuff\n{Central}", "privacy.mechanism")]
     [InlineData("run.mode = fedasync\naggregation.encryption = secagg\ntraining.clip-norm = 1", "aggregation.encryption")]
     [InlineData("run.mode = fedasync\naggregation.rule = median", "aggregation.rule")]
     [InlineData("run { mode = fedbuff, fedbuff.buffer = 4 }\naggregation { rule = krum, krum.attackers = 1 }", "run.fedbuff.buffer")]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Protocol;
@@ -12,18 +11,15 @@ namespace FedActors.Federation.Tests.Tasks;
 public sealed class FineTuningTests : IDisposable
 {
     // Full batches make the result independent of the order of the examples.
-    private const string Rows = "data { source = blobs, centres = 2, blobs { features = 20, classes = 3, examples = 60, test-examples = 60 } }, run { cohort = 2, rounds = 2 }, training { epochs = 6, batch-size = full }";
+    private const string Rows =
+        "data { source = blobs, centres = 2, blobs { features = 20, classes = 3, examples = 60, test-examples = 60 } }, "
+        + "threads = 1, run { cohort = 2, rounds = 2 }, training { epochs = 6, batch-size = full }";
 
     private const string Net = "torch.nn.Sequential(torch.nn.Linear(20, 16), torch.nn.BatchNorm1d(16), torch.nn.ReLU(), torch.nn.Linear(16, 3))";
 
     private readonly string _directory = Directory.CreateTempSubdirectory("fedactors-tuning-").FullName, _python = Python.With("torch");
 
-    public FineTuningTests()
-    {
-        // Run one forward pass, so that the running means and variances differ from their initial values.
-        using Process process = Process.Start(_python, ["-c", $"import torch; torch.manual_seed(1); net = {Net}; net(3 * torch.randn(64, 20) + 1); torch.jit.script(net).save('{File("net.pt")}')"]);
-        process.WaitForExit();
-    }
+    public FineTuningTests(SavedNetworks networks) => System.IO.File.Copy(networks.PathOf("pretrained"), File("net.pt"));
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 

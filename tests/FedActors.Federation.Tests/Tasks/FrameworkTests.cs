@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Contracts;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Protocol;
@@ -10,7 +11,7 @@ using FedActors.Federation.Tasks;
 namespace FedActors.Federation.Tests.Tasks;
 
 /// <summary>Tests PyTorch and scikit-learn models, if a Python on this machine has those packages.</summary>
-public sealed class FrameworkTests : IDisposable
+public sealed class FrameworkTests(FrameworkTests.SharedScript shared) : IClassFixture<FrameworkTests.SharedScript>, IDisposable
 {
     private const string Blobs = "data { source = blobs, centres = 3, blobs { features = 4, classes = 3, examples = 30, separation = 2 } }, run { cohort = 3, rounds = 3 }, training.evaluate-first = true";
 
@@ -60,9 +61,13 @@ public sealed class FrameworkTests : IDisposable
     [InlineData("training.parameters = [\"*.bias\"], strategy.name = fedsgd")]
     public void PyTorch_and_FedActors_itself_end_with_the_same_model(string how)
     {
-        string settings = $"{Blobs}\n{how}, training.batch-size = full";
+        string settings = $"{Blobs}\n{how}, training.batch-size = full, threads = 1";
 
-        Outcome own = Outcome.Of(Texts.Options($"{settings}, model.kind = softmax")), torch = Run(settings, Torch, "torch");
+        Outcome own = Outcome.Of(Texts.Options($"{settings}, model.kind = softmax"));
+
+        // A script learns at its start which parameters it trains.
+        bool isPartial = how.Contains("training.parameters", StringComparison.Ordinal);
+        Outcome torch = isPartial ? Run(settings, Torch, "torch") : shared.Run(settings);
 
         ModelVector expected = own.Models.Find(own.End.Model)!, found = torch.Models.Find(torch.End.Model)!;
         foreach (TensorShape tensor in found.Shape.Tensors)
@@ -92,9 +97,7 @@ public sealed class FrameworkTests : IDisposable
                 for x, y in task.batches():
                     pass
             """;
-        string path = Path.Combine(_directory, "train.py");
-        File.WriteAllText(path, Doubtful);
-        FederationOptions options = Texts.Options($"{Blobs}\nmodel {{ kind = python, script = \"{path}\" }}, trainer.python = \"{Python.With("torch")}\"");
+        FederationOptions options = OptionsOf(_directory, $"{Blobs}, threads = 1", Doubtful, "torch");
         FederatedTask task = FederatedTaskFactory.Create(options);
         var said = new ConcurrentQueue<string>();
         using (task.Processes)
@@ -141,15 +144,41 @@ public sealed class FrameworkTests : IDisposable
         Assert.Equal(model.Values[^1], float.Parse(OwnAssembly.Said(python, script), CultureInfo.InvariantCulture));
     }
 
+    private static FederationOptions OptionsOf(string directory, string settings, string script, string module)
+    {
+        string path = Path.Combine(directory, "train.py");
+        File.WriteAllText(path, script);
+        return Texts.Options(
+            $"{settings}\nmodel {{ kind = python, script = \"{path}\" }}, trainer.python = \"{Python.With(module)}\"");
+    }
+
     private Outcome Run(string settings, string script, string module)
     {
-        string path = Path.Combine(_directory, "train.py");
-        File.WriteAllText(path, script);
-        FederationOptions options = Texts.Options($"{settings}\nmodel {{ kind = python, script = \"{path}\" }}, trainer.python = \"{Python.With(module)}\"");
+        FederationOptions options = OptionsOf(_directory, settings, script, module);
         FederatedTask task = FederatedTaskFactory.Create(options);
         using (task.Processes)
         {
             return Outcome.Of(options, task: task);
+        }
+    }
+
+    /// <summary>One script serves the runs that differ only in how they train, because PyTorch takes seconds to load.</summary>
+    public sealed class SharedScript : IDisposable
+    {
+        private readonly TemporaryDirectory _directory = new();
+        private FederatedTask? _task;
+
+        public void Dispose()
+        {
+            _task?.Processes!.Dispose();
+            _directory.Dispose();
+        }
+
+        internal Outcome Run(string settings)
+        {
+            FederationOptions options = OptionsOf(_directory.Path, settings, Torch, "torch");
+            _task ??= FederatedTaskFactory.Create(options);
+            return Outcome.Of(options, task: _task.WithStrategyOf(options));
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Federation.Tasks;
@@ -7,7 +6,7 @@ using FedActors.Learning.Processes;
 namespace FedActors.Federation.Tests.Tasks;
 
 /// <summary>Tests user-defined networks that libtorch trains: a TorchSharp class and a file saved by PyTorch.</summary>
-public sealed class OwnNetworkTests : IDisposable
+public sealed class OwnNetworkTests(SavedNetworks networks) : IDisposable
 {
     private const string Rows = "data { source = blobs, centres = 2, blobs { features = 20, classes = 3, examples = 120, test-examples = 60 } }, run { cohort = 2, rounds = 3 }";
 
@@ -57,7 +56,7 @@ public sealed class OwnNetworkTests : IDisposable
 
     private static void RequireLearningTwice(string model)
     {
-        Outcome first = Run(model), again = Run(model);
+        Outcome first = Run(model), again = Run(model, ", threads = 1");
 
         Assert.Equal(first.End.Model, again.End.Model);
         Assert.True(first.Log.Rows[^1].EvaluatedLoss < 0.8 * Math.Log(3), $"the loss is {first.Log.Rows[^1].EvaluatedLoss}, and that of guessing {Math.Log(3)}");
@@ -86,12 +85,5 @@ public sealed class OwnNetworkTests : IDisposable
         return Outcome.Of(options, task: task);
     }
 
-    private string Saved(int features)
-    {
-        string file = Path.Combine(_directory, "net.pt");
-        string said = OwnAssembly.Said(Python.With("torch"), "-c", $"import torch; torch.manual_seed(1); n = torch.nn; "
-            + $"torch.jit.script(n.Sequential(n.Linear({features}, 16), n.ReLU(), n.Linear(16, 3))).save('{file}')");
-        Assert.True(File.Exists(file), said);
-        return file;
-    }
+    private string Saved(int features) => networks.PathOf($"perceptron-{features}");
 }

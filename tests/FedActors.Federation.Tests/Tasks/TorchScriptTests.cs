@@ -9,7 +9,7 @@ using FedActors.Learning.Processes;
 namespace FedActors.Federation.Tests.Tasks;
 
 /// <summary>Tests networks that cannot be trained as PyTorch would train them, and failures inside libtorch.</summary>
-public sealed class TorchScriptTests(TorchScriptTests.Files files) : IClassFixture<TorchScriptTests.Files>
+public sealed class TorchScriptTests(SavedNetworks files)
 {
     [Theory]
     [InlineData("traced-dropout", "traced in training mode")]
@@ -80,40 +80,4 @@ public sealed class TorchScriptTests(TorchScriptTests.Files files) : IClassFixtu
         model { kind = torchscript, script = "{{files.PathOf(name)}}" }
         {{more}}
         """);
-
-    public sealed class Files : IDisposable
-    {
-        private const string Script = """
-            import pathlib, torch
-            from torch import nn
-
-            class Hungry(nn.Linear):
-                def forward(self, x):
-                    return x @ self.weight.t() + torch.ones(1 << (58 if len(x) > 40 else 0))[0]
-
-            def after(layer): return nn.Sequential(nn.Linear(4, 2), layer)
-            def traced(network): return torch.jit.trace(network, torch.rand(8, 4), check_trace=False)
-            for name, network in {
-                "plain": nn.Linear(4, 2), "wide": nn.Linear(5, 2), "double": nn.Linear(4, 2).double(), "hungry": Hungry(4, 2),
-                "norm": after(nn.BatchNorm1d(2)), "pair": after(nn.GRU(2, 2)), "traced-dropout": traced(after(nn.Dropout(0.01))),
-                "traced-norm": traced(after(nn.BatchNorm1d(2))), "traced-evaluation": traced(after(nn.Dropout()).eval()),
-            }.items():
-                torch.jit.script(network).save(pathlib.Path(__file__).with_name(name + ".pt"))
-            """;
-
-        private readonly string _folder = Directory.CreateTempSubdirectory("fedactors-scripts-").FullName.Replace('\\', '/');
-
-        public string PathOf(string name)
-        {
-            if (!File.Exists($"{_folder}/{name}.pt"))
-            {
-                File.WriteAllText($"{_folder}/save.py", Script);
-                OwnAssembly.Said(Python.With("torch"), $"{_folder}/save.py");
-            }
-
-            return $"{_folder}/{name}.pt";
-        }
-
-        public void Dispose() => Directory.Delete(_folder, recursive: true);
-    }
 }
