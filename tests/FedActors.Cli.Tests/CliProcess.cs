@@ -16,21 +16,7 @@ internal sealed class CliProcess : IDisposable
 
     private CliProcess(string directory, string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet")
-        {
-            WorkingDirectory = directory,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "FedActors.Cli.dll"));
-        foreach (string argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
-        start.Environment.Remove("FEDACTORS_DEBUG");
-        start.Environment.Remove("FEDACTORS_DATA");
-        _process = Process.Start(start)!;
+        _process = Process.Start(StartInfo(directory, arguments))!;
         _errors = _process.StandardError.ReadToEndAsync();
     }
 
@@ -39,11 +25,29 @@ internal sealed class CliProcess : IDisposable
     /// <summary>Starts a command and leaves it running.</summary>
     public static CliProcess Start(string directory, params string[] arguments) => new(directory, arguments);
 
-    /// <summary>Runs a command and waits for it to exit.</summary>
-    public static CliOutcome Run(string directory, params string[] arguments)
+    /// <summary>Runs a command to its end, in a process that may have run other commands.</summary>
+    /// <remarks>Commands that replace their process or supervise others get a new one.</remarks>
+    public static CliOutcome Run(string directory, params string[] arguments) =>
+        arguments is ["seed" or "node" or "up", ..] ? RunFresh(directory, arguments) : CliWorker.Run(directory, arguments, Patience);
+
+    /// <summary>Runs a command in a new process, for a test of how it exits or of what survives a restart.</summary>
+    public static CliOutcome RunFresh(string directory, params string[] arguments)
     {
         using CliProcess process = Start(directory, arguments);
         return process.End(Patience);
+    }
+
+    public static ProcessStartInfo StartInfo(string directory, string[] arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "FedActors.Cli.dll"), .. arguments])
+        {
+            WorkingDirectory = directory,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        start.Environment.Remove("FEDACTORS_DEBUG");
+        start.Environment.Remove("FEDACTORS_DATA");
+        return start;
     }
 
     /// <summary>Sends SIGINT, like Ctrl-C.</summary>

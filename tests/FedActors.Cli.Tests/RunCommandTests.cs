@@ -173,7 +173,8 @@ public sealed class RunCommandTests : IDisposable
         File.WriteAllText(_directory["pairs.csv"], "x,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 7},{(i % 7 > 3 ? "b" : "a")}\n")));
         File.WriteAllText(_directory["pairs.conf"], "data { source = csv, centres = 2, csv { file = pairs.csv, label = y } }\nmodel.kind = logistic\nrun.cohort = 2\n");
         Assert.Equal(0, CliProcess.Run(_directory.Path, "run", "pairs.conf", "--out", "out", "--rounds", "2", "--set", "training.epochs=1").Code);
-        CliOutcome resumed = CliProcess.Run(_directory.Path, "run", "pairs.conf", "--out", "out", "--resume", "--rounds", "3");
+        CliOutcome resumed =
+            CliProcess.RunFresh(_directory.Path, "run", "pairs.conf", "--out", "out", "--resume", "--rounds", "3");
         Assert.Equal((0, ""), (resumed.Code, resumed.Errors));
         Assert.Equal(0, CliProcess.Run(_directory.Path, "run", "pairs.conf", "--out", "whole", "--rounds", "3", "--set", "training.epochs=1").Code);
         Assert.Equal(File.ReadAllBytes(_directory["whole/model.safetensors"]), File.ReadAllBytes(_directory["out/model.safetensors"]));
@@ -303,7 +304,7 @@ public sealed class RunCommandTests : IDisposable
     public void A_damaged_model_file_is_code_3()
     {
         File.WriteAllBytes(_directory["bad.safetensors"], [255, 255, 255, 255, 255, 255, 255, 127, 0]);
-        AssertOneError(CliProcess.Run(_directory.Path, "model", "show", "bad.safetensors"), 3);
+        AssertOneError(CliProcess.RunFresh(_directory.Path, "model", "show", "bad.safetensors"), 3);
     }
 
     [Fact]

@@ -17,7 +17,9 @@ public sealed class SimulateCommandTests : IDisposable
     [Fact]
     public void One_seed_gives_one_model_at_any_number_of_threads()
     {
-        string[] digests = [.. new[] { "1", "2", "4" }.Select(threads => Json("quickstart", "--rounds", "3", "--seed", "11", "--threads", threads)
+        // Separate processes also differ in their hash codes.
+        string[] command = ["simulate", Scenario("quickstart"), "--json", "--rounds", "3", "--seed", "11", "--threads"];
+        string[] digests = [.. "124".Select(threads => Json(CliProcess.RunFresh(_directory.Path, [.. command, $"{threads}"]))
             .GetProperty("modelDigest").GetString()!)];
         Assert.Single(digests.Distinct());
         Assert.NotEqual(digests[0], Json("quickstart", "--rounds", "3", "--seed", "12").GetProperty("modelDigest").GetString());
@@ -109,9 +111,11 @@ public sealed class SimulateCommandTests : IDisposable
             run.GetRawText(), File.ReadAllText(_directory[$"report/{run.GetProperty("scenario").GetString()}/summary.json"]).TrimEnd()));
     }
 
-    private JsonElement Json(string scenario, params string[] arguments)
+    private JsonElement Json(string scenario, params string[] arguments) =>
+        Json(CliProcess.Run(_directory.Path, ["simulate", Scenario(scenario), "--json", .. arguments]));
+
+    private static JsonElement Json(CliOutcome run)
     {
-        CliOutcome run = CliProcess.Run(_directory.Path, ["simulate", Scenario(scenario), "--json", .. arguments]);
         Assert.Equal((0, ""), (run.Code, run.Errors));
         return JsonDocument.Parse(run.Output).RootElement;
     }

@@ -99,7 +99,7 @@ public sealed class TreeRunTests : IDisposable
         CliOutcome stopped = Run("run", "run.time-budget = 1 ms");
         string[] command = stopped.Errors.Split("to resume: ")[1].Trim().Split(' ');
 
-        CliOutcome resumed = CliProcess.Run(_directory.Path, [.. command[1..], "--json"]);
+        CliOutcome resumed = CliProcess.RunFresh(_directory.Path, [.. command[1..], "--json"]);
 
         Assert.Equal((1, 0), (stopped.Code, resumed.Code));
         Assert.Equal(
