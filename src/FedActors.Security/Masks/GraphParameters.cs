@@ -110,9 +110,13 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
     {
         int corrupt = Corrupt(cohort, corruptionRate), threshold = degree + 1;
         double bound = -sigma - Math.Log2(cohort);
-        while (threshold > 1 && Hypergeometric.LogAtLeast(cohort - 1, corrupt, degree, threshold - 1) <= bound)
+
+        // The probability falls as the threshold rises, so bisection finds the smallest safe one.
+        for (int tooLow = 0; threshold - tooLow > 1;)
         {
-            threshold--;
+            int middle = (tooLow + threshold) / 2;
+            bool isSafe = Hypergeometric.LogAtLeast(cohort - 1, corrupt, degree, middle) <= bound;
+            (tooLow, threshold) = isSafe ? (tooLow, middle) : (middle, threshold);
         }
 
         return threshold;
