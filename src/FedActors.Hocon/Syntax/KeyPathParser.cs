@@ -3,9 +3,15 @@ namespace FedActors.Hocon.Syntax;
 /// <summary>Reads path expressions.</summary>
 internal static class KeyPathParser
 {
+    private static readonly SearchValues<char> Plain = SearchValues.Create("abcdefghijklmnopqrstuvwxyz-.");
+
     /// <summary>Parses a path written in code, such as <c>network.port</c>.</summary>
     public static KeyPath Parse(string text)
     {
+        // Reading a configuration looks up hundreds of plain paths, which need no tokenizer.
+        if (!text.AsSpan().ContainsAnyExcept(Plain) && text.Split('.') is var names && !names.Contains(""))
+            return new KeyPath(names);
+
         var tokenizer = new Tokenizer(new Source($"the path '{text}'", text, null, HasLines: false));
         var tokens = new List<Token>();
         for (var token = tokenizer.Next(); token.Kind != TokenKind.End; token = tokenizer.Next())

@@ -2,6 +2,7 @@ using FedActors.Core.Leadership;
 using FedActors.Core.Privacy;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
 using FedActors.Simulation.Chaos;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Store;
@@ -16,6 +17,9 @@ namespace FedActors.Simulation.Tests.Cluster;
 public sealed class NthEffectTests
 {
     private const int Centres = 4, Rounds = 3, EffectsMax = 1000;
+
+    // The runs share their key pairs, as chaos worlds do. A site has enough of them to use none twice in one run.
+    private static readonly KnownAgreements Agreements = new(keysPerCentre: 64);
 
     /// <summary>The point at which the seed node crashes.</summary>
     public enum Moment
@@ -87,7 +91,7 @@ public sealed class NthEffectTests
     private static ClusterOptions Options(Promise promise)
     {
         ClusterOptions options = TestWorld.Options(Centres, Centres, Rounds);
-        return options with { Run = Keeping(promise, options.Run) };
+        return options with { Run = Keeping(promise, options.Run), Agreements = Agreements };
     }
 
     private static RunOptions Keeping(Promise promise, RunOptions run) => promise switch

@@ -30,6 +30,7 @@ public sealed class SettingScopeTests : IDisposable
     ];
 
     private readonly SettingTrials _trials = new();
+    private readonly Dictionary<(SettingPlace Place, string Context, bool IsObserved), string?> _baselines = [];
 
     public static TheoryData<string> Places { get; } = ["Run", "Simulate", "Seed", "Start", "Node", "Region"];
 
@@ -105,7 +106,6 @@ public sealed class SettingScopeTests : IDisposable
         {
             bool isObserved = SettingTrials.IsRun(context) && !NotInOutcome.Any(start => path.StartsWith(start, StringComparison.Ordinal));
             string? Observe(SettingTrials.Reading? reading) => reading is null ? null : SettingTrials.Unless(isObserved ? reading.Outcome ?? reading.Options : reading.Options);
-            string? before = null;
             bool isAccepted = false;
             foreach (string line in lines)
             {
@@ -121,7 +121,12 @@ public sealed class SettingScopeTests : IDisposable
                     continue;
                 }
 
-                if (after != (before ??= Observe(_trials.Read(place, context, ""))))
+                if (!_baselines.TryGetValue((place, context, isObserved), out string? before))
+                {
+                    _baselines[(place, context, isObserved)] = before = Observe(_trials.Read(place, context, ""));
+                }
+
+                if (after != before)
                 {
                     return null;
                 }

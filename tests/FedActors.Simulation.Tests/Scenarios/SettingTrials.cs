@@ -152,6 +152,9 @@ internal sealed class SettingTrials : IDisposable
             _ => "",
         };
         string path = Path.Combine(_directory.Path, "trial.conf");
+
+        // Some file systems write a file to disk at once if it is overwritten, but not if it is new.
+        File.Delete(path);
         File.WriteAllText(path, $"{Base}\n{context}\n{settings}\n{own}\n");
         return Unless(() =>
         {
