@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import functools
 import importlib.util
 import os
 import random
@@ -12,12 +13,16 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
+
+from command_worker import CommandWorker
 
 ROOT = Path(__file__).resolve().parents[2]
 # The launcher builds Release, and a plain `dotnet build` builds Debug.
 BUILDS = [ROOT / "artifacts" / "bin" / "FedActors.Cli" / name for name in ("release", "debug")]
 BUILT = next((folder for folder in BUILDS if (folder / "FedActors.Cli.dll").exists()), BUILDS[0])
 PROGRAM = BUILT / "FedActors.Cli.dll"
+WORKER_HOOK = BUILT.parents[1] / "FedActors.Cli.Tests" / BUILT.name / "FedActors.Cli.Tests.dll"
 
 needs_program = unittest.skipUnless(PROGRAM.exists(), "The command line is not built; ./fedactors test builds it.")
 
@@ -27,8 +32,21 @@ def needs(*modules: str):
     return unittest.skipIf(missing, f"This Python lacks {', '.join(missing)}; name one that has it in FEDACTORS_PYTHON.")
 
 
+@functools.cache
+def worker() -> CommandWorker:
+    return CommandWorker(PROGRAM, WORKER_HOOK)
+
+
+def attempt(*arguments: object) -> subprocess.CompletedProcess:
+    """Runs a command that may fail. Commands share one process if the command line's tests are built."""
+    words = [str(argument) for argument in arguments]
+    if WORKER_HOOK.exists():
+        return worker().run(words)
+    return subprocess.run(["dotnet", str(PROGRAM), *words], capture_output=True, text=True)
+
+
 def command(*arguments: object) -> str:
-    done = subprocess.run(["dotnet", str(PROGRAM), *map(str, arguments)], capture_output=True, text=True)
+    done = attempt(*arguments)
     assert done.returncode == 0, f"{arguments} ended with code {done.returncode}:\n{done.stdout}{done.stderr}"
     return done.stdout
 
@@ -78,6 +96,11 @@ class InFolder(unittest.TestCase):
             self.addCleanup(process.communicate)
             self.addCleanup(process.kill)
         self.wait_for("seed.log", "this seed leads")
+
+        # The client polls a cluster with dozens of commands, so they share a process too.
+        shared = mock.patch("fedactors.client._program.subprocess", run=lambda words, **_: attempt(*words[2:]))
+        shared.start()
+        self.addCleanup(shared.stop)
 
     def wait_for(self, path: str, text: str) -> None:
         deadline = time.monotonic() + 120

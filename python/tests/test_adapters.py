@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 import sys
 from pathlib import Path
 from unittest import mock
 
-from built_program import PROGRAM, InFolder, command, needs, needs_program
+from built_program import PROGRAM, InFolder, attempt, command, needs, needs_program
 
 import fedactors
 
@@ -111,7 +110,7 @@ class AdapterTests(InFolder):
         self.write(client, f"data.centres = 3, {settings}", "model { kind = flower, script = pyproject.toml }")
 
     def output(self) -> str:
-        done = subprocess.run(["dotnet", str(PROGRAM), "run", "run.conf"], capture_output=True, text=True)
+        done = attempt("run", "run.conf")
         return " ".join((done.stdout + done.stderr).split())
 
     def assert_mean(self, mean: float, rounds: int = 2) -> None:

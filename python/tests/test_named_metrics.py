@@ -3,11 +3,10 @@
 import csv
 import json
 import math
-import subprocess
 import sys
 from pathlib import Path
 
-from built_program import PROGRAM, InFolder, command, needs_program
+from built_program import InFolder, attempt, command, needs_program
 
 # After r rounds the one weight is r. Site s has 10 * (s + 1) test tokens, each with the loss (s + 1) * loss(r).
 SCRIPT = """
@@ -57,7 +56,7 @@ class NamedMetricsTests(InFolder):
 
     def test_an_own_name_needs_a_direction_and_can_have_a_target(self):
         by = ("simulate", "run.conf", "--set", 'run.best-by="größe, [mm]"')
-        refused = subprocess.run(["dotnet", str(PROGRAM), *by], capture_output=True, text=True)
+        refused = attempt(*by)
         self.assertIn("run.best-direction = max or min", refused.stderr)
         Path("run.conf").write_text(Path("run.conf").read_text() + MASKS)
         summary = json.loads(command(*by, "--set", "run.best-direction=min", "--set", "run.target=-3", "--json"))
