@@ -82,9 +82,14 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void Every_example_is_a_command_line_that_parses() => Assert.All(
-        Commands(CommandLine.Build()).OfType<DocumentedCommand>().SelectMany(command => command.Examples).Where(example => !example.StartsWith("./", StringComparison.Ordinal)),
-        example => Assert.Empty(CommandLine.Build().Parse(example.Split(' ')[1..]).Errors));
+    public void Every_example_is_a_command_line_that_parses()
+    {
+        RootCommand root = CommandLine.Build();
+        Assert.All(
+            Commands(root).OfType<DocumentedCommand>().SelectMany(command => command.Examples)
+                .Where(example => !example.StartsWith("./", StringComparison.Ordinal)),
+            example => Assert.Empty(root.Parse(example.Split(' ')[1..]).Errors));
+    }
 
     [Theory]
     [InlineData("it's", "'it'\\''s'")]

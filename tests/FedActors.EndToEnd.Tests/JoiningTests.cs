@@ -132,6 +132,7 @@ public sealed class JoiningTests : IDisposable
 
     public void Dispose()
     {
+        TestContext.Current.TestOutputHelper?.WriteLine($"{_log}");
         foreach (Process command in _commands)
         {
             command.Kill();

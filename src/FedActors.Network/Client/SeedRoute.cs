@@ -157,7 +157,7 @@ internal sealed class SeedRoute(Func<double> jitter)
                 return false;
             }
 
-            if (!_against.Values.Any(IsOfTime))
+            if (!_against.Values.Any(MayPass))
             {
                 return true;
             }
@@ -167,10 +167,9 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>
-    /// Whether the reason is that the certificate is expired or not yet valid according to the seed node's clock.
-    /// </summary>
-    public static bool IsOfTime(string reason) => reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid;
+    /// <summary>Whether time or a renewed kit can end the refusal, as when the seed node has retired the kit's root.</summary>
+    public static bool MayPass(string reason) =>
+        reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid or CertificateVerdict.Untrusted;
 
     /// <summary>Records a successful handshake, which clears all earlier refusals.</summary>
     public void Welcomed()

@@ -130,7 +130,8 @@ public sealed class SeedRouteTests
     [Theory]
     [InlineData(Reasons.CertificateExpired)]
     [InlineData(Reasons.CertificateNotYetValid)]
-    public void A_certificates_time_never_ends_the_dialling_but_slows_it_down_once_no_seed_is_left(string reason)
+    [InlineData(Network.Identity.CertificateVerdict.Untrusted)]
+    public void A_renewable_certificate_never_ends_the_dialling_but_slows_it_down_once_no_seed_is_left(string reason)
     {
         Refused(First, Lasting(reason));
         Assert.InRange(_route.Next().Wait.TotalSeconds, 0, 2);
