@@ -27,6 +27,9 @@ public sealed class SiteStudyClusterTests
         string pending = OperatorCommand.Run("site", "pending", "--kit", kit, "--set", Manual);
         Assert.All(["outcome ~ age + ward + pressure", "age >= 45", "node-0, node-1, node-2", "answers are masked", "2 folds"],
             text => Assert.Contains(text, pending, StringComparison.Ordinal));
+
+        // The node logs its decision before it records and sends the message.
+        StandingCluster.Until("the site's message", () => Released(state, study.Run) is not []);
         Assert.Equal(["message"], Released(state, study.Run).Select(entry => entry.Kind).Distinct());
         OperatorCommand.Run("site", "approve", study.Run, "--kit", kit, "--set", Manual);
         JsonElement result = study.Result();
