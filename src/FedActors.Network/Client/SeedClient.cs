@@ -134,12 +134,12 @@ internal sealed class SeedClient
     /// The version from the last response, to wait briefly for a newer version; -1 to return immediately.
     /// </param>
     public Task<T> BriefAsync<T>(byte[]? table, int after, JsonTypeInfo<T> answer, CancellationToken cancellation = default) =>
-        AskLeaderAsync(LaneQuery.Add(OfNode(AdminPaths.Brief, after), Lane), table, answer, cancellation);
+        AskLeaderAsync(LaneQuery.Add(WithProtocol(AdminPaths.Brief, after), Lane), table, answer, cancellation);
 
     /// <summary>Returns the active concurrent runs.</summary>
     /// <param name="after">The last version received; see <see cref="BriefAsync"/>.</param>
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int after, CancellationToken cancellation = default) =>
-        AskLeaderAsync(OfNode(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
+        AskLeaderAsync(WithProtocol(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
 
     /// <summary>Queues a run, which starts after the current run has ended.</summary>
     public Task<RunRow> StartAsync(string settings, CancellationToken cancellation = default) => AskAsync(
@@ -193,7 +193,7 @@ internal sealed class SeedClient
         IReadOnlyList<Uri> seeds, HttpMethod method, string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskEachAsync(seeds, seed => AskOneAsync(seed, method, path, Json(body), type, cancellation), cancellation);
 
-    private static string OfNode(string path, int after) =>
+    private static string WithProtocol(string path, int after) =>
         $"{After(path, after)}{(after < 0 ? '?' : '&')}{WirePaths.ProtocolQuery}={ProtocolVersion.Current}";
 
     private static string After(string path, int version) => version < 0 ? path : $"{path}?after={version}";

@@ -157,7 +157,7 @@ internal sealed class SeedRoute(Func<double> jitter)
                 return false;
             }
 
-            if (!_against.Values.Any(MayPass))
+            if (!_against.Values.Any(IsTemporary))
             {
                 return true;
             }
@@ -168,7 +168,7 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     /// <summary>Whether time or a renewed kit can end the refusal, as when the seed node has retired the kit's root.</summary>
-    public static bool MayPass(string reason) =>
+    public static bool IsTemporary(string reason) =>
         reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid or CertificateVerdict.Untrusted;
 
     /// <summary>Records a successful handshake, which clears all earlier refusals.</summary>

@@ -331,7 +331,7 @@ internal sealed class SiteExit(
         }
         catch (Exception error)
             when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException
-                || (error is ProblemException refused && SeedRoute.MayPass(refused.Problem.Reason)))
+                || (error is ProblemException refused && SeedRoute.IsTemporary(refused.Problem.Reason)))
         {
             if (!IsConcurrent)
             {
