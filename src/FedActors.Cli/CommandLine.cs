@@ -11,6 +11,7 @@ internal static class CommandLine
 
     // Built once, because the shared options keep a reference to every command that they are added to.
     private static readonly Lazy<RootCommand> Root = new(Build);
+    private static readonly Lazy<RootCommand> StartOnly = new(() => [StartCommand.Build()]);
 
     /// <returns>The exit code; see <see cref="ExitCode"/>.</returns>
     public static int Run(string[] arguments)
@@ -20,18 +21,12 @@ internal static class CommandLine
             return AbsentCommands.RunHost(arguments[0], arguments[1..]);
         }
 
-        if (arguments is ["start", ..])
-        {
-            Cluster.Preload.ForStart();
-        }
-
-        RootCommand root = Root.Value;
         if (arguments.Length == 0)
         {
             arguments = ["--help"];
         }
 
-        ParseResult parsed = root.Parse(arguments);
+        ParseResult parsed = ParseStart(arguments) ?? Root.Value.Parse(arguments);
         if (parsed.Errors.Count > 0 && parsed.Action is not GroupedHelp)
         {
             ErrorLine.Print(Mistake(parsed));
@@ -60,6 +55,18 @@ internal static class CommandLine
         HelpOption help = root.Options.OfType<HelpOption>().First();
         help.Action = new GroupedHelp((HelpAction)help.Action!, groups);
         return root;
+    }
+
+    /// <summary>Parses a valid <c>start</c> without loading the other commands. Returns null for anything else.</summary>
+    private static ParseResult? ParseStart(string[] arguments)
+    {
+        if (arguments is not ["start", ..])
+        {
+            return null;
+        }
+
+        Cluster.Preload.ForStart();
+        return StartOnly.Value.Parse(arguments) is { Errors: [], Action: not HelpAction } parsed ? parsed : null;
     }
 
     private static CommandGroup[] Groups() =>

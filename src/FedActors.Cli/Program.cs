@@ -1,1 +1,2 @@
+FedActors.Cli.Cluster.SystemRoots.HideFrom(args);
 return CommandLine.Run(args);

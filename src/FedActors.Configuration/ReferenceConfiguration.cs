@@ -2,7 +2,7 @@ namespace FedActors.Configuration;
 
 internal static class ReferenceConfiguration
 {
-    public static SettingFile Run { get; } = new(
+    public static SettingFile Run => field ??= new(
         "reference.conf",
         """
         Every setting of a federated run, with its description and default. A run file needs only the settings that differ.
@@ -10,7 +10,7 @@ internal static class ReferenceConfiguration
         """,
         FederationSettings.Section.Describe(FederationSettings.Defaults));
 
-    public static SettingFile Seed { get; } = new(
+    public static SettingFile Seed => field ??= new(
         "seed.conf",
         """
         Every setting of a seed node (fedactors seed --config FILE), with its description and default. A file needs only the
@@ -30,7 +30,7 @@ internal static class ReferenceConfiguration
             AkkaSettings.Entry,
         ]);
 
-    public static SettingFile Node { get; } = new(
+    public static SettingFile Node => field ??= new(
         "node.conf",
         """
         Every setting of a node (fedactors node --config FILE), with its description and default. A file needs only the

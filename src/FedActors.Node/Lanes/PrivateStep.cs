@@ -45,7 +45,7 @@ internal static class PrivateStep
             SafeText.Line($"run {part.Run} has epsilon {description.Study.Privacy!.Epsilon}; {own.Table.Note}"),
             ("run", part.Run));
         DataSetRules rules = part.Rules with { Policy = StudyPolicy.ForQueries(part.Rules.Policy, isPrivate: true) };
-        using IDisposable? batching = isLong ? node.Site.Ledgers.Memory(part.Options).SaveInBatches(brief.Run) : null;
+        using IDisposable batching = node.Site.Ledgers.Memory(part.Options).SaveInBatches(brief.Run);
         return NodeHost.RunOnce(node with { Options = part.Options with { Rules = rules } }, null, new SingleRunGate(part), run)
             .Exit;
     }

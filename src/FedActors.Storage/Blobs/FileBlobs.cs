@@ -135,6 +135,7 @@ internal sealed class FileBlobs : IBlobStore
     private bool Write(Sha256Digest digest, string doing, Func<Stream, bool> write, int smallMax, Action<byte[]>? keepSmall)
     {
         string path = PathOf(digest), part = $"{path}.{_life}-{Interlocked.Increment(ref _writes)}{Unfinished}";
+        bool isSmall = false;
         try
         {
             using (var file = new PartFile(part, smallMax, _disk) { IsDurable = _flush == BlobFlush.ToDisk })
@@ -152,6 +153,7 @@ internal sealed class FileBlobs : IBlobStore
 
                 if (file.Small is { } bytes)
                 {
+                    isSmall = true;
                     keepSmall!(bytes);
                     return true;
                 }
@@ -173,7 +175,10 @@ internal sealed class FileBlobs : IBlobStore
         finally
         {
             // This has no effect if the file was renamed successfully.
-            DurableFile.Discard(part);
+            if (!isSmall)
+            {
+                DurableFile.Discard(part);
+            }
         }
 
         lock (_lock)
