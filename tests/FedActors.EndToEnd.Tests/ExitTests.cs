@@ -23,6 +23,7 @@ public sealed partial class ExitTests
     private static readonly Dictionary<Type, string> Reviewed = new()
     {
         [typeof(WireMessage.Open)] = "Boot Channels Software Versions",
+        [typeof(WireMessage.FollowUpAnswer)] = "Key Number Values",
         [typeof(AggregatorMessage.Hello)] = "Capabilities Examples IsTransferring Region Working",
         [typeof(AggregatorMessage.Goodbye)] = "",
         [typeof(AggregatorMessage.TaskAccepted)] = "Key",

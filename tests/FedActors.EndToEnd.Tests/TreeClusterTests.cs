@@ -37,11 +37,11 @@ public sealed class TreeClusterTests
         Site[] banks = StartBanks(cluster);
 
         // A restarted node has lost its margins and needs all trees again.
-        int left = first.Until("round", line => line.GetProperty("round").GetInt32() > 12).GetProperty("round").GetInt32();
+        int left = first.Until("round", line => line.GetProperty("queries").GetInt32() > 1).GetProperty("round").GetInt32();
         banks[1].Terminate();
         banks[1].End();
         StartBank(cluster, 1);
-        first.Until("round", line => line.GetProperty("round").GetInt32() > left + 10);
+        first.Until("round", line => line.GetProperty("round").GetInt32() > left + 2);
         first.Kill();
         cluster.Proxy(1).Close();
         second.Until("run-ended");
@@ -78,14 +78,14 @@ public sealed class TreeClusterTests
         string[] start = ["start", PathOf(cluster, "trees.conf"), "--now", "--kit", kit, "--set",
             "run.sites=[node-0, node-1, node-2]"];
 
-        JsonElement result =
-            OperatorCommand.Ask([.. start, "--wait", "--set", "model.trees.count=15", "--set", $"model.from=\"{half}\""]);
+        OperatorCommand.Ask([.. start, "--wait", "--set", "model.trees.count=15", "--set", $"model.from=\"{half}\""]);
 
         OperatorCommand.Ask("results", "--run", "loans", "--to", PathOf(cluster, "fetched"), "--kit", kit);
         Assert.Equal(File.ReadAllBytes(Pooled(cluster, "pooled")),
             File.ReadAllBytes(PathOf(cluster, "fetched/model.safetensors")));
-        Assert.InRange(SiteLog.Read(Path.Combine(cluster.KitOf("node-0"), "state")).Count(), 5,
-            result.GetProperty("rounds").GetInt32() / 2);
+        SiteLogEntry[] Logged() => [.. SiteLog.Read(Path.Combine(cluster.KitOf("node-0"), "state"))];
+        StandingCluster.Until("the totals", () => Logged().Any(entry => entry.Summary.Contains("sent 61 answers with histograms")));
+        Assert.InRange(Logged().Length, 5, 36);
         using FederationStore store = cluster.OpenStore();
         Assert.All(
             [store.LastEntry("loans")!.Open(store.Name).NextModel, store.Runs.Find("loans")!.StartingWeights!.Value],

@@ -122,7 +122,9 @@ public sealed class UnequalNodesTests : IDisposable
     {
         _cluster.Seed();
         Site[] nodes =
-            [.. Enumerable.Range(0, 4).Select(site => _cluster.Node(site, isPermitted ? [] : ["node.policy.permissions=[]"]))];
+            [.. Enumerable.Range(0, 4).Select(site => _cluster.Node(site, [
+                .. isPermitted ? [] : (string[])["node.policy.permissions=[]"],
+                .. site < 3 ? [] : (string[])["node.emulate.upload=100000"]]))];
         Assert.Equal(
             0, _cluster.Start("trees", "data.label = died, model { kind = trees, trees { count = 150, depth = 2 } }").Code);
         Until("some trees", () => Text(_cluster.Status("trees"), "trees").Length > 1);

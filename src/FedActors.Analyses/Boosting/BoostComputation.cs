@@ -49,7 +49,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public SumLayout Layout(BoostQuery query) => query switch
     {
-        { Level: { } level } => new SumLayout().Fixed(Behind).Fixed(Sums, level.Length),
+        { Level: { } level } => new SumLayout { HasHistograms = true }.Fixed(Behind).Fixed(Sums, level.Length),
         { Binning: { } binning } => new SumLayout().Fixed(LabelSum).Fixed(Counts, binning.Columns.Sum(column => column.Length)),
         _ => LabelCensus.Layout(problem),
     };

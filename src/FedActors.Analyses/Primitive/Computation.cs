@@ -48,18 +48,18 @@ public abstract class Computation
         private Decoded<TState>? _state;
         private Decoded<TQuery>? _query;
 
-        internal override JsonElement Start() => Write(inner.Start());
+        internal override JsonElement Start() => Write(inner.Start(), ref _state);
 
         internal override JsonElement? Ask(JsonElement state) =>
-            inner.Ask(View(state, ref _state)) is { } query ? Write(query) : null;
+            inner.Ask(View(state, ref _state)) is { } query ? Write(query, ref _query) : null;
 
         internal override SumLayout Layout(JsonElement query) => inner.Layout(View(query, ref _query));
 
         internal override void Answer(JsonElement query, ISiteData data, SumWriter sum) =>
-            inner.Answer(Take(query, ref _query), data, sum);
+            inner.Answer(View(query, ref _query), data, sum);
 
         internal override JsonElement Update(JsonElement state, SumReader total) =>
-            Write(inner.Update(Take(state, ref _state), total));
+            Write(inner.Update(View(state, ref _state), total), ref _state);
 
         internal override AnalysisResult Finish(JsonElement state) => inner.Finish(Read<TState>(state));
 
@@ -69,20 +69,18 @@ public abstract class Computation
         internal override string? Progress(JsonElement state) =>
             (inner as IReportsProgress<TState>)?.Progress(View(state, ref _state));
 
-        private JsonElement Write<T>(T value) => JsonSerializer.SerializeToElement(value, json);
+        private JsonElement Write<T>(T value, ref Decoded<T>? last) =>
+            Keep(JsonSerializer.SerializeToElement(value, json), value, ref last).Json;
 
         private T Read<T>(JsonElement value) => value.Deserialize<T>(json)!;
 
-        /// <summary>
-        /// Decodes a value that the next call of the round needs too. A user's computation may change it, though.
-        /// </summary>
         private T View<T>(JsonElement value, ref Decoded<T>? last) =>
-            inner.GetType().Assembly != typeof(Computation).Assembly
-                ? Read<T>(value)
-                : (last = new Decoded<T>(value, Take(value, ref last))).Value;
+            last is { } known && JsonMarshal.GetRawUtf8Value(known.Json) == JsonMarshal.GetRawUtf8Value(value)
+                ? known.Value
+                : Keep(value, Read<T>(value), ref last).Value;
 
-        private T Take<T>(JsonElement value, ref Decoded<T>? last) => Interlocked.Exchange(ref last, null) is { } known
-            && JsonMarshal.GetRawUtf8Value(known.Json) == JsonMarshal.GetRawUtf8Value(value) ? known.Value : Read<T>(value);
+        private Decoded<T> Keep<T>(JsonElement text, T value, ref Decoded<T>? last) =>
+            inner is IImmutableMessages ? last = new(text, value) : new(text, value);
 
         private sealed record Decoded<T>(JsonElement Json, T Value);
     }

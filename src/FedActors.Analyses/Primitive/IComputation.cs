@@ -31,6 +31,11 @@ public interface IComputation<TState, TQuery>
     AnalysisResult Finish(TState state);
 }
 
+/// <summary>
+/// A computation that never changes a state or query, and whose JSON holds them exactly. They are then parsed at most once.
+/// </summary>
+internal interface IImmutableMessages;
+
 /// <summary>A computation that reports its progress as descriptive text instead of a round number.</summary>
 internal interface IReportsProgress<in TState>
 {

@@ -13,6 +13,9 @@ public sealed class SumLayout
 
     internal Sensitivity? Sensitivity { get; private set; }
 
+    /// <summary>Whether the answer is for a level of boosted trees.</summary>
+    internal bool HasHistograms { get; set; }
+
     /// <summary>
     /// Adds a field of row counts. Without secure aggregation, a site refuses to send a count below its disclosure threshold.
     /// </summary>
@@ -33,6 +36,7 @@ public sealed class SumLayout
     public SumLayout Part(string name, SumLayout part)
     {
         ArgumentNullException.ThrowIfNull(part);
+        HasHistograms |= part.HasHistograms;
         foreach (AnswerField field in part._fields)
         {
             Add($"{name}/{field.Name}", field.Kind, field.Length);

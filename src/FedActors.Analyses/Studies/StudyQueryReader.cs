@@ -1,24 +1,40 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>Parses a run's queries. Each begins with the same study, which is parsed only once. Not thread-safe.</summary>
+/// <summary>Parses a run's queries. Most differ only in their analyses, so the rest is reused. Not thread-safe.</summary>
 internal sealed class StudyQueryReader
 {
-    private JsonElement _study;
-    private byte[]? _prefix;
+    private (byte[] Before, byte[] After, StudyQuery Query)? _last;
 
     /// <exception cref="JsonException">The text is not a query.</exception>
     public StudyQuery Read(ReadOnlySpan<byte> query)
     {
-        if (_prefix is not null && query.StartsWith(_prefix))
+        if (_last is var (before, after, last) && query.StartsWith(before) && query[before.Length..].EndsWith(after))
         {
-            return Parse([.. "{\"study\":0,"u8, .. query[_prefix.Length..]]) with { Study = _study };
+            return last with { Analyses = AnalysesIn(JsonElement.Parse(query[before.Length..^after.Length])) };
         }
 
-        StudyQuery asked = Parse(query);
-        (_study, _prefix) = (asked.Study, [.. "{\"study\":"u8, .. JsonMarshal.GetRawUtf8Value(asked.Study), .. ","u8]);
+        StudyQuery asked = JsonSerializer.Deserialize(query, StudyMessages.Default.StudyQuery) ?? throw new JsonException();
+        byte[] start = [.. "{\"study\":"u8, .. JsonMarshal.GetRawUtf8Value(asked.Study), .. ",\"analyses\":"u8];
+        _last = query.StartsWith(start) ? (start, AfterValue(query[start.Length..]), asked) : null;
         return asked;
     }
 
-    private static StudyQuery Parse(ReadOnlySpan<byte> query) =>
-        JsonSerializer.Deserialize(query, StudyMessages.Default.StudyQuery) ?? throw new JsonException();
+    private static JsonElement?[] AnalysesIn(JsonElement list)
+    {
+        var analyses = new JsonElement?[list.ValueKind == JsonValueKind.Array ? list.GetArrayLength() : throw new JsonException()];
+        for (int i = 0; i < analyses.Length; i++)
+        {
+            analyses[i] = list[i].ValueKind == JsonValueKind.Null ? null : list[i];
+        }
+
+        return analyses;
+    }
+
+    private static byte[] AfterValue(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json);
+        reader.Read();
+        reader.Skip();
+        return json[(int)reader.BytesConsumed..].ToArray();
+    }
 }

@@ -206,7 +206,7 @@ internal sealed class StudySource : IQuerySource
         Participants? counts = now.Participants ?? now.Counted;
         var query = new StudyQuery(_studyJson, queries, counts?.Analysed, counts?.Incomplete) { Screening = now.Screening };
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
-        return new(body, layout.Length) { Purpose = purpose };
+        return new(body, layout.Length) { Purpose = purpose, IsInSeries = layout.HasHistograms };
     }
 
     /// <summary>Calls a function for each analysis. If a call throws, the resulting exception names the analysis.</summary>

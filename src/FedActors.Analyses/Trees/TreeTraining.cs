@@ -16,7 +16,8 @@ internal sealed partial class TreeTrainingJson : JsonSerializerContext;
 
 /// <summary>Grows the trees, and then scores the final model on the sites' test rows.</summary>
 internal sealed class TreeTraining(TreeProblem problem)
-    : IComputation<TreeTrainingState, TreeTrainingQuery>, IReportsProgress<TreeTrainingState>, IFinishesEarly<TreeTrainingState>
+    : IComputation<TreeTrainingState, TreeTrainingQuery>, IReportsProgress<TreeTrainingState>, IFinishesEarly<TreeTrainingState>,
+        IImmutableMessages
 {
     private readonly BoostComputation _boost = new(problem, outcome => TreeResult.Of(problem, outcome, test: null));
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Classes);

@@ -6,12 +6,16 @@ namespace FedActors.Core.Queries;
 /// result and no state.
 /// </summary>
 internal sealed class QueryAggregation(
-    string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
+    string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states,
+    FollowUpSum? followUp = null)
     : IAggregation
 {
     private readonly QuerySum _sum = new(options.IsMasked);
     private Position? _present;
     private Position? _next;
+
+    // The state that the round has reached. Closing is repeated after a store failure, but its follow-ups cannot be.
+    private (byte[] State, bool IsCheckpointDue)? _reached;
 
     public ISumWork Sum => _sum;
 
@@ -43,17 +47,22 @@ internal sealed class QueryAggregation(
 
     public Sha256Digest StoreModel() => queries.Put(_present!.Blob);
 
-    public void OpenSum(RoundEffect.OpenSum attempt) => _sum.Open(attempt, Dimension, []);
+    public void OpenSum(RoundEffect.OpenSum attempt)
+    {
+        _reached = null;
+        _sum.Open(Dimension);
+    }
 
     public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
     {
         Invariant.Require(total().Count == options.Cohort.Count);
         Sha256Digest summed = _sum.Digest();
-        Position next = At(_present!.IsBehindQuery ? _present.State : source.Update(_present.State, _sum.Values));
+        (byte[] state, bool isCheckpointDue) = _reached ??= Reach(plan);
+        Position next = At(state);
         _next = next with
         {
             Checkpoint = next.Query is null ? null
-                : _present.Checkpoint is { } stored && !source.IsCheckpointDue(next.State) ? stored
+                : _present!.Checkpoint is { } stored && !isCheckpointDue ? stored
                 : states.Put(QueryBlob.Pack(source.Checkpoint(next.State))),
         };
         return new CloseResult(queries.Put(_next.Blob), summed, UpdateNorm: 0, Evaluation: null, ServerVectors: _next.Checkpoint)
@@ -72,6 +81,25 @@ internal sealed class QueryAggregation(
     }
 
     public void Advance(RoundRecord committed) => (_present, _next) = (_next, null);
+
+    /// <summary>Applies the round's sum, and then the sums of as many follow-ups as succeed.</summary>
+    private (byte[] State, bool IsCheckpointDue) Reach(RoundPlan plan)
+    {
+        byte[] state = _present!.IsBehindQuery ? _present.State : source.Update(_present.State, _sum.Values);
+        bool isDue = source.IsCheckpointDue(state);
+        for (int number = 1; followUp is not null && _present.Query!.IsInSeries; number++)
+        {
+            if (source.Ask(state) is not { IsInSeries: true } query || followUp(plan, number, query) is not { IsEmpty: false } sum)
+            {
+                break;
+            }
+
+            state = source.Update(state, sum);
+            isDue = isDue || source.IsCheckpointDue(state);
+        }
+
+        return (state, isDue);
+    }
 
     private QueryTask? TaskOf(Position position) => position.Query is { } query ? options.TaskOf(query) : null;
 

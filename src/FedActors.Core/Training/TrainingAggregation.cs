@@ -33,7 +33,8 @@ internal sealed class TrainingAggregation : IAggregation
     /// </summary>
     public static IAggregation For(RunOptions options, AggregatorPorts ports) =>
         options is { IsRegion: true, Queries.IsMasked: var isMasked } ? new RegionQueryAggregation(isMasked, ports.Above!, ports.Models)
-        : options.Queries is { } queries ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!)
+        : options.Queries is { } queries
+            ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!, ports.FollowUp)
         : !options.IsRegion ? new TrainingAggregation(options, ports)
         : new RegionAggregation(
             options.RunId, options.Sum.CreateWork(ports.ForSums), ports.ModelAfter, ports.Above!, ports.Models,

@@ -55,4 +55,7 @@ internal sealed record Query(byte[] Body, int AnswerLength)
 
     /// <summary>A description of the round for progress displays, such as "glm: iteration 3".</summary>
     public string Purpose { get; init; } = "";
+
+    /// <summary>Whether the query is one of a long series, in which one round may send several.</summary>
+    public bool IsInSeries { get; init; }
 }

@@ -23,7 +23,11 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
 
     public long TotalWeight => Count;
 
-    public void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers)
+    private int AnswerLength => Dimension + (isMasked ? 1 : 0);
+
+    public void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers) => Open(dimension);
+
+    public void Open(int dimension)
     {
         (_total, Dimension, Count) = (_total.Length < dimension ? new long[dimension] : _total, dimension, 0);
         _total.AsSpan(0, dimension).Clear();
@@ -31,14 +35,19 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
 
     public string? Add(FoldOrder order, IUpdateSource body)
     {
-        int length = Dimension + (isMasked ? 1 : 0);
-        if (body.Length != length * PerValue)
+        return body.Length != AnswerLength * PerValue ? WrongLength(body.Length / PerValue)
+            : Add(MemoryMarshal.Cast<float, long>(body is UpdateVector vector ? vector.Values : Read(body)), order.Keys);
+    }
+
+    /// <summary>Adds an answer, or returns the reason for refusing it.</summary>
+    public string? Add(ReadOnlySpan<long> values, Sha256Digest? keys)
+    {
+        if (values.Length != AnswerLength)
         {
-            return $"the answer has {body.Length / PerValue} values; the query asks for {length}";
+            return WrongLength(values.Length);
         }
 
-        ReadOnlySpan<long> values = MemoryMarshal.Cast<float, long>(body is UpdateVector vector ? vector.Values : Read(body));
-        if (isMasked && (order.Keys is not { } keys || values[^1] != QueryTask.TagOf(keys)))
+        if (isMasked && (keys is null || values[^1] != QueryTask.TagOf(keys.Value)))
         {
             return "the answer is masked with keys that do not belong to this round";
         }
@@ -54,6 +63,8 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
         throw new InvariantBrokenException("The sum of answers has no mean.");
 
     public Sha256Digest Digest() => Sha256Digest.Of(MemoryMarshal.AsBytes(Values.Span));
+
+    private string WrongLength(int length) => $"the answer has {length} values; the query asks for {AnswerLength}";
 
     private ReadOnlySpan<float> Read(IUpdateSource body)
     {

@@ -17,7 +17,7 @@ internal sealed class NodeSession : IDisposable
     private readonly FrameSocket _socket;
     private readonly Timer _accepted;
     // A null item wakes the writer to send cluster frames.
-    private readonly Channel<WireMessage.FromNode?> _outbox = Channel.CreateBounded<WireMessage.FromNode?>(new BoundedChannelOptions(OutboxMax)
+    private readonly Channel<WireMessage?> _outbox = Channel.CreateBounded<WireMessage?>(new BoundedChannelOptions(OutboxMax)
     {
         SingleReader = true,
         FullMode = BoundedChannelFullMode.DropWrite,
@@ -27,7 +27,7 @@ internal sealed class NodeSession : IDisposable
     private readonly TaskCompletionSource _sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SessionOffers _offers;
-    private int _isWoken;
+    private int _isWoken, _isAnswering;
 
     private NodeSession(Uri seed, FrameSocket socket, WelcomeTerms terms) => 
         (Seed, _socket, Terms, _offers, _accepted) = (seed, socket, terms, new SessionOffers(terms), new Timer(_ => _outbox.Writer.TryWrite(null)));
@@ -37,6 +37,8 @@ internal sealed class NodeSession : IDisposable
     public WelcomeTerms Terms { get; }
 
     public bool IsSilent => _socket.IsSilent;
+
+    private Func<WireMessage.FollowUp, ReadOnlyMemory<byte>>? FollowUp { get; init; }
 
     /// <summary>Connects and performs the handshake. Returns either the session or the refusal.</summary>
     /// <param name="patienceFactor">The multiplier for the timeouts; at least 1.</param>
@@ -57,13 +59,16 @@ internal sealed class NodeSession : IDisposable
         try
         {
             patience.CancelAfter(options.WelcomeTimeout * patienceFactor);
-            await socket.SendAsync(new WireMessage.Open(ProtocolVersion.Supported, options.Boot, options.Software, cluster is null ? null : [ConnectionChannel.Name]), patience.Token);
+            string[]? channels = cluster is null ? null : [ConnectionChannel.Name];
+            channels = options.FollowUp is null ? channels : [.. channels ?? [], WireMessage.FollowUp.Channel];
+            await socket.SendAsync(
+                new WireMessage.Open(ProtocolVersion.Supported, options.Boot, options.Software, channels), patience.Token);
             switch (await socket.ReceiveAsync(patience.Token))
             {
                 case WireMessage.Welcome welcome:
                     RequireVersion(welcome.Terms);
                     socket.Version = welcome.Terms.Version;
-                    var session = new NodeSession(seed, socket, welcome.Terms);
+                    var session = new NodeSession(seed, socket, welcome.Terms) { FollowUp = options.FollowUp };
                     if (cluster is not null && welcome.Terms.Channel == ConnectionChannel.Name)
                     {
                         socket.Channel = ConnectionChannel.Of(cluster);
@@ -170,7 +175,7 @@ internal sealed class NodeSession : IDisposable
         try
         {
             WireMessage.FromNode? accepted = null;
-            await foreach (WireMessage.FromNode? message in _outbox.Reader.ReadAllAsync(ending.Token))
+            await foreach (WireMessage? message in _outbox.Reader.ReadAllAsync(ending.Token))
             {
                 if (accepted is not null && !Ends(message, accepted))
                 {
@@ -180,11 +185,11 @@ internal sealed class NodeSession : IDisposable
                 accepted = null;
                 if (IsSentAtOnce(message))
                 {
-                    await SendAsync(message!, _outbox.Reader.TryPeek(out WireMessage.FromNode? next) && IsSentAtOnce(next), ending.Token);
+                    await SendAsync(message!, _outbox.Reader.TryPeek(out WireMessage? next) && IsSentAtOnce(next), ending.Token);
                 }
-                else if (message is not null)
+                else if (message is WireMessage.FromNode delayed)
                 {
-                    accepted = message;
+                    accepted = delayed;
                     _accepted.Change(AcceptedWaitMax, Timeout.InfiniteTimeSpan);
                 }
 
@@ -218,10 +223,12 @@ internal sealed class NodeSession : IDisposable
     /// Whether a message is sent without delay. Only a task acknowledgement is delayed, because the update may make it
     /// unnecessary.
     /// </summary>
-    private static bool IsSentAtOnce(WireMessage.FromNode? message) => message is { Message: not AggregatorMessage.TaskAccepted };
+    private static bool IsSentAtOnce(WireMessage? message) =>
+        message is not (null or WireMessage.FromNode { Message: AggregatorMessage.TaskAccepted });
 
-    private static bool Ends(WireMessage.FromNode? message, WireMessage.FromNode accepted) =>
-        message?.Message is AggregatorMessage.UpdateReady ready && accepted.Message is AggregatorMessage.TaskAccepted task && ready.Key == task.Key;
+    private static bool Ends(WireMessage? message, WireMessage.FromNode accepted) =>
+        message is WireMessage.FromNode { Message: AggregatorMessage.UpdateReady ready }
+        && accepted.Message is AggregatorMessage.TaskAccepted task && ready.Key == task.Key;
 
     private void Wake()
     {
@@ -234,13 +241,13 @@ internal sealed class NodeSession : IDisposable
         }
     }
 
-    private async ValueTask SendAsync(WireMessage.FromNode message, bool hasMore, CancellationToken cancellation)
+    private async ValueTask SendAsync(WireMessage message, bool hasMore, CancellationToken cancellation)
     {
         try
         {
-            await _socket.SendAsync(_offers.Shorten(message), cancellation, hasMore);
+            await _socket.SendAsync(message is WireMessage.FromNode node ? _offers.Shorten(node) : message, cancellation, hasMore);
         }
-        catch (WireException error) when (message.Message is AggregatorMessage.UpdateReady ready)
+        catch (WireException error) when (message is WireMessage.FromNode { Message: AggregatorMessage.UpdateReady ready })
         {
             // The message cannot be encoded, most likely because the loss is not finite. Decline the task so that the
             // aggregator does not wait.
@@ -260,6 +267,9 @@ internal sealed class NodeSession : IDisposable
                     case WireMessage.FromSeed seed:
                         deliver(seed);
                         break;
+                    case WireMessage.FollowUp query:
+                        StartAnswer(query);
+                        break;
                     case WireMessage.Countersigned countersigned:
                         deliver(new WireMessage.FromSeed(_offers.Complete(countersigned.Receipt)));
                         break;
@@ -277,5 +287,31 @@ internal sealed class NodeSession : IDisposable
             await _socket.CloseAsync(error.CloseStatus, error.Detail, cancellation);
             throw;
         }
+    }
+
+    /// <summary>Answers one follow-up at a time, on another thread so that the session goes on reading.</summary>
+    private void StartAnswer(WireMessage.FollowUp query)
+    {
+        if (FollowUp is null)
+        {
+            throw new WireException(Reasons.UnknownType, "the seed node sent a follow-up query, but this session has none.");
+        }
+
+        if (Interlocked.Exchange(ref _isAnswering, 1) == 0)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(Answer, query, preferLocal: true);
+        }
+        else
+        {
+            _outbox.Writer.TryWrite(new WireMessage.FollowUpAnswer(query.Key, query.Number, default));
+        }
+    }
+
+    private void Answer(WireMessage.FollowUp query)
+    {
+        ReadOnlyMemory<byte> values = FollowUp!(query);
+        Volatile.Write(ref _isAnswering, 0);
+        _outbox.Writer.TryWrite(
+            new WireMessage.FollowUpAnswer(query.Key, query.Number, values.Length <= Terms.AnswerBytesMax ? values : default));
     }
 }

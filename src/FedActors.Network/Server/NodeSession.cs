@@ -68,6 +68,8 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// <inheritdoc cref="WelcomeTerms.AnswerBytesMax"/>
     public int AnswerBytesMax { get; set; }
 
+    public bool AnswersFollowUps { get; set; }
+
     public string Software { get; set; } = "";
 
     /// <summary>The number of examples reported in the node's last heartbeat; null before the first heartbeat.</summary>
@@ -134,6 +136,22 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
         Cut();
         return false;
+    }
+
+    /// <summary>Sends a frame from the calling thread, unless a write is in progress. The caller must hold no lock.</summary>
+    public void SendNow(ReadOnlyMemory<byte> frame)
+    {
+        Send(frame, isHeld: true);
+        bool wasWriting;
+        lock (_lock)
+        {
+            (wasWriting, _isWriting, _held) = (_isWriting, true, 0);
+        }
+
+        if (!wasWriting)
+        {
+            _ = Write();
+        }
     }
 
     /// <summary>Logs the refusal, sends it, and ends the session.</summary>

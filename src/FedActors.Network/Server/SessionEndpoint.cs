@@ -129,6 +129,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     {
         WireMessage.Open open = await Opening(session, cancellation);
         session.Software = open.Software;
+        session.AnswersFollowUps = open.Channels?.Contains(WireMessage.FollowUp.Channel) == true;
         if (ProtocolVersion.Negotiate(open.Versions) is not { } version)
         {
             return ProtocolVersion.Unsupported(open.Versions);
@@ -235,6 +236,13 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 continue;
             }
 
+            await session.Pace(cancellation);
+            if (message is WireMessage.FollowUpAnswer answer)
+            {
+                TakeFollowUp(session, terms, answer);
+                continue;
+            }
+
             if (message is not WireMessage.FromNode node)
             {
                 throw new WireException(Reasons.UnknownType, "only the first message of a session may have the type \"open\".");
@@ -246,7 +254,6 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 hub.Greet(session, hello);
             }
 
-            await session.Pace(cancellation);
             if (node.Message is AggregatorMessage.UpdateReady offer)
             {
                 if (session.WasOffered(offer))
@@ -286,5 +293,17 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         {
             refusals.Note(session.Identity, "session", problem.Reason, problem.Detail);
         }
+    }
+
+    private void TakeFollowUp(NodeSession session, LeaderTerms terms, WireMessage.FollowUpAnswer answer)
+    {
+        if (!session.AnswersFollowUps || terms.FollowUps is not { } followUps)
+        {
+            throw new WireException(Reasons.UnknownType, "the node answered a follow-up query, but this session has none.");
+        }
+
+        seed.Metrics.Received(answer.Values.Length);
+        session.Peer.Quota.UploadBytes.Charge(answer.Values.Length);
+        followUps.Take(session, answer);
     }
 }

@@ -252,6 +252,8 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
+    internal NodeSession? Find(ClientId client) => _sessions.GetValueOrDefault(client);
+
     /// <summary>Whether the node has a session in this hub that was opened without naming a run.</summary>
     internal bool IsOnlyLaneOf(ClientId node) => _sessions.TryGetValue(node, out NodeSession? session) && session.Run is null;
 
@@ -379,6 +381,7 @@ internal sealed class SessionHub : IClientLinks
     /// <summary>Removes an ended session and notifies the aggregator, unless a newer session has replaced it.</summary>
     internal void Leave(NodeSession session)
     {
+        session.Terms?.FollowUps?.Leave(session);
         if (session.Terms is { } terms && _sessions.TryRemove(new KeyValuePair<ClientId, NodeSession>(session.Client, session)))
         {
             _left[session.Client] = session.HeardAt;

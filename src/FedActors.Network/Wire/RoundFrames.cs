@@ -1,14 +1,15 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The binary form of the four messages of a round: task, update, acknowledgement and commit. What changes in every round has
-/// a fixed place, and the body follows unencoded. The other fields are JSON, which is written and parsed only when it changes.
+/// The binary form of a round's messages: task, update, acknowledgement, follow-ups and commit. What changes in every round
+/// has a fixed place, and the body follows unencoded. The other fields are JSON, written and parsed only when they change.
 /// Decoding any input yields either a message or a <see cref="WireException"/>. Thread-safe.
 /// </summary>
 internal sealed class RoundFrames
 {
     // Neither JSON nor a frame of the cluster channel begins with these bytes.
     private const byte TaskKind = 0x81, UpdateKind = 0x82, CountedKind = 0x83, CommitKind = 0x84;
+    private const byte FollowUpKind = 0x85, FollowUpAnswerKind = 0x86;
 
     private static readonly TaskKey AnyKey = new(new RoundNumber(1), 0, 0);
 
@@ -36,6 +37,12 @@ internal sealed class RoundFrames
         var frame = new FrameWriter(destination);
         switch (message)
         {
+            case WireMessage.FollowUp(var key, var number, var query):
+                frame.Byte(FollowUpKind).Key(key).Number(number).Block(query.Span);
+                break;
+            case WireMessage.FollowUpAnswer(var key, var number, var values):
+                frame.Byte(FollowUpAnswerKind).Key(key).Number(number).Block(values.Span);
+                break;
             case WireMessage.FromSeed { Message: ClientMessage.TrainTask task } seed:
                 WriteTask(TrainTaskFrame.Of(task, null), frame.Byte(TaskKind)).Body(seed.Enclosed);
                 break;
@@ -55,7 +62,7 @@ internal sealed class RoundFrames
         }
     }
 
-    /// <summary>Reads a binary frame. The body of an update refers to <paramref name="bytes"/>, and is not copied.</summary>
+    /// <summary>Reads a binary frame. A node's body refers to <paramref name="bytes"/>, and is not copied.</summary>
     public WireMessage Read(ReadOnlyMemory<byte> bytes, WireSide from)
     {
         var frame = new FrameReader(bytes);
@@ -66,11 +73,17 @@ internal sealed class RoundFrames
             (CountedKind, WireSide.Seed) => new WireMessage.FromSeed(new ClientMessage.Answer(frame.Key(), UpdateAnswer.Counted)),
             (CommitKind, WireSide.Seed) => new WireMessage.FromSeed(new ClientMessage.RoundCommitted(
                 new RoundNumber(frame.Count("round")), frame.Digest(), frame.Digest(), frame.Digest())),
+            (FollowUpKind, WireSide.Seed) => new WireMessage.FollowUp(
+                frame.Key(), FollowUpNumber(frame), frame.Block(WireMessage.FollowUp.QueryBytesMax).ToArray()),
+            (FollowUpAnswerKind, WireSide.Node) => new WireMessage.FollowUpAnswer(
+                frame.Key(), FollowUpNumber(frame), frame.Block(ServerLimits.MemoryAnswerBytesMax)),
             var (kind, _) => throw new WireException(Reasons.UnknownType, $"the peer may not send a frame of kind {kind}."),
         };
         frame.RequireEnd();
         return message;
     }
+
+    private static int FollowUpNumber(FrameReader frame) => frame.Count("number", 1, WireMessage.FollowUp.NumberMax);
 
     private FrameWriter WriteTask(TrainTaskFrame task, FrameWriter frame)
     {

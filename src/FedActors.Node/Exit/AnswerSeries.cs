@@ -37,7 +37,7 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
 
     /// <summary>
     /// Queues a log entry with the totals of the open block. The block's digest is computed over the answers' digests, one per
-    /// line.
+    /// line. Answers to follow-ups have none, because no record holds a digest to compare.
     /// </summary>
     public void Close()
     {
@@ -45,12 +45,13 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
         {
             if (_block is [var first, .., var last])
             {
+                string digests = string.Concat(_block.Select(answer => answer.Digest is { } digest ? $"{digest}\n" : ""));
                 exit.Note(last with
                 {
                     Time = time.GetUtcNow(),
                     Summary = $"sent {_block.Count} answers with histograms in rounds {first.Round} to {last.Round}",
                     Bytes = _block.Sum(answer => answer.Bytes),
-                    Digest = $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Concat(_block.Select(answer => $"{answer.Digest}\n"))))}",
+                    Digest = digests.Length == 0 ? null : $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(digests))}",
                 });
             }
 

@@ -12,6 +12,7 @@ internal sealed class ExitSession(
 {
     private readonly AnswerSeries _series = new(exit, time);
     private volatile ClientMessage.TrainTask? _task;
+    private volatile SentHistograms? _histograms;
 
     // The last logged message of each kind. The client resends messages until they are answered, and repeats are not logged.
     private (SiteRun? Part, TaskKey Key, string? Reason) _answered;
@@ -47,7 +48,7 @@ internal sealed class ExitSession(
                 return TellResult.Accepted;
             }
 
-            _task = task;
+            (_histograms, _task) = (task.Key == _task?.Key && task.Model == _task.Model ? _histograms : null, task);
         }
 
         return Client!.Tell(message);
@@ -74,6 +75,14 @@ internal sealed class ExitSession(
             replyTo.Tell(new ClientInput.UploadFailed(key, "the site has withheld the update"));
         }
     }
+
+    /// <summary>Whether this is the newest task, and the site has answered it with histograms that need no receipt.</summary>
+    public bool MayFollowUp(TaskKey key) =>
+        _histograms?.Key == key && _task is { Terms.Receipts: ReceiptDemand.Off } task && task.Key == key;
+
+    /// <returns>Whether the answer to a follow-up may be sent.</returns>
+    public bool RecordFollowUp(TaskKey key, long bytes) => _histograms is { } sent && sent.Key == key && Admitted() is not null
+        && _series.Record(sent.Entry with { Time = time.GetUtcNow(), Bytes = bytes, Digest = null }, entry => exit.Record(entry));
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => link.Fetch(key, model, replyTo);
 
@@ -219,6 +228,7 @@ internal sealed class ExitSession(
 
         bool isWritten = sum is { IsHistogram: true } ? _series.Record(entry, Write) : Write(entry);
         _uploaded = isWritten ? (part, key, note.Body) : default;
+        _histograms = isWritten && sum is { IsHistogram: true } ? new SentHistograms(key, entry) : null;
         return isWritten;
     }
 
@@ -228,4 +238,6 @@ internal sealed class ExitSession(
             Run = part.Run, DataSet = part.DataSet, Round = key.Round.Value, Decision = decision,
             Digest = _task is { } task && task.Key == key ? task.Model.ToString() : null,
         };
+
+    private sealed record SentHistograms(TaskKey Key, SiteLogEntry Entry);
 }

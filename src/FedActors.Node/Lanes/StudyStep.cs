@@ -21,8 +21,7 @@ internal static class StudyStep
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
             Answered = (layout, answer) =>
             {
-                release.IsHistogram = trainsTrees
-                    && layout.Fields.Any(field => field.Name.EndsWith("/histograms", StringComparison.Ordinal));
+                release.IsHistogram = trainsTrees && layout.HasHistograms;
                 release.Values = release.IsHistogram ? null : AnswerText.Of(layout, answer);
             },
         };
@@ -30,7 +29,7 @@ internal static class StudyStep
         var run = new HostedRun(brief.Run)
         {
             Sum = release, HasServed = hasServed, Queries = (guard.Approved, new QuietAnswerer(answerer, node.Log)),
-            HasManyRounds = trainsTrees,
+            HasManyRounds = trainsTrees, AnswersFollowUps = trainsTrees,
         };
         NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
         foreach (string note in part.Data.StudyNotes)
@@ -42,7 +41,7 @@ internal static class StudyStep
             $"run {part.Run}: {Figures.Count(part.Data.Study.Table.Rows, "local row")}; results are summed "
             + $"{(site.IsMasked ? "with" : "without")} secure aggregation across "
             + $"{SafeText.Line(string.Join(", ", brief.Sites!))}", ("run", part.Run));
-        using IDisposable? batching = trainsTrees ? node.Site.Ledgers.Memory(options).SaveInBatches(brief.Run) : null;
+        using IDisposable batching = node.Site.Ledgers.Memory(options).SaveInBatches(brief.Run);
         return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
     }
 }

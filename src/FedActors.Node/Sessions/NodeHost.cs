@@ -40,23 +40,30 @@ internal sealed class NodeHost : IAsyncDisposable
         bool omitsEnd = (addsUp && run.Queries is null) || run.IsOfFolds || !node.Lane.IsQueue;
         _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, omitsEnd) { HasManyRounds = run.HasManyRounds };
         _fit = FitOf(node, task);
+        FollowUpAnswerer? followUps = null;
+        bool isLinkEmulated = node.Options.Emulate is not { Upload: null, Download: null };
         var link = new NodeLinkOptions
         {
             Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name,
             HasServed = run.HasServed || !node.EndsNode,
             Shape = task?.Shape, Rest = task?.Rest?.FrozenDigest, Fit = _fit, Design = task?.Design,
             Downloads = node.Lane.PathOf("downloads", node.Options),
+
+            // Follow-ups would bypass an emulated link and a limit on rounds.
+            FollowUp = run.AnswersFollowUps && !isLinkEmulated && node.Options.Rules.Policy?.RoundsPerDay is null
+                ? query => followUps!.Answer(query) : null,
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
         _review = _training is null || run.IsOfFolds ? null : new ModelReview(_training.Models, _link, node.Log, TimeProvider.System);
         _finished = task is null || run.IsOfFolds ? null : NodeClient.FinishedUpdates(node, task);
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
+        ClientMachine machine = NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved, gate.Part);
+        followUps = machine.Sum is QueryClient sums ? new(run.Queries!.Value.Answerer, sums, run.Sum!, _link) : null;
+
         // Sums are not persisted, because recomputing them is faster than writing them to disk.
         var executor = new ClientExecutor(
-            NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved, gate.Part),
-            node.Options.Emulate is { Upload: null, Download: null }
-                ? _link : new EmulatedLink(_link, node.Options.Emulate, TimeProvider.System),
+            machine, isLinkEmulated ? new EmulatedLink(_link, node.Options.Emulate, TimeProvider.System) : _link,
             _training?.Service ?? _answering!,
             OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
         _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, OnBroken));

@@ -12,13 +12,16 @@ internal sealed class PairMasks : IDisposable
     private readonly ISiteTrust _trust;
     private readonly int _sites;
     private readonly ArrayCache<float> _bodies = new();
-    private float[] _chunk = [];
+    private long[] _chunk = [];
     private byte[][]? _secrets;
     private MaskScratch? _scratch;
     private bool _isDisposed;
 
     // The last masked answer. Round numbers only increase and only one answer is masked per round, so a mask is never reused.
     private (RoundNumber Round, float[] Body)? _last;
+
+    // The number of that round's last follow-up, which also only increases.
+    private int _followUp;
 
     /// <summary>Generates a key for the task's attempt.</summary>
     public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust)
@@ -85,10 +88,12 @@ internal sealed class PairMasks : IDisposable
             int length = answer.Values.Length + RegionBody.PerElement;
             bool isNew = _last is null || round.Value > _last.Value.Round.Value;
             float[] body = isNew ? _bodies.Take(length) : new float[length];
-            WriteMasked(answer.Values, [.. CohortContext.Bytes(round.Value), .. query.ToArray()], body);
+            WriteMasked(
+                MemoryMarshal.Cast<float, long>(answer.Values), [.. CohortContext.Bytes(round.Value), .. query.ToArray()],
+                MemoryMarshal.Cast<float, long>(body.AsSpan()));
             if (isNew)
             {
-                _last = (round, body);
+                (_last, _followUp) = ((round, body), 0);
             }
             else if (!MemoryMarshal.AsBytes(body.AsSpan()).SequenceEqual(MemoryMarshal.AsBytes(_last!.Value.Body.AsSpan())))
             {
@@ -97,6 +102,23 @@ internal sealed class PairMasks : IDisposable
             }
 
             return body;
+        }
+    }
+
+    /// <summary>Masks the answer to a follow-up of the last masked round. Returns false if the mask may have been used.</summary>
+    /// <param name="body">Receives the masked answer and the tag.</param>
+    public bool TryMaskFollowUp(RoundNumber round, int number, Sha256Digest query, ReadOnlySpan<long> answer, Span<long> body)
+    {
+        lock (_gate)
+        {
+            if (_isDisposed || _last?.Round != round || number <= _followUp)
+            {
+                return false;
+            }
+
+            _followUp = number;
+            WriteMasked(answer, [.. CohortContext.Bytes(round.Value), .. query.ToArray(), .. CohortContext.Bytes(number)], body);
+            return true;
         }
     }
 
@@ -114,31 +136,31 @@ internal sealed class PairMasks : IDisposable
     /// <summary>
     /// The output buffer must never hold an unmasked value, because an upload of an earlier round may still be reading it.
     /// </summary>
-    private void WriteMasked(float[] answer, byte[] label, float[] body)
+    private void WriteMasked(ReadOnlySpan<long> answer, byte[] label, Span<long> body)
     {
-        int chunkValues = Math.Min(answer.Length, MaskStream.ChunkValues);
+        const int ChunkValues = MaskStream.ChunkLength / sizeof(long);
+        int chunkValues = Math.Min(answer.Length, ChunkValues);
         if (_scratch is null || _chunk.Length < chunkValues)
         {
             _scratch?.Dispose();
-            (_scratch, _chunk) = (new MaskScratch(chunkValues * sizeof(float)), new float[chunkValues]);
+            (_scratch, _chunk) = (new MaskScratch(chunkValues * sizeof(long)), new long[chunkValues]);
         }
 
         MaskStream[] masks = Array.ConvertAll(_secrets!, secret => StreamOf(secret, label));
-        for (int at = 0; at < answer.Length; at += MaskStream.ChunkValues)
+        for (int at = 0; at < answer.Length; at += ChunkValues)
         {
             int count = Math.Min(chunkValues, answer.Length - at);
-            Span<long> values = MemoryMarshal.Cast<float, long>(answer.AsSpan(at, count));
+            ReadOnlySpan<long> values = answer.Slice(at, count);
             for (int other = 0; other < masks.Length; other++)
             {
-                Span<long> masked =
-                    MemoryMarshal.Cast<float, long>(other == masks.Length - 1 ? body.AsSpan(at, count) : _chunk.AsSpan(0, count));
-                masks[other].Apply(values, at / MaskStream.ChunkValues, other < Task.Slot, masked);
+                Span<long> masked = other == masks.Length - 1 ? body.Slice(at, count) : _chunk.AsSpan(0, count);
+                masks[other].Apply(values, at / ChunkValues, other < Task.Slot, masked);
                 values = masked;
             }
         }
 
         Array.ForEach(masks, mask => mask.Dispose());
-        MemoryMarshal.Cast<float, long>(body.AsSpan())[^1] = QueryTask.TagOf(Keys!.Value);
+        body[^1] = QueryTask.TagOf(Keys!.Value);
     }
 
     private MaskStream StreamOf(byte[] secret, byte[] label)

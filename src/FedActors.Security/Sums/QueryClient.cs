@@ -15,7 +15,8 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
     // another thread.
     private const long InTurnMax = 1 << 16;
 
-    private PairMasks? _masks;
+    private volatile PairMasks? _masks;
+    private byte[] _followUp = [];
 
     public string? Validate(ClientMessage.TrainTask task) =>
         task is not { Query: { } query, Terms: { } terms, Masked: null, Deferred: null, IsKept: false }
@@ -103,6 +104,21 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
             _masks?.Dispose();
             _masks = null;
         }
+    }
+
+    /// <summary>
+    /// Returns the bytes that answer a follow-up, or none if they cannot be masked. They are valid until the next call. Calls
+    /// must not overlap, but need not come from the client's thread.
+    /// </summary>
+    public ReadOnlyMemory<byte> EncodeFollowUp(RoundNumber round, int number, ReadOnlySpan<byte> query, ReadOnlySpan<long> answer)
+    {
+        int length = (answer.Length + (isMasked ? 1 : 0)) * sizeof(long);
+        _followUp = _followUp.Length < length ? new byte[Math.Max(length, 2 * _followUp.Length)] : _followUp;
+        Span<long> body = MemoryMarshal.Cast<byte, long>(_followUp.AsSpan(0, length));
+        bool isWritten = isMasked
+            ? _masks?.TryMaskFollowUp(round, number, Sha256Digest.Of(query), answer, body) == true
+            : answer.TryCopyTo(body);
+        return _followUp.AsMemory(0, isWritten ? length : 0);
     }
 
     private static void Mask(ClientMachine client, AnswerMasking order, bool isQuick)

@@ -41,7 +41,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         ModelVector first = QueryBlob.Pack(source?.Ask(source.Start())!.Body);
         return OptionsFor(rounds, new SeedTask(first.Shape, () => first, new FedAvg(), Evaluator: null)) with
         {
-            Queries = source, Cohort = cohort,
+            Queries = source, Cohort = cohort, FollowUps = new FollowUpExchange(lane.Sessions, cohort.IsMasked, term.Seed.Clock),
         };
     }
 
@@ -127,6 +127,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         {
             Aggregator = host.Actor,
             Receipts = host.Receipts,
+            FollowUps = options.FollowUps,
             MembersMin = rounds.MembersMin,
             Description = () => lane.Tables.DescriptionDigest,
             Shape = task.Shape,

@@ -21,7 +21,7 @@ internal sealed class ComputeStep : IRunStep
         {
             lines = new StudyLines(run, cohort);
             AggregatorHostOptions options = MainRounds.Observed(run, run.Aggregator.OptionsFor(run.Options, source, cohort),
-                lines.Observe);
+                lines.Observe) with { FollowedUp = lines.Observe };
             AggregatorHost host = run.Aggregator.Start(options);
             run.Brief(new RunBrief(run.Name, RunStage.Compute)
             {

@@ -11,6 +11,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 
     private readonly RunLines _others = new(run.Log, run.Lane.NameOf, roundsMax: 0);
     private string? _purpose;
+    private int _queries;
     private long? _loggedAt;
     private volatile IterationReport? _iteration;
 
@@ -23,6 +24,9 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 
     /// <summary>Keeps the test metrics for the next log line. May be called on any thread.</summary>
     public void Observe(IterationReport report) => _iteration = report;
+
+    /// <summary>Counts a follow-up. Called on the work pool while the round closes.</summary>
+    public void Observe(Query followUp) => (_purpose, _queries) = (followUp.Purpose, _queries + 1);
 
     public void Observe(Instant now, RunEvent happened)
     {
@@ -38,7 +42,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                     run, new RunNotice.SitesMissing(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run.Options));
                 break;
             case RunEvent.RoundStarted started:
-                _purpose = started.Plan.Query!.Purpose;
+                (_purpose, _queries) = (started.Plan.Query!.Purpose, 1);
                 _others.Observe(now, happened);
                 break;
             case RunEvent.RoundCommitted { Record.Cohort: [] }:
@@ -69,6 +73,6 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
             $"round {record.Round}  {_purpose}  {Figures.Count(record.Accepted.Count, "answer")}  {Figures.Seconds(seconds)}"
                 + IterationText.Metrics(_iteration),
             ("round", record.Round.Value), ("purpose", _purpose), ("counted", record.Accepted.Count), ("seconds", seconds),
-            ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value));
+            ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("queries", _queries));
     }
 }

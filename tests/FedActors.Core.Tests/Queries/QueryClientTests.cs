@@ -8,6 +8,7 @@ using FedActors.Core.Randomness;
 using FedActors.Core.Receipts;
 using FedActors.Core.SecureAggregation;
 using FedActors.Security.Keys;
+using FedActors.Security.Sums;
 
 namespace FedActors.Core.Tests.Queries;
 
@@ -40,6 +41,34 @@ public sealed class QueryClientTests : IDisposable
         long sum = sites.Select(site => site.Answer(site.Next(2, site.Number == 0 ? First : Second), 1)!.Value).Aggregate((a, b) => unchecked(a + b));
 
         Assert.NotInRange(sum, -1000, 1000);
+    }
+
+    [Fact]
+    public void Masks_of_follow_ups_cancel_only_for_the_same_query()
+    {
+        Site[] sites = Agree("run", 0, 1, 2);
+        Array.ForEach(sites, site => site.Answer(site.Task, 1));
+        long Sum(Func<Site, long?> answer) => sites.Aggregate(0L, (sum, site) => unchecked(sum + answer(site)!.Value));
+
+        Assert.Equal(21, Sum(site => site.FollowUp(round: 1, number: 1, "first"u8)));
+        Assert.NotInRange(Sum(site => site.FollowUp(round: 1, number: 2, [(byte)(site.Number / 2)])), -1000, 1000);
+    }
+
+    [Fact]
+    public void No_order_of_tasks_and_follow_ups_makes_a_site_use_a_mask_twice()
+    {
+        (Site site, Random random, int round) = (Agree("run", 0, 1, 2)[0], new(46), 1);
+        Assert.Null(site.FollowUp(round, 1, "first"u8));
+        List<long?> bodies = [site.Answer(site.Task, 7)];
+        for (int attempt = 2; attempt < 500; attempt++)
+        {
+            bodies.Add(random.Next(8) == 0 ? site.Answer(site.Next(++round, First), 7)
+                : site.FollowUp(Math.Max(1, round + random.Next(-1, 2)), random.Next(0, 5), "first"u8));
+            Assert.NotNull(site.Answer(site.Next(round, First, attempt), 7));
+        }
+
+        Assert.InRange(bodies.OfType<long>().Count(), round + 20, 300);
+        Assert.Distinct(bodies.OfType<long>());
     }
 
     [Fact]
@@ -181,6 +210,11 @@ public sealed class QueryClientTests : IDisposable
             Take(new ClientInput.Fetched(_machine.Work, task.Model, QueryBlob.Pack([])));
             return Uploads.Count > before ? MemoryMarshal.Cast<float, long>(Uploads[^1].Values)[0] : null;
         }
+
+        /// <summary>Returns the masked form of the answer 7, or null if the site refuses.</summary>
+        public long? FollowUp(int round, int number, ReadOnlySpan<byte> query) =>
+            ((QueryClient)_machine.Sum).EncodeFollowUp(new(round), number, query, [7]) is { IsEmpty: false } body
+                ? BitConverter.ToInt64(body.Span) : null;
 
         public void Take(ClientInput input)
         {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
+using FedActors.Network.Wire;
 using Shared;
 
 namespace FedActors.Network.Tests.Client;
@@ -22,6 +23,8 @@ internal sealed class LinkBench : IAsyncDisposable
     public ClientInbox Inbox { get; } = new();
 
     public string? Design { get; set; }
+
+    public Func<WireMessage.FollowUp, ReadOnlyMemory<byte>>? FollowUp { get; set; }
 
     public ModelShape? Shape { get; set; }
 
@@ -59,7 +62,7 @@ internal sealed class LinkBench : IAsyncDisposable
         {
             Seeds = seeds,
             Software = "tests",
-            Shape = Shape, Design = Design,
+            Shape = Shape, Design = Design, FollowUp = FollowUp,
             Downloads = Downloads,
             Transfers = new TransferOptions { RetryDelay = TimeSpan.FromMilliseconds(10) },
         };

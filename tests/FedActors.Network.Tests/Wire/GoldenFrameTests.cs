@@ -32,7 +32,8 @@ public sealed class GoldenFrameTests
     {
         Type[] kinds =
         [
-            .. Nested(typeof(WireMessage)).Where(type => type != typeof(WireMessage.FromNode) && type != typeof(WireMessage.FromSeed)),
+            .. Nested(typeof(WireMessage)).Except([typeof(WireMessage.FromNode), typeof(WireMessage.FromSeed)])
+                .Except(RoundFrameTests.OnlyBinary.Select(message => message.GetType())),
             .. Nested(typeof(AggregatorMessage)),
             .. Nested(typeof(ClientMessage)),
         ];

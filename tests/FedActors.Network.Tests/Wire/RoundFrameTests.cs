@@ -21,6 +21,12 @@ namespace FedActors.Network.Tests.Wire;
 
 public sealed class RoundFrameTests
 {
+    internal static readonly WireMessage[] OnlyBinary =
+    [
+        new WireMessage.FollowUp(new(new(1), 2, 3), 4, new byte[] { 9 }),
+        new WireMessage.FollowUpAnswer(new(new(1), 2, 3), 4, new byte[] { 9 }),
+    ];
+
     private static readonly WireMessage[] Samples =
         [.. WireSamples.All.Values.Concat(WireSamples.Variants.Values).Concat(WireSamples.Full.Values)
             .Append(WireSamples.FromSeed(new ClientMessage.Answer(WireSamples.Key, UpdateAnswer.Counted)))
@@ -44,11 +50,23 @@ public sealed class RoundFrameTests
         }
     }
 
+    [Theory]
+    [InlineData(0, 0x85)]
+    [InlineData(1, 0x86)]
+    public void A_follow_up_has_the_documented_fields(int sample, byte kind)
+    {
+        var frames = new RoundFrames();
+        byte[] expected = [kind, .. ((long[])[1, 2, 3, 4, 1]).SelectMany(BitConverter.GetBytes), 9];
+
+        Assert.Equal(expected, Encode(frames, OnlyBinary[sample]));
+        Assert.Equal(expected, Encode(frames, frames.Read(expected, WireSamples.SideOf(OnlyBinary[sample]))));
+    }
+
     [Fact]
     public void A_frame_that_is_cut_extended_or_from_the_wrong_side_has_its_own_reason()
     {
         var frames = new RoundFrames();
-        foreach (WireMessage message in Samples)
+        foreach (WireMessage message in Samples.Concat(OnlyBinary))
         {
             (byte[] bytes, WireSide side) = (Encode(frames, message), WireSamples.SideOf(message));
             string Reason(byte[] frame, WireSide from) => Assert.Throws<WireException>(() => frames.Read(frame, from)).Reason;
@@ -66,7 +84,7 @@ public sealed class RoundFrameTests
         var (random, frames, reasons) = (new Random(47), new RoundFrames(), new HashSet<string?>());
         for (int i = 0; i < 5000; i++)
         {
-            WireMessage sample = Samples[i % Samples.Length];
+            WireMessage sample = i % 5 == 0 ? OnlyBinary[i % 2] : Samples[i % Samples.Length];
             byte[] bytes = Encode(frames, sample);
             frames.Read(bytes, WireSamples.SideOf(sample));
             bytes[random.Next(bytes.Length)] = (byte)random.Next(256);

@@ -171,7 +171,7 @@ internal static class WireSamples
     public static WireMessage FromSeed(ClientMessage message) => new WireMessage.FromSeed(message);
 
     public static WireSide SideOf(WireMessage message) =>
-        message is WireMessage.Open or WireMessage.FromNode ? WireSide.Node : WireSide.Seed;
+        message is WireMessage.Open or WireMessage.FromNode or WireMessage.FollowUpAnswer ? WireSide.Node : WireSide.Seed;
 
     public static byte[] Write(WireMessage message)
     {

@@ -1,4 +1,4 @@
-namespace FedActors.Network.Client;
+namespace FedActors.Network.Wire;
 
 /// <summary>
 /// The size of the largest answer that a link has shown it can carry without delaying heartbeats, which wait behind a frame.
