@@ -9,6 +9,12 @@ public sealed class StructureTests
         FolderCycles.Check(SourceTree.Sources));
 
     [Fact]
+    public void Only_the_projects_that_run_Akkas_analyzers_use_Akka() => Assert.Equal(
+        ["Actors", "Cluster", "Hosting"],
+        SourceTree.Sources.Where(file => file.Text.Contains("using Akka", StringComparison.Ordinal))
+            .Select(file => SourceTree.ProjectOf(file.Path)).Distinct().Order());
+
+    [Fact]
     public void No_project_has_more_than_18000_lines() => SourceTree.RequireNone(
         "A project is small enough to learn. Split it by job.",
         ProjectSizes.Check(SourceTree.Sources));
