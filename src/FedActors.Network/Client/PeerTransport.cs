@@ -100,7 +100,7 @@ internal sealed class PeerTransport : IDisposable
         {
             ClientCertificateContext = context,
             RemoteCertificateValidationCallback = RequireSeed,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+            CertificateChainPolicy = TrustAnchors.HandshakePolicy(),
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         },
         ConnectTimeout = connectTimeout,

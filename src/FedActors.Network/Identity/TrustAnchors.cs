@@ -135,4 +135,15 @@ internal sealed class TrustAnchors
             return examined;
         }
     }
+
+    /// <summary>
+    /// Returns the policy for the chain that TLS builds before <see cref="ChainFault"/> decides. The default policy would sort
+    /// the system's roots in every handshake, and could download issuers that the peer's certificate names.
+    /// </summary>
+    public static X509ChainPolicy HandshakePolicy() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+    };
 }

@@ -38,7 +38,11 @@ internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy
     {
         using var http = new HttpClient(new SocketsHttpHandler
         {
-            SslOptions = { ClientCertificateContext = Kit?.TlsContext, RemoteCertificateValidationCallback = IsSeed },
+            SslOptions =
+            {
+                ClientCertificateContext = Kit?.TlsContext, RemoteCertificateValidationCallback = IsSeed,
+                CertificateChainPolicy = TrustAnchors.HandshakePolicy(),
+            },
             ConnectTimeout = ConnectMax, UseProxy = Proxy is not null, Proxy = Proxy, AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
         }) { Timeout = AnswerMax, MaxResponseContentBufferSize = RelayPaths.PublicationBytesMax };

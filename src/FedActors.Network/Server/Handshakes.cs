@@ -39,7 +39,7 @@ internal sealed class Handshakes(SiteKit kit, RefusalLog refusals, bool admitsAn
         ServerCertificateContext = context,
         ClientCertificateRequired = true,
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        CertificateChainPolicy = TrustAnchors.HandshakePolicy(),
         AllowRenegotiation = false,
         ApplicationProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],
         RemoteCertificateValidationCallback = (_, shown, _, _) => (admitsAnonymous && shown is null) || IsAdmitted(shown),
