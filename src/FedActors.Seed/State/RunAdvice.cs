@@ -121,8 +121,11 @@ internal static partial class RunAdvice
             { Outcome: RunOutcome.Declined } => $"change the run and start it under a new name, or ask those sites to allow it; {resume}",
             _ => $"if the run file is at fault, correct it and start the run under a new name. Otherwise fix the cause; {resume}",
         };
-        return options is not null && WithFewerSites(end, options, committed) is { } fewer
-            ? $"{fewer}. Alternatively, {again}" : again;
+
+        // A private run fails at the first site that its columns do not fit, so the others may not fit either.
+        return options is null || WithFewerSites(end, options, committed) is not { } fewer ? again
+            : options.PersonPrivacy is not null && end.Outcome == RunOutcome.Failed ? $"{again}. Alternatively, {fewer}"
+            : $"{fewer}. Alternatively, {again}";
     }
 
     private static string? WithFewerSites(LifecycleState.Ended end, FederationOptions options, int committed)
