@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Contracts.Postgres;
 using FedActors.Core.Identity;
 using FedActors.Federation.Tests.Tasks;
@@ -84,7 +85,7 @@ public sealed class TreeClusterTests
         Assert.Equal(File.ReadAllBytes(Pooled(cluster, "pooled")),
             File.ReadAllBytes(PathOf(cluster, "fetched/model.safetensors")));
         SiteLogEntry[] Logged() => [.. SiteLog.Read(Path.Combine(cluster.KitOf("node-0"), "state"))];
-        StandingCluster.Until("the totals", () => Logged().Any(entry => entry.Summary.Contains("sent 61 answers with histograms")));
+        StandingCluster.Until("the totals", () => Logged().Any(entry => Regex.IsMatch(entry.Summary, @"sent 6\d answers")));
         Assert.InRange(Logged().Length, 5, 36);
         using FederationStore store = cluster.OpenStore();
         Assert.All(

@@ -11,7 +11,7 @@ public sealed class UnequalNodesTests : IDisposable
 {
     private const string Endless = $"{Training}, run {{ rounds = 100000, cohort = all, members-min = 4, uploads-min = 2 }}";
 
-    private readonly StandingCluster _cluster = new(sites: 4);
+    private readonly StandingCluster _cluster = new(sites: 4, new ClusterShape { IsProxied = true });
 
     public void Dispose() => _cluster.Dispose();
 
@@ -122,13 +122,13 @@ public sealed class UnequalNodesTests : IDisposable
     {
         _cluster.Seed();
         Site[] nodes =
-            [.. Enumerable.Range(0, 4).Select(site => _cluster.Node(site, [
-                .. isPermitted ? [] : (string[])["node.policy.permissions=[]"],
-                .. site < 3 ? [] : (string[])["node.emulate.upload=100000"]]))];
+            [.. Enumerable.Range(0, 4).Select(site => _cluster.Node(site, isPermitted ? [] : ["node.policy.permissions=[]"]))];
+        _cluster.Cluster.Proxy().Delay = TimeSpan.FromMilliseconds(20);
         Assert.Equal(
             0, _cluster.Start("trees", "data.label = died, model { kind = trees, trees { count = 150, depth = 2 } }").Code);
         Until("some trees", () => Text(_cluster.Status("trees"), "trees").Length > 1);
         Stop(nodes[3]);
+        _cluster.Cluster.Proxy().Delay = TimeSpan.Zero;
         _cluster.Await("trees", "waiting");
         string[] TreesOf(string run)
         {
@@ -153,6 +153,28 @@ public sealed class UnequalNodesTests : IDisposable
         string[] all = TreesOf(next);
         Assert.Equal(150, all.Length);
         Assert.Equal(grown, all[..grown.Length]);
+    }
+
+    [Fact]
+    public void A_stop_keeps_the_trees_of_the_open_round_and_a_limit_on_rounds_counts_every_level()
+    {
+        const string Trees = "data.label = died, model { kind = trees, trees { count = 5000, depth = 2 } }";
+        _cluster.Seed();
+        Site[] nodes = [.. Enumerable.Range(0, 4).Select(site => _cluster.Node(site))];
+        int Kept(string run) => _cluster.Ask("results", "--run", run).GetProperty("partial").GetProperty("trees").GetInt32();
+        _cluster.Cluster.Proxy().Delay = TimeSpan.FromMilliseconds(5);
+        Assert.Equal(0, _cluster.Start("stopped", Trees).Code);
+        int shown = 0;
+        Until("a tree", () => int.TryParse(Text(_cluster.Status("stopped"), "trees"), out shown) && shown > 0);
+
+        _cluster.Ask("stop", "--run", "stopped");
+        _cluster.Await("stopped", "stopped");
+        Assert.InRange(Kept("stopped"), shown, 4999);
+
+        Stop(nodes[3]);
+        _cluster.Node(3, "node.policy.rounds-per-day=60");
+        Assert.Contains("rounds-per-day", $"{_cluster.Run("limited", Trees, "failed")}", StringComparison.Ordinal);
+        Assert.InRange(Kept("limited"), 1, 30);
     }
 
     [Fact]

@@ -104,5 +104,6 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
         _exit.Upload(KeyOf(round), QueryWork.UpdateOf([7]), this);
     }
 
-    private bool IsAnswered(int round, int queryBytes = 1) => !_followUps.Answer(new(KeyOf(round), 1, new byte[queryBytes])).IsEmpty;
+    private bool IsAnswered(int round, int queryBytes = 1) =>
+        !_followUps.Answer(new(KeyOf(round), 1, new byte[queryBytes])).IsEmpty;
 }

@@ -61,7 +61,8 @@ public sealed class FollowUpRecoveryTests : IDisposable
         {
             if (leader is null)
             {
-                leader = new("trees", new(cohort, IsMasked: false), open().Source, store, store, faults is null ? null : FollowUp);
+                leader = new(
+                    "trees", new(cohort, IsMasked: false), open().Source, store, store, faults is null ? null : FollowUp);
                 leader.Open(last);
             }
 

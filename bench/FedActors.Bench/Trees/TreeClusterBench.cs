@@ -101,7 +101,7 @@ internal static class TreeClusterBench
         if (workers.Seconds is { } theirs)
         {
             report.Ours("masked, over XGBoost's time", later.RoundSeconds / theirs, "times", atMost: atMost,
-                note: $"each turn: {string.Join(", ", turns.Select(turn => $"{turn.Ours.RoundSeconds / turn.Theirs.Seconds:0.00}"))}");
+                note: string.Join(", ", turns.Select(turn => $"{turn.Ours.RoundSeconds / turn.Theirs.Seconds:0.00}")));
         }
 
         return later;

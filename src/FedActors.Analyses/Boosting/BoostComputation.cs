@@ -15,7 +15,7 @@ internal sealed record BoostOutcome(TreeModel Model, LabelCensus Labels, int Tra
 /// </summary>
 /// <param name="describe">Builds the human-readable result.</param>
 internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, AnalysisResult> describe)
-    : IComputation<BoostState, BoostQuery>, IReportsProgress<BoostState>
+    : IComputation<BoostState, BoostQuery>, IReportsProgress<BoostState>, IImmutableMessages
 {
     private const string Sums = "histograms", Behind = "behind", Counts = "bin counts", LabelSum = "label sum";
 

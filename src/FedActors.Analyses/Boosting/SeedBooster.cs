@@ -5,7 +5,7 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Boosting;
 
 /// <summary>
-/// The seed node's side of boosted-tree training: one round per tree level, test metrics once per iteration, and early
+/// The seed node's side of boosted-tree training: one query per tree level, test metrics once per iteration, and early
 /// stopping.
 /// </summary>
 /// <param name="earlier">The trees of the model that the run continues from; empty for a new model.</param>

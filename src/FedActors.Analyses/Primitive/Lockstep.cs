@@ -5,7 +5,8 @@ namespace FedActors.Analyses.Primitive;
 /// </summary>
 /// <param name="combine">Combines the results of the computations into one.</param>
 internal sealed class Lockstep(IReadOnlyList<Computation> parts, Func<AnalysisResult[], AnalysisResult> combine)
-    : IComputation<JsonElement[], JsonElement?[]>, IReportsProgress<JsonElement[]>, IFinishesEarly<JsonElement[]>
+    : IComputation<JsonElement[], JsonElement?[]>, IReportsProgress<JsonElement[]>, IFinishesEarly<JsonElement[]>,
+        IImmutableMessages
 {
     public JsonElement[] Start() => [.. parts.Select(part => part.Start())];
 

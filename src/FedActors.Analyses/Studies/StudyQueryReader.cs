@@ -21,7 +21,8 @@ internal sealed class StudyQueryReader
 
     private static JsonElement?[] AnalysesIn(JsonElement list)
     {
-        var analyses = new JsonElement?[list.ValueKind == JsonValueKind.Array ? list.GetArrayLength() : throw new JsonException()];
+        int count = list.ValueKind == JsonValueKind.Array ? list.GetArrayLength() : throw new JsonException();
+        var analyses = new JsonElement?[count];
         for (int i = 0; i < analyses.Length; i++)
         {
             analyses[i] = list[i].ValueKind == JsonValueKind.Null ? null : list[i];

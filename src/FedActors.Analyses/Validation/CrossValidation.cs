@@ -15,7 +15,7 @@ internal sealed record CrossValidationQuery(JsonElement?[]? Fits, JsonElement?[]
 /// rounds.
 /// </summary>
 internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
-    : IComputation<CrossValidationState, CrossValidationQuery>
+    : IComputation<CrossValidationState, CrossValidationQuery>, IImmutableMessages
 {
     private readonly Lockstep _fits = new(
         [.. scheme.Folds.Select((_, fold) => Computation.Of(new FoldFit(model, scheme, fold), ValidationJson.Default))],

@@ -9,7 +9,8 @@ internal sealed record FoldFitQuery(JsonElement Fit);
 /// Fits a model to the rows outside one fold. If the model cannot be fitted to those rows, the result has a warning and no
 /// model.
 /// </summary>
-internal sealed class FoldFit(ValidatedModel model, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>
+internal sealed class FoldFit(ValidatedModel model, FoldScheme scheme, int fold)
+    : IComputation<FoldFitState, FoldFitQuery>, IImmutableMessages
 {
     private readonly Computation _fit = model.FitForFold();
 

@@ -20,7 +20,7 @@ internal static class TreeSettings
             "The number of trees to grow (per class, if there are three or more classes). With model.from, the new trees are "
             + "added to the earlier model. run.patience can stop training sooner.")
         .Set("depth", Whole(1, TreeOptions.DepthMax), o => o.Depth,
-            "The maximum number of splits between a tree's root and a leaf. Each level takes one round.")
+            "The maximum number of splits between a tree's root and a leaf. Each level takes one query.")
         .Set("learning-rate", Number(1e-6, 1), o => o.LearningRate,
             "The factor that scales each tree's leaf values. A lower rate needs more trees and usually gives better "
             + "predictions.")

@@ -67,7 +67,7 @@ internal static class TreeRun
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
         return Used.Any(IsUnder) ? null : "has no effect with model.kind = trees. " + path.Split('.') switch
         {
-            ["run", "rounds"] => "Each level of a tree takes one round; set the number of trees in model.trees.count.",
+            ["run", "rounds"] => "Set the number of trees in model.trees.count.",
             ["run", "target-accuracy" or "target-loss"] => "Use run.best-by and run.target.",
             ["training", "learning-rate"] => "Set model.trees.learning-rate.",
             [.., "missing-values"] => "Trees handle missing values themselves: each split learns which branch to send them to.",

@@ -89,7 +89,8 @@ internal sealed class QueryAggregation(
         bool isDue = source.IsCheckpointDue(state);
         for (int number = 1; followUp is not null && _present.Query!.IsInSeries; number++)
         {
-            if (source.Ask(state) is not { IsInSeries: true } query || followUp(plan, number, query) is not { IsEmpty: false } sum)
+            if (source.Ask(state) is not { IsInSeries: true } query
+                || followUp(plan, number, query) is not { IsEmpty: false } sum)
             {
                 break;
             }

@@ -654,10 +654,12 @@ public sealed class RunMachine
 
     private void OnStop(string reason)
     {
-        if (Round is { Phase: RoundPhase.Committing } && _stopReason is null)
+        if (_stopReason is null && Round is { Phase: RoundPhase.Committing }
+            or { Phase: RoundPhase.Closing, Plan: { Query: not null, Ending: null } })
         {
             // A commit is in progress and may already have reached the journal. Wait for it, so that the run's result lists the
-            // committed rounds correctly. A second stop request does not wait.
+            // committed rounds correctly. A closing round may hold the work of many follow-up queries.
+            // A second stop request does not wait.
             _stopReason = reason;
             return;
         }

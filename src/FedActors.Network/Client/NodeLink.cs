@@ -27,6 +27,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private readonly AttachmentFetch _attachments;
     private readonly ModelDownloads _downloads;
     private volatile NodeSession? _session;
+    private volatile AggregatorMessage.Hello? _earlyHello;
     private volatile bool _isLeaving;
     private volatile bool _answersQueries;
     private bool _hasDialled;
@@ -73,10 +74,21 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
     public IReadOnlyList<Uri> Seeds => _route.Seeds;
 
+    // A session of the queue names no run, so its hello could reach a run that the site has not accepted.
+    private bool GreetsEarly => _options is { GreetsEarly: true, IsConcurrent: true };
+
+    /// <summary>Whether <see cref="Send"/> would send the message instead of dropping it.</summary>
+    public bool CanSend(AggregatorMessage message) =>
+        _session is not null || (GreetsEarly && _earlyHello is null && message is AggregatorMessage.Hello);
+
     /// <summary>Starts connecting. Call it only once.</summary>
     public void Start(IInbox<ClientInput> client) => _dialling = Task.Run(() => DialAsync(client));
 
-    public void Send(AggregatorMessage message) => _session?.Send(new WireMessage.FromNode(message, _enclosed.For(message)));
+    public void Send(AggregatorMessage message)
+    {
+        _earlyHello ??= GreetsEarly ? message as AggregatorMessage.Hello : null;
+        _session?.Send(new WireMessage.FromNode(message, _enclosed.For(message)));
+    }
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo)
     {
@@ -196,8 +208,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         try
         {
             (bool isFirst, _hasDialled) = (!_hasDialled, true);
-            (NodeSession? session, Refusal? refusal) =
-                await NodeSession.OpenAsync(seed, _transport, _options, _route.Patience, isFirst, _stopping.Token);
+            (NodeSession? session, Refusal? refusal) = await NodeSession.OpenAsync(
+                seed, _transport, _options, _route.Patience, isFirst, () => _earlyHello, _stopping.Token);
             using (session)
             {
                 return session is null ? OnRefused(seed, refusal!) : await AttendAsync(seed, session, client);

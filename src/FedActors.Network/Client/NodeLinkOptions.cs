@@ -58,6 +58,9 @@ internal sealed record NodeLinkOptions
     /// <summary>Decides whether to join the run that a welcome message announces; null to take part in any run.</summary>
     public ISessionGate? Gate { get; init; }
 
+    /// <summary>Whether a concurrent run's first session sends its hello before the welcome, which saves a round trip.</summary>
+    public bool GreetsEarly { get; init; }
+
     /// <summary>Answers a follow-up query on a pool thread, and never throws. Null if every query must be a task.</summary>
     public Func<WireMessage.FollowUp, ReadOnlyMemory<byte>>? FollowUp { get; init; }
 

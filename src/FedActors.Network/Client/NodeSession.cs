@@ -48,7 +48,7 @@ internal sealed class NodeSession : IDisposable
     /// </param>
     public static async Task<(NodeSession? Session, Refusal? Refusal)> OpenAsync(
         Uri seed, PeerTransport transport, NodeLinkOptions options, int patienceFactor, bool isFirst,
-        CancellationToken cancellation)
+        Func<AggregatorMessage.Hello?> earlyHello, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(transport.ConnectTimeout * patienceFactor);
@@ -61,8 +61,14 @@ internal sealed class NodeSession : IDisposable
             patience.CancelAfter(options.WelcomeTimeout * patienceFactor);
             string[]? channels = cluster is null ? null : [ConnectionChannel.Name];
             channels = options.FollowUp is null ? channels : [.. channels ?? [], WireMessage.FollowUp.Channel];
-            await socket.SendAsync(
-                new WireMessage.Open(ProtocolVersion.Supported, options.Boot, options.Software, channels), patience.Token);
+            AggregatorMessage.Hello? hello = isFirst ? earlyHello() : null;
+            await socket.SendAsync(new WireMessage.Open(ProtocolVersion.Supported, options.Boot, options.Software, channels),
+                patience.Token, hasMore: hello is not null);
+            if (hello is not null)
+            {
+                await socket.SendAsync(new WireMessage.FromNode(hello), patience.Token);
+            }
+
             switch (await socket.ReceiveAsync(patience.Token))
             {
                 case WireMessage.Welcome welcome:
@@ -245,7 +251,8 @@ internal sealed class NodeSession : IDisposable
     {
         try
         {
-            await _socket.SendAsync(message is WireMessage.FromNode node ? _offers.Shorten(node) : message, cancellation, hasMore);
+            await _socket.SendAsync(
+                message is WireMessage.FromNode node ? _offers.Shorten(node) : message, cancellation, hasMore);
         }
         catch (WireException error) when (message is WireMessage.FromNode { Message: AggregatorMessage.UpdateReady ready })
         {

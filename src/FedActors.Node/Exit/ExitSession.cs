@@ -57,7 +57,7 @@ internal sealed class ExitSession(
     public void Send(AggregatorMessage message)
     {
         AggregatorMessage filtered = Outbound.Of(message, metrics);
-        if (link.Terms is not null && Admitted() is { } part && Record(part, filtered))
+        if (link.CanSend(filtered) && Admitted() is { } part && Record(part, filtered))
         {
             link.Send(filtered);
         }
@@ -228,7 +228,7 @@ internal sealed class ExitSession(
 
         bool isWritten = sum is { IsHistogram: true } ? _series.Record(entry, Write) : Write(entry);
         _uploaded = isWritten ? (part, key, note.Body) : default;
-        _histograms = isWritten && sum is { IsHistogram: true } ? new SentHistograms(key, entry) : null;
+        _histograms = isWritten && sum is { IsHistogram: true } ? new(key, entry with { Summary = sum.Summary }) : null;
         return isWritten;
     }
 

@@ -29,7 +29,7 @@ internal static class StudyStep
         var run = new HostedRun(brief.Run)
         {
             Sum = release, HasServed = hasServed, Queries = (guard.Approved, new QuietAnswerer(answerer, node.Log)),
-            HasManyRounds = trainsTrees, AnswersFollowUps = trainsTrees,
+            HasManyRounds = trainsTrees, IsExactStudy = true,
         };
         NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
         foreach (string note in part.Data.StudyNotes)

@@ -28,7 +28,8 @@ internal sealed record HostedRun(string? Name)
     /// <summary>Whether the run has so many short rounds that only some rounds are logged.</summary>
     public bool HasManyRounds { get; init; }
 
-    public bool AnswersFollowUps { get; init; }
+    /// <summary>Whether the step answers exact queries, which cost nothing if they are repeated.</summary>
+    public bool IsExactStudy { get; init; }
 
     /// <summary>Whether this process has taken part in a run before.</summary>
     public bool HasServed { get; init; }

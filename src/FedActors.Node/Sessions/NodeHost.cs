@@ -45,12 +45,12 @@ internal sealed class NodeHost : IAsyncDisposable
         var link = new NodeLinkOptions
         {
             Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name,
-            HasServed = run.HasServed || !node.EndsNode,
+            HasServed = run.HasServed || !node.EndsNode, GreetsEarly = run.IsExactStudy,
             Shape = task?.Shape, Rest = task?.Rest?.FrozenDigest, Fit = _fit, Design = task?.Design,
             Downloads = node.Lane.PathOf("downloads", node.Options),
 
             // Follow-ups would bypass an emulated link and a limit on rounds.
-            FollowUp = run.AnswersFollowUps && !isLinkEmulated && node.Options.Rules.Policy?.RoundsPerDay is null
+            FollowUp = run.IsExactStudy && !isLinkEmulated && node.Options.Rules.Policy?.RoundsPerDay is null
                 ? query => followUps!.Answer(query) : null,
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);

@@ -119,6 +119,25 @@ public sealed class ShortPathTests : IAsyncDisposable
         Assert.Equal("run-1", (await _bench.Inbox.NextAsync<ClientInput.Connected>()).Run);
     }
 
+    [Theory]
+    [InlineData("run-1", 1)]
+    [InlineData("", 2)]
+    public async Task Only_a_session_that_names_its_run_sends_a_hello_before_the_welcome(string lane, int first)
+    {
+        await using SeedFixture seed = await SeedFixture.Start();
+        seed.Lanes.Add("run-1", seed.Sessions);
+        using var transport = new PeerTransport(new SiteCredentials(seed.Federation.Load("hospital-a")), LinkBench.Patience);
+        NodeLinkOptions options = new() { Seeds = [seed.Address.AbsoluteUri], Software = "t", Lane = lane, GreetsEarly = true };
+        await using var link = new NodeLink(options with { WelcomeTimeout = LinkBench.Patience }, transport, _ => { });
+
+        link.Send(new AggregatorMessage.Hello(1, null));
+        link.Start(_bench.Inbox);
+        await _bench.Inbox.NextAsync<ClientInput.Connected>();
+        link.Send(new AggregatorMessage.Hello(2, null));
+
+        Assert.Equal(new AggregatorMessage.Hello(first, null), (await seed.Aggregator.Next<RunInput.FromClient>()).Message);
+    }
+
     private async Task TellAsync(SeedFixture seed, ClientMessage message)
     {
         seed.Sessions.Send(Site, new Incarnation(1), message);
