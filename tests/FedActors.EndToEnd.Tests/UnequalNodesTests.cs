@@ -167,7 +167,7 @@ public sealed class UnequalNodesTests : IDisposable
         int shown = 0;
         Until("a tree", () => int.TryParse(Text(_cluster.Status("stopped"), "trees"), out shown) && shown > 0);
 
-        _cluster.Ask("stop", "--run", "stopped");
+        _cluster.Ask("stop", "--run", "stopped", "--yes");
         _cluster.Await("stopped", "stopped");
         Assert.InRange(Kept("stopped"), shown, 4999);
 
