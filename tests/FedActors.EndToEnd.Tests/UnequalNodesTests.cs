@@ -172,7 +172,8 @@ public sealed class UnequalNodesTests : IDisposable
         Assert.InRange(Kept("stopped"), shown, 4999);
 
         Stop(nodes[3]);
-        _cluster.Node(3, "node.policy.rounds-per-day=60");
+        _cluster.Node(3, "node.policy.rounds-per-day=60", "node.policy.runs=[limited]", "node.policy.analyses=[trees]",
+            "node.policy.metrics=[columns, examples]");
         Assert.Contains("rounds-per-day", $"{_cluster.Run("limited", Trees, "failed")}", StringComparison.Ordinal);
         Assert.InRange(Kept("limited"), 1, 30);
     }
