@@ -3,15 +3,15 @@ using Microsoft.AspNetCore.Connections;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// A memory pool for Kestrel with blocks 16 times the default size. Large bodies then need far fewer system calls, and
+/// A memory pool for Kestrel with blocks four times the default size. Large bodies then need a quarter of the system calls and
 /// fill whole TLS records. Idle connections hold no block. Thread-safe.
 /// </summary>
 internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
-    private const int BlockBytes = 1 << 16;
+    private const int BlockBytes = 1 << 14;
 
-    // Keeps up to 8 MiB of spare blocks. Any excess after a burst is left to the garbage collector.
-    private const int SpareMax = 128;
+    // Keeps up to 16 MiB of spare blocks. Any excess after a burst is left to the garbage collector.
+    private const int SpareMax = 1024;
 
     private readonly ConcurrentQueue<Block> _spare = new();
     private int _spareCount;
