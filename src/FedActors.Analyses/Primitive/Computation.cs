@@ -74,6 +74,7 @@ public abstract class Computation
 
         private T Read<T>(JsonElement value) => value.Deserialize<T>(json)!;
 
+        /// <summary>Parses a value, unless it is the one that was last parsed or written.</summary>
         private T View<T>(JsonElement value, ref Decoded<T>? last) =>
             last is { } known && JsonMarshal.GetRawUtf8Value(known.Json) == JsonMarshal.GetRawUtf8Value(value)
                 ? known.Value

@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Cluster;
 
 /// <summary>
-/// On Linux, the first certificate check parses all of the system's root certificates, which takes a sixth of a short command.
+/// On Linux, the first certificate check parses all of the system's root certificates, which delays a short command.
 /// A command that connects only to seed nodes trusts only its kit's roots, so it need not load them.
 /// </summary>
 internal static partial class SystemRoots

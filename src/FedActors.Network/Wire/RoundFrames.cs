@@ -62,7 +62,7 @@ internal sealed class RoundFrames
         }
     }
 
-    /// <summary>Reads a binary frame. A node's body refers to <paramref name="bytes"/>, and is not copied.</summary>
+    /// <summary>Reads a binary frame. An update or answer refers to <paramref name="bytes"/>, and is not copied.</summary>
     public WireMessage Read(ReadOnlyMemory<byte> bytes, WireSide from)
     {
         var frame = new FrameReader(bytes);

@@ -21,7 +21,7 @@ internal sealed class PairMasks : IDisposable
     private (RoundNumber Round, float[] Body)? _last;
 
     // The number of that round's last follow-up, which also only increases.
-    private int _followUp;
+    private int _lastFollowUp;
 
     /// <summary>Generates a key for the task's attempt.</summary>
     public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust)
@@ -93,7 +93,7 @@ internal sealed class PairMasks : IDisposable
                 MemoryMarshal.Cast<float, long>(body.AsSpan()));
             if (isNew)
             {
-                (_last, _followUp) = ((round, body), 0);
+                (_last, _lastFollowUp) = ((round, body), 0);
             }
             else if (!MemoryMarshal.AsBytes(body.AsSpan()).SequenceEqual(MemoryMarshal.AsBytes(_last!.Value.Body.AsSpan())))
             {
@@ -111,12 +111,12 @@ internal sealed class PairMasks : IDisposable
     {
         lock (_gate)
         {
-            if (_isDisposed || _last?.Round != round || number <= _followUp)
+            if (_isDisposed || _last?.Round != round || number <= _lastFollowUp)
             {
                 return false;
             }
 
-            _followUp = number;
+            _lastFollowUp = number;
             WriteMasked(answer, [.. CohortContext.Bytes(round.Value), .. query.ToArray(), .. CohortContext.Bytes(number)], body);
             return true;
         }

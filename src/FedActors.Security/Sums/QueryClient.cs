@@ -16,7 +16,7 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
     private const long InTurnMax = 1 << 16;
 
     private volatile PairMasks? _masks;
-    private byte[] _followUp = [];
+    private byte[] _followUpBody = [];
 
     public string? Validate(ClientMessage.TrainTask task) =>
         task is not { Query: { } query, Terms: { } terms, Masked: null, Deferred: null, IsKept: false }
@@ -113,12 +113,12 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
     public ReadOnlyMemory<byte> EncodeFollowUp(RoundNumber round, int number, ReadOnlySpan<byte> query, ReadOnlySpan<long> answer)
     {
         int length = (answer.Length + (isMasked ? 1 : 0)) * sizeof(long);
-        _followUp = _followUp.Length < length ? new byte[Math.Max(length, 2 * _followUp.Length)] : _followUp;
-        Span<long> body = MemoryMarshal.Cast<byte, long>(_followUp.AsSpan(0, length));
+        _followUpBody = _followUpBody.Length < length ? new byte[Math.Max(length, 2 * _followUpBody.Length)] : _followUpBody;
+        Span<long> body = MemoryMarshal.Cast<byte, long>(_followUpBody.AsSpan(0, length));
         bool isWritten = isMasked
             ? _masks?.TryMaskFollowUp(round, number, Sha256Digest.Of(query), answer, body) == true
             : answer.TryCopyTo(body);
-        return _followUp.AsMemory(0, isWritten ? length : 0);
+        return _followUpBody.AsMemory(0, isWritten ? length : 0);
     }
 
     private static void Mask(ClientMachine client, AnswerMasking order, bool isQuick)
