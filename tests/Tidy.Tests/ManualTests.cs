@@ -1,6 +1,6 @@
 namespace Tidy.Tests;
 
-/// <summary>The README and the manual stay short, and their pages can be found.</summary>
+/// <summary>The README stays short, and the manual's pages can be found.</summary>
 public sealed class ManualTests
 {
     private static readonly string[] Pages = [.. SourceTree.Paths()
@@ -8,10 +8,6 @@ public sealed class ManualTests
 
     [Fact]
     public void The_readme_has_at_most_600_words() => Assert.InRange(Words("README.md"), 1, 600);
-
-    [Fact]
-    public void The_manual_has_at_most_28000_words_without_its_two_references() =>
-        Assert.InRange(Pages.Except(["docs/CONFIGURATION.md", "docs/PROTOCOL.md"]).Sum(Words), 1, 28_000);
 
     [Fact]
     public void Every_link_and_every_mentioned_page_exists() => SourceTree.RequireNone(

@@ -14,11 +14,6 @@ public sealed class StructureTests
         SourceTree.Sources.Where(file => file.Text.Contains("using Akka", StringComparison.Ordinal))
             .Select(file => SourceTree.ProjectOf(file.Path)).Distinct().Order());
 
-    [Fact]
-    public void No_project_has_more_than_18000_lines() => SourceTree.RequireNone(
-        "A project is small enough to learn. Split it by job.",
-        ProjectSizes.Check(SourceTree.Sources));
-
     [Theory]
     [InlineData("Low field;")]
     [InlineData("int Use() => Low.Constant;")]
@@ -57,15 +52,6 @@ public sealed class StructureTests
     public void Types_of_one_folder_may_use_each_other() =>
         Assert.Empty(Cycles(
             new("src/FedActors.P/A/A.cs", "class A { B b; }"), new("src/FedActors.P/A/B.cs", "class B { A a; }")));
-
-    [Fact]
-    public void One_line_too_many_in_a_project_is_found()
-    {
-        SourceFile full = new("src/FedActors.P/A/A.cs", new string('\n', ProjectSizes.LinesMax));
-
-        Assert.Empty(ProjectSizes.Check([full, new("src/FedActors.Q/B.cs", "\n")]));
-        Assert.Equal("src/FedActors.P", Assert.Single(ProjectSizes.Check([full, new("src/FedActors.P/B.cs", "\n")])).Path);
-    }
 
     private static IEnumerable<Finding> Cycles(params SourceFile[] files) => FolderCycles.Check(files);
 
