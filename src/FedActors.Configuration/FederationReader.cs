@@ -21,9 +21,24 @@ internal static class FederationReader
         return options;
     }
 
-    /// <summary>Reads a configuration from text, such as the settings in a store.</summary>
+    /// <summary>
+    /// Reads a run from text alone: this opens no file, loads no assembly, and uses neither includes nor the environment.
+    /// </summary>
     /// <param name="source">The name of the source in error messages.</param>
-    public static FederationOptions ReadText(string text, string source) => ReadAlone(new ConfigSection(HoconDocument.ParseText(text, source)));
+    public static FederationOptions ReadText(string text, string source) => ReadAlone(new(HoconDocument.ParseText(text, source)));
+
+    /// <summary>
+    /// Reads settings that <see cref="EffectiveConfiguration"/> has written, such as those in a store. A run from a host's own
+    /// file loads its <c>strategy.assembly</c> again. A submitted run is read as by <see cref="ReadText"/>.
+    /// </summary>
+    public static FederationOptions ReadStored(string text, string source)
+    {
+        HoconObject settings = HoconDocument.ParseText(text, source);
+        return ReadAlone(new(settings) { IsLocal = !new ConfigSection(settings).HasValue("run.started-by") });
+    }
+
+    /// <inheritdoc cref="ReadStored(string, string)"/>
+    public static FederationOptions ReadStored(RegisteredRun run) => ReadStored(run.Settings, $"settings of run {run.RunId}");
 
     /// <summary>Reads the settings of a run. The caller then reads its own sections and rejects unknown settings.</summary>
     public static FederationOptions Read(ConfigSection root) =>

@@ -24,6 +24,12 @@ internal sealed partial class ConfigSection
         _origin = origin;
     }
 
+    /// <summary>
+    /// Whether a user of this machine wrote the settings, so that reading them may open the files that they name. Settings that
+    /// arrive from elsewhere are only text.
+    /// </summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>The full path of this section; empty at the root.</summary>
     public string Path => KeyPath.Show(_path);
 
@@ -51,7 +57,7 @@ internal sealed partial class ConfigSection
         {
             string[] path = [.. at._path, last, $"[{i}]"];
             children.Add(items[i] is HoconObject map
-                ? new ConfigSection(map, path, map.Origin)
+                ? new ConfigSection(map, path, map.Origin) { IsLocal = IsLocal }
                 : throw Wrong(items[i], path, "a section in braces", $"{last} = [{{ ... }}, {{ ... }}]"));
         }
 
@@ -138,8 +144,8 @@ internal sealed partial class ConfigSection
         string[] path = [.. _path, name];
         var child = ValueOf(name) switch
         {
-            null => new ConfigSection(HoconObject.Empty, path, _origin),
-            HoconObject map => new ConfigSection(map, path, map.Origin),
+            null => new ConfigSection(HoconObject.Empty, path, _origin) { IsLocal = IsLocal },
+            HoconObject map => new ConfigSection(map, path, map.Origin) { IsLocal = IsLocal },
             var other => throw Wrong(other, path, "a section in braces", $"{name} {{ ... }}"),
         };
         children.Add(child);

@@ -23,7 +23,7 @@ internal static class HoconDocument
     /// <summary>Reads and resolves one file, whose root must be an object.</summary>
     public static HoconObject ParseFile(string path, HoconParseOptions? options = null)
     {
-        options ??= new HoconParseOptions();
+        options = (options ?? new HoconParseOptions()) with { ReadFile = options?.ReadFile ?? DiskFiles.Read };
         return Resolve(new SourceFiles(options).LoadRoot(path), options);
     }
 

@@ -36,6 +36,17 @@ public sealed class RunSubmissionTests
         Assert.Null(_accepted);
     }
 
+    [Fact]
+    public void An_earlier_seed_gets_the_run_signed_again_without_its_code()
+    {
+        FederationOptions plain = Run("model { kind = python, script = train.py }, signed-request = again");
+        RunSubmission.Send(plain with { Model = plain.Model.WithCode(null), SignedRequest = "first" }, settings =>
+            !settings.Contains("named-code", StringComparison.Ordinal) ? EarlierSeed(settings) : throw new ProblemException(
+                new Problem(400, Reasons.BadSettings, "model.named-code: found an unknown setting", Retryable: false)), () => plain);
+
+        Assert.Equal("again", (string?)JsonNode.Parse(_accepted!)!["signed-request"]);
+    }
+
     private static FederationOptions Run(string text) => FederationReader.ReadText($"data.source = declared, {text}", "run.conf");
 
     /// <summary>Simulates an older seed node, which rejects newer settings with the configuration reader's message.</summary>

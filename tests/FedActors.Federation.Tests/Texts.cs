@@ -7,7 +7,8 @@ namespace FedActors.Federation.Tests;
 /// <summary>Parses options from configuration text.</summary>
 internal static class Texts
 {
-    public static ConfigSection Section(string text, string source = "run.conf") => new(HoconDocument.ParseText(text, source));
+    public static ConfigSection Section(string text, string source = "run.conf") =>
+        new(HoconDocument.ParseText(text, source)) { IsLocal = true };
 
     public static FederationOptions Options(string text) => FederationReader.ReadAlone(Section(text));
 }

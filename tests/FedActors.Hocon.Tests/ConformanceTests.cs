@@ -52,7 +52,7 @@ public sealed class ConformanceTests
         SkipIfAbsent(text);
         foreach (var variation in Variations(text))
         {
-            var problem = Record.Exception(() => HoconDocument.ParseSyntax(variation, "case", new HoconParseOptions()));
+            var problem = Record.Exception(() => HoconDocument.ParseSyntax(variation, "case", new() { ReadFile = _ => null }));
             Assert.True(problem is null, $"{variation}: {problem?.Message}");
         }
     }

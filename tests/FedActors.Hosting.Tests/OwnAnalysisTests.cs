@@ -56,8 +56,8 @@ public sealed class OwnAnalysisTests
     {
         string Named(Type type) => $"{Study}analysis-assembly = \"{type.Assembly.Location}\"";
         Assert.Contains("the assembly contains no analysis method", Assert.Throws<HoconException>(
-            () => FederationReader.ReadText(Named(typeof(FedActorsOptions)), "run.conf")).Message, StringComparison.Ordinal);
+            () => FederationReader.ReadStored(Named(typeof(FedActorsOptions)), "run.conf")).Message, StringComparison.Ordinal);
         Assert.DoesNotContain("KMeans", Configuration.Sections.EffectiveConfiguration.Json(
-            FederationReader.ReadText(Named(typeof(KMeansMethod)), "run.conf")), StringComparison.Ordinal);
+            FederationReader.ReadStored(Named(typeof(KMeansMethod)), "run.conf")), StringComparison.Ordinal);
     }
 }

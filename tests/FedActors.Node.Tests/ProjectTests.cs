@@ -262,6 +262,19 @@ public sealed class ProjectTests : IDisposable
         Assert.Single(client);
     }
 
+    [Fact]
+    public void A_seed_node_can_neither_change_nor_remove_the_code_of_a_signed_run()
+    {
+        RunDescription plain = Describe() with { RequestedBy = "anna" };
+        RunDescription With(string digest) => plain with { Method = plain.Method with { Code = new("a.py") { Digest = digest } } };
+        SignedRequest Signed(RunDescription run) => new("", Heart.ToJson(), "anna", Start, run);
+
+        Assert.True(Signed(With("1")).Permits(With("1")));
+        Assert.False(Signed(With("1")).Permits(With("2")));
+        Assert.False(Signed(With("1")).Permits(plain));
+        Assert.True(Signed(plain).Permits(With("1")));
+    }
+
     private static X509Certificate2 NewKey()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -12,6 +12,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     private readonly IEvaluator? _tests = task.EvaluatorOf(centre) ?? task.Evaluator;
     private readonly ConcurrentQueue<string> _warnings = [];
     private readonly List<string> _problems = [];
+    private readonly LocalCode? _code = LocalCode.Of(site.Options.Model);
 
     /// <param name="limit">The time after which training is asked to stop.</param>
     public CheckReport Run(TimeSpan limit)
@@ -34,12 +35,13 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             CheckTime(seconds, spent);
         }
 
+        IReadOnlyList<string> notes = _code is null ? task.DataLines : [.. task.DataLines, $"{_code}"];
         return new CheckReport
         {
             Centre = centre.Value,
             Centres = task.Centres,
-            Notes = site.Node is null || site.Run is not null ? task.DataLines
-                : [.. task.DataLines, "--run was not given, so the training settings and run.deadline come from the node's "
+            Notes = site.Node is null || site.Run is not null ? notes
+                : [.. notes, "--run was not given, so the training settings and run.deadline come from the node's "
                     + "configuration or from the defaults"],
             Examples = task.Processes?.ExamplesMax is null ? trainer.Examples
                 : trainer.SecondsLeft == 0 && !_run.IsEvaluation ? update?.Note.Examples : null,
@@ -81,6 +83,13 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         if (site.Run is { } run && _rules.Policy is { } policy && Judge(policy, run) is { } broken)
         {
             _problems.Add($"node.policy refuses the run under the rule {broken.Rule}: {broken.Detail}.");
+        }
+
+        if (site.Run is not null && _code is not null
+            && LocalCode.NameIn(site.Run, _warnings.Enqueue).Model.Code is { } named && !named.Matches(_code.Code))
+        {
+            _problems.Add($"the site would decline the run, whose {LocalCode.Of(site.Run.Model)?.ToString() ?? $"code is {named}"}. "
+                + "Give the site those files, or set model.code = any in the run file.");
         }
 
         if (task.ExamplesPerClassOf(centre) is { } counts && counts.Count(count => count > 0) == 1)

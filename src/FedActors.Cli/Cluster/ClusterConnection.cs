@@ -157,14 +157,17 @@ internal sealed class ClusterConnection : IDisposable
                 + "Upgrade the seed nodes, or remove --now to queue the run.");
         }
 
-        run = Signer.Sign(run, this);
+        run = LocalCode.NameIn(run, warning => ErrorLine.Warn([warning]));
+        FederationOptions signed = Signer.Sign(run, this);
         if (run.Model.From is { Digest: { } first } from)
         {
             // Upload the initial model, because seed nodes cannot read this machine's files.
             Ask(client => client.KeepAsync(first, run.Study is null ? from.Open().Stored : EarlierTrees.BlobOf(from)));
         }
 
-        return RunSubmission.Send(run, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)));
+        return RunSubmission.Send(
+            signed, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)),
+            withoutCode: () => Signer.Sign(run with { Model = run.Model with { Code = null } }, this));
     }
 
     public void Dispose()

@@ -9,14 +9,15 @@ namespace FedActors.Cli.Cluster;
 internal static partial class RunSubmission
 {
     // Settings that can be omitted when submitting to a seed node from an earlier release. Such a node supports only one
-    // train/test split method and one set of defaults.
-    private static readonly string[] Dispensable = ["data.split", "data.sent-defaults", "training.table-defaults"];
+    // train/test split method and one set of defaults, and lets each site use its own code.
+    private static readonly string[] Dispensable = ["data.split", "data.sent-defaults", "training.table-defaults", "model.code"];
 
     /// <summary>
     /// Submits the run. A setting is omitted if the seed node does not recognise it and the run does not use it.
     /// </summary>
     /// <exception cref="MalformedInputException">The run uses a setting that the seed node does not know.</exception>
-    public static RunRow Send(FederationOptions run, Func<string, RunRow> send)
+    /// <param name="withoutCode">Returns the run, signed again without the digest of its code.</param>
+    public static RunRow Send(FederationOptions run, Func<string, RunRow> send, Func<FederationOptions>? withoutCode = null)
     {
         JsonNode settings = JsonNode.Parse(EffectiveConfiguration.Json(run))!;
         while (true)
@@ -28,6 +29,13 @@ internal static partial class RunSubmission
             catch (ProblemException error) when (UnknownSetting().Match(error.Problem.Detail) is { Success: true } unknown)
             {
                 string path = unknown.Groups["path"].Value;
+                if (path == "model.named-code" && withoutCode is not null)
+                {
+                    ErrorLine.Warn(["the seed node runs an earlier release, so each site trains with its own code, which may not "
+                        + $"be {run.Model.Code!.Name}. Upgrade the seed nodes to have the code compared."]);
+                    return Send(withoutCode(), send);
+                }
+
                 string[] names = path.Split('.');
                 if (At(settings, names[..^1]) is not JsonObject section || !section.ContainsKey(names[^1]))
                 {

@@ -56,9 +56,9 @@ internal static class CentresCommand
             Console.Out.WriteLine(Screen.Printable(pooled));
         }
 
-        if (centres.Leak is { } leak)
+        foreach (object warning in new object?[] { centres.Leak, centres.CodeWarning }.OfType<object>())
         {
-            Console.Out.WriteLine(Screen.Printable($"warning: {leak}"));
+            Console.Out.WriteLine(Screen.Printable($"warning: {warning}"));
         }
 
         if (centres is { MeasuredOn: null, Metrics: null, NamedMetrics: null })

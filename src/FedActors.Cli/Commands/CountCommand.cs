@@ -49,8 +49,8 @@ internal static class CountCommand
         string text = $"name = {name}, data.source = declared, analysis.kind = {StudyPlan.CountKind}\n" + string.Concat(
             Settings.Select(each => parsed.GetValue(each.Value) is { } value
                 ? $"{each.Key} = \"{JsonEncodedText.Encode(value)}\"\n" : ""));
-        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, new ConfigSection(
-            HoconDocument.ParseText(text, "the command line", new HoconParseOptions { Overrides = parsed.Settings })));
+        FederationOptions run =
+            SettingWarnings.Read(SettingPlace.Start, ConfigurationLoader.Parse(text, "the command line", parsed.Settings));
         return run.Study is { CountsPeople: true } ? run
             : throw new UsageException("--set cannot change the analysis of a count. Use fedactors start.");
     }

@@ -111,8 +111,7 @@ internal static class DataShowCommand
         return FederationReader.ReadAlone(Parse(settings)).Data;
     }
 
-    private static ConfigSection Parse(IReadOnlyList<string> settings) =>
-        new(HoconDocument.ParseText("", "(command line)", new HoconParseOptions { Overrides = settings }));
+    private static ConfigSection Parse(IReadOnlyList<string> settings) => ConfigurationLoader.Parse("", "(command line)", settings);
 
     /// <summary>Whether a column has so many distinct numeric values that they are unlikely to be class labels.</summary>
     public static bool IsMeasured(ColumnProfile? label) =>

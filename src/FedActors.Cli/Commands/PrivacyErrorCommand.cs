@@ -64,8 +64,7 @@ internal static class PrivacyErrorCommand
             ? [.. parsed.Settings, $"{PersonPrivacy.Name}.epsilon={epsilon}"] : parsed.Settings;
         ConfigSection root = parsed.GetValue(File) is { } file
             ? ConfigurationLoader.Load(ConfigurationFile.Require(file), changes)
-            : new(HoconDocument.ParseText(
-                $"analysis.kind = {StudyPlan.CountKind}", "the command line", new() { Overrides = changes }));
+            : ConfigurationLoader.Parse($"analysis.kind = {StudyPlan.CountKind}", "the command line", changes);
         FederationOptions options = FederationReader.ReadAlone(root);
         StudyReader.RequireInstalled(root, options);
         return options;

@@ -85,7 +85,8 @@ internal static class StartCommand
             return;
         }
 
-        PrintEnd(parsed, ended, connection.Ask(client => client.CentresAsync(started.RunId)).Participation);
+        CentresSummary sites = connection.Ask(client => client.CentresAsync(started.RunId));
+        PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning }, sites.Participation);
         if (directory is not null)
         {
             string model = Path.Combine(directory, "model.safetensors");

@@ -33,7 +33,7 @@ internal static class StatusCommand
     private static RunStatus WithFigures(RunStatus run, CentresSummary? centres) => run with
     {
         Metrics = centres?.Metrics, MetricsRound = centres?.MetricsRound, ExportedRound = centres?.ExportedRound, Leak = centres?.Leak,
-        Participation = centres?.Participation,
+        Participation = centres?.Participation, CodeWarning = centres?.CodeWarning,
         NamedMetrics = (centres?.NamedMetrics?.ToArray() ?? []).Concat((run.Measured?.Named).Trained().ByLabel()?.ToArray() ?? [])
             .DistinctBy(metric => metric.Key).ToDictionary() is { Count: > 0 } named ? named : null,
         NamedMetricsRound = centres?.NamedMetricsRound,
@@ -150,6 +150,11 @@ internal static class StatusCommand
         if (centres?.Leak is { } leak)
         {
             yield return $"warning: {leak}";
+        }
+
+        if ((centres?.CodeWarning ?? run.CodeWarning) is { } code)
+        {
+            yield return $"warning: {code}";
         }
 
         if (run.Phase == "ended" && centres?.Approximate is { } approximate)

@@ -121,7 +121,7 @@ internal static class VerifyCommand
     {
         try
         {
-            FederationOptions options = FederationReader.ReadText(run.Settings, $"settings of run {run.RunId}");
+            FederationOptions options = FederationReader.ReadStored(run);
             return new StoredSettings(options.Configuration, options.Run);
         }
         catch (HoconException)

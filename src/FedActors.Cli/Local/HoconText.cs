@@ -18,10 +18,4 @@ internal static class HoconText
     /// <summary>Returns one configuration line for each <c>path=value</c> setting.</summary>
     public static string Lines(IEnumerable<string> settings) =>
         string.Concat(settings.Select(setting => setting.Split('=', 2)).Select(parts => $"{parts[0]} = {parts[1]}\n"));
-
-    /// <summary>
-    /// Parses a configuration that has not been written to disk yet. Relative paths are resolved against the current directory.
-    /// </summary>
-    public static ConfigSection Parse(string text, string source, IReadOnlyList<string> settings) => new(HoconDocument.ParseText(
-        text, source, new HoconParseOptions { Overrides = settings, Environment = Environment.GetEnvironmentVariable }));
 }

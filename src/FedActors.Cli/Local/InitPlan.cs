@@ -92,7 +92,7 @@ internal sealed class InitPlan
         + "node.policy.permissions += expressions\n";
 
     /// <summary>Returns a site's data settings and policy as its node will read them.</summary>
-    public NodeOptions NodeOf(InitSite site) => NodeReader.Read(HoconText.Parse(
+    public NodeOptions NodeOf(InitSite site) => NodeReader.Read(ConfigurationLoader.Parse(
         $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
             + DataText(HoconText.Quoted(site.File ?? DefaultTable)),
         "node.conf", NodeSettings));
@@ -102,7 +102,7 @@ internal sealed class InitPlan
         $"data {{ source = {(HasImages ? "pictures, pictures.directory" : "csv, csv.file")} = {path}"
         + $"{(NodesIncludeRun ? ", centres = 1" : "")} }}\n";
 
-    private ConfigSection Parse(string[] defaults) => HoconText.Parse(
+    private ConfigSection Parse(string[] defaults) => ConfigurationLoader.Parse(
         HoconText.Lines(defaults)
             + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n"),
         LocalFederation.RunFileName,
@@ -178,7 +178,7 @@ internal sealed class InitPlan
     private IEnumerable<string> Pacing(ConfigSection stated)
     {
         int sites = Sites.Count, least = stated.String("aggregation.encryption", "none") == "none" ? 1 : SecAggSetting.CohortMin;
-        least = Math.Max(least, HoconText.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1));
+        least = Math.Max(least, ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1));
         yield return $"run.members-min={sites}";
         bool hasRounds = stated.String("run.mode", "rounds") == "rounds";
         if (hasRounds && !FixedPacing.Any(path => stated.Bool(path, false)))

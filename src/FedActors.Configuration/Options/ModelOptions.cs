@@ -47,6 +47,14 @@ internal sealed record ModelOptions
 
     public string? Checkpoint { get; init; }
 
+    public CodeDemand CodeDemand { get; init; }
+
+    /// <summary>The code that the sites must train with; null if each may use its own. See <see cref="WithCode"/>.</summary>
+    public RunCode? Code { get; init; }
+
+    /// <summary>The file that defines the model; null for a built-in model, and if the settings name none.</summary>
+    public string? CodeFile => Kind == ModelKind.Module ? Assembly : IsKnownToSites ? Script : null;
+
     public IReadOnlyList<string> Layers { get; init; } = ConvolutionalNetwork.Usual;
 
     /// <summary>
@@ -92,6 +100,14 @@ internal sealed record ModelOptions
             + (Normalisation == Normalisation.Group ? $" of {Groups}" : ""),
         ModelKind.Cnn => $"cnn, layers {string.Join(", ", Layers.Select(NetworkLayer.Parse))}",
         _ => Kind == ModelKind.None || IsKnownToSites ? null : SettingType.Kebab(Kind),
+    };
+
+    /// <summary>Completes a new run's <see cref="Code"/> from its settings.</summary>
+    /// <param name="known">Code whose digest is known. It is used only if the settings still name that file.</param>
+    public ModelOptions WithCode(RunCode? known) => this with
+    {
+        Code = CodeDemand == CodeDemand.Any || RunCode.NamedBy(this) is not { } named ? null
+            : named with { Digest = known?.Name == named.Name ? known.Digest : null },
     };
 }
 

@@ -5,9 +5,9 @@ namespace FedActors.Configuration.Options;
 /// file's path.
 /// </summary>
 /// <param name="Name">
-/// The file name from the configuration, or <c>sha256:</c> followed by the digest of weights that are already in the store.
+/// The file's full path, or <c>sha256:</c> followed by the digest of weights that are already in the store.
 /// </param>
-internal sealed record StartingModel(string Name, string BaseDirectory = "")
+internal sealed record StartingModel(string Name)
 {
     private const string DigestMark = "sha256:";
 
@@ -17,7 +17,7 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
     /// <summary>The path of the weights in a store; null if they exist only in the configured file.</summary>
     private string? Stored { get; init; }
 
-    public string Path => Stored ?? System.IO.Path.GetFullPath(System.IO.Path.Combine(BaseDirectory, Name));
+    public string Path => Stored ?? Name;
 
     /// <summary>Whether the name is a digest, in which case the weights are available only from a store.</summary>
     public bool IsStored => IsDigest(Name);

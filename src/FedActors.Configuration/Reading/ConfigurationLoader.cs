@@ -1,7 +1,11 @@
 namespace FedActors.Configuration.Reading;
 
+/// <summary>Parses the configurations that a user of this machine has written, which may use its files and environment.</summary>
 internal static class ConfigurationLoader
 {
+    private static readonly HoconParseOptions Local =
+        new() { Environment = Environment.GetEnvironmentVariable, ReadFile = DiskFiles.Read };
+
     /// <summary>
     /// Like <see cref="Load"/>, but requires a <c>data</c> section. Otherwise a process of a real federation would train on the
     /// default synthetic data and appear healthy.
@@ -23,18 +27,19 @@ internal static class ConfigurationLoader
     /// <summary>Reads the file, applies the overrides and resolves substitutions, including environment variables.</summary>
     /// <param name="settings">Overrides of the form <c>path=value</c>, as given to <c>--set</c>.</param>
     /// <exception cref="HoconException">The file is missing or is not valid HOCON.</exception>
-    public static ConfigSection Load(string path, IReadOnlyList<string> settings) => new(HoconDocument.ParseFile(path, new HoconParseOptions
-    {
-        Overrides = settings,
-        Environment = Environment.GetEnvironmentVariable,
-    }));
+    public static ConfigSection Load(string path, IReadOnlyList<string> settings) =>
+        new(HoconDocument.ParseFile(path, Local with { Overrides = settings })) { IsLocal = true };
+
+    /// <summary>Like <see cref="Load"/>, for text that a command has composed. Paths are relative to the current folder.</summary>
+    public static ConfigSection Parse(string text, string source, IReadOnlyList<string> settings) =>
+        new(HoconDocument.ParseText(text, source, Local with { Overrides = settings })) { IsLocal = true };
 
     /// <summary>
     /// Like <see cref="Load"/>, for callers that read only a few settings. Environment variables used by other settings, such
     /// as a database password, need not be set. Pass each text value through <see cref="Resolved"/>.
     /// </summary>
-    public static ConfigSection LoadPart(string path, IReadOnlyList<string> settings) => new(HoconDocument.ParseFile(
-        path, new HoconParseOptions { Overrides = settings, Environment = Environment.GetEnvironmentVariable, KeepsUndefined = true }));
+    public static ConfigSection LoadPart(string path, IReadOnlyList<string> settings) =>
+        new(HoconDocument.ParseFile(path, Local with { Overrides = settings, KeepsUndefined = true })) { IsLocal = true };
 
     /// <summary>Checks that a value read after <see cref="LoadPart"/> has no unresolved substitution.</summary>
     /// <exception cref="HoconException">The value depends on an environment variable that is not set.</exception>

@@ -19,15 +19,16 @@ internal static class AnalysisAssembly
 
     public static FederationOptions Read(ConfigSection root, FederationOptions options)
     {
-        if (SettingType.TextOrNull.Read(root, Name, null) is not { } file)
+        if (!root.HasValue(Name))
         {
             return options;
         }
 
-        string path = Path.GetFullPath(Path.Combine(ConfigurationLoader.DirectoryOf(root.OriginOf(Name)), file));
+        var file = LocalFile.Of(root, Name, "this setting refers to executable code, which a seed node loads only from its own "
+            + "configuration. Remove it from the run, and set it in the file of every seed node and node.");
         try
         {
-            return options with { Methods = Load(path, options.Methods) };
+            return options with { Methods = Load(file, options.Methods) };
         }
         catch (MalformedInputException error)
         {
@@ -35,9 +36,10 @@ internal static class AnalysisAssembly
         }
     }
 
-    private static MethodCatalogue Load(string path, MethodCatalogue catalogue)
+    private static MethodCatalogue Load(LocalFile file, MethodCatalogue catalogue)
     {
-        Type[] found = [.. OwnAssembly.PublicTypes(path)
+        string path = file.Path;
+        Type[] found = [.. file.LoadPublicTypes()
             .Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IAnalysisMethod)))];
         return found.Length > 0 ? found.Aggregate(catalogue, (installed, type) => Install(path, type, installed))
             : throw new MalformedInputException(

@@ -6,6 +6,9 @@ namespace FedActors.Configuration.Sections;
 
 internal static class ModelSettings
 {
+    private const string NoSeedFile = "a submitted run cannot name a file of the seed node. Submit the run with `fedactors "
+        + "start`, which uploads the file, or give the digest of stored weights as \"sha256:...\".";
+
     /// <summary>A weights file, relative to the configuration file that sets it.</summary>
     private static readonly SettingType<StartingModel?> From = new(
         "file or null",
@@ -13,7 +16,8 @@ internal static class ModelSettings
         {
             try
             {
-                return TextOrNull.Read(section, name, null) is { } file ? new StartingModel(file, ConfigurationLoader.DirectoryOf(section.OriginOf(name))) : usual;
+                return TextOrNull.Read(section, name, null) is not { } written ? usual
+                    : new StartingModel(StartingModel.IsDigest(written) ? written : LocalFile.Of(section, name, NoSeedFile).Path);
             }
             catch (FormatException error)
             {
@@ -27,7 +31,7 @@ internal static class ModelSettings
     public static SettingType<string?> OwnFile { get; } = TextOrNull with
     {
         Words = "file or null",
-        Read = (section, name, usual) => section.HasValue(name) ? Path.GetFullPath(Path.Combine(ConfigurationLoader.DirectoryOf(section.OriginOf(name)), section.RequiredString(name))) : usual,
+        Read = (section, name, usual) => section.HasValue(name) ? LocalFile.PathOf(section, name) : usual,
     };
 
     /// <summary>
@@ -60,8 +64,21 @@ internal static class ModelSettings
     private static readonly SettingScope SiteCode = Trainers with
     {
         Advice = use => use.Place is SettingPlace.Seed or SettingPlace.Start or SettingPlace.Region
-            ? "Seed nodes never send code: each site trains with the script or module named in its configuration file." : null,
+            ? "Seed nodes run no code, so they take the initial model from model.from." : null,
     };
+
+    private static readonly SettingScope OfCluster = SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region);
+
+    private static readonly SettingType<RunCode?> NamedCode = new(
+        "section with name, digest and class, or null",
+        (section, name, usual) => section.HasValue(name) && section.Section(name) is var code
+            ? new RunCode(code.RequiredString("name"))
+            {
+                Digest = TextOrNull.Read(code, "digest", null), Class = TextOrNull.Read(code, "class", null),
+            }
+            : usual,
+        code => code is null ? null : new JsonObject { ["name"] = code.Name, ["digest"] = code.Digest, ["class"] = code.Class },
+        code => code?.ToString() ?? "null");
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
@@ -73,10 +90,10 @@ internal static class ModelSettings
         .With(TreeSettings.Section, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (for kind = python or nvflare), the Flower app's pyproject.toml (kind = flower), or "
-            + "the network saved by PyTorch (kind = torchscript). Only nodes and single-process runs need this file; seed "
-            + "nodes take the initial model from model.from.")
+            + "the network saved by PyTorch (kind = torchscript). On a cluster, each node names its own copy. If the run "
+            + "names the file too, a site with other code declines the run (see model.code).")
             .CountsNever()
-            .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
+            .In((Trainers | OfCluster) & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", FreeSection, o => o.Settings,
             "Values for the script, with any keys and nesting. The script reads them from the dict fedactors.settings, and "
             + "a module from NetworkContext. A "
@@ -88,14 +105,22 @@ internal static class ModelSettings
             .In(ForScripts & Model(ModelKind.Python, ModelKind.Nvflare))
         .Set("assembly", OwnFile, o => o.Assembly,
             "The .dll that contains your TorchSharp module, for kind = module. Its code runs with the privileges of this "
-            + "program.")
-            .CountsNever().In(SiteCode & Model(ModelKind.Module))
+            + "program. On a cluster, it is compared like model.script.")
+            .CountsNever().In((Trainers | OfCluster) & Model(ModelKind.Module))
+        .Set("code", OneOf<CodeDemand>(), o => o.CodeDemand,
+            "Which code the sites may train with. same: only the model.script or model.assembly that the run names, with the "
+            + "same local modules. any: each site's own, for sites that train one network by different means.")
+            .CountsNever().OmittedIfUsual().In(OfCluster & When("model.script or model.assembly", o => o.Model.CodeFile is not null))
+        .Set("named-code", NamedCode, o => o.Code,
+            "Written by \"fedactors start\" and by seed nodes: the name and digest of the code that the sites must have.")
+            .CountsNever().OmittedIfUsual().In(Stored)
         .Set("class", TextOrNull, o => o.Class,
             "With kind = module, the name of your class, which must derive from torch.nn.Module<Tensor, Tensor>; null if "
             + "the assembly has only one. With kind = "
             + "nvflare, the Python class or function that creates the initial model, such as \"model.Net\" or "
             + "\"model.Net(classes=3)\".")
-            .CountsNever().In(SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
+            .CountsNever().In((SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
+                | (OfCluster & When("model.assembly", o => o.Model is { Kind: ModelKind.Module, Assembly: not null })))
         .Set("checkpoint", OwnFile, o => o.Checkpoint,
             "The initial model for kind = nvflare, as a .pt, .npy, .npz or .safetensors file.").CountsNever()
             .In((SiteCode & Model(ModelKind.Nvflare)).Strictly)

@@ -13,9 +13,9 @@ internal static class StrategyAssembly
     /// <exception cref="MalformedInputException">
     /// The assembly does not exist, has no strategy, or has an unusable one.
     /// </exception>
-    public static StrategyCatalogue Load(string path, StrategyCatalogue catalogue)
+    public static StrategyCatalogue Load(LocalFile file, StrategyCatalogue catalogue)
     {
-        Type[] types = OwnAssembly.PublicTypes(path);
+        (string path, Type[] types) = (file.Path, file.LoadPublicTypes());
         (Type Type, string Name)[] found = [.. types.Select(type => (Type: type, type.GetCustomAttribute<StrategyNameAttribute>()?.Name)).Where(each => each.Name is not null)!];
         if (found.Length == 0)
         {

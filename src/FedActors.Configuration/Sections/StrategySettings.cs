@@ -58,10 +58,12 @@ internal static class StrategySettings
         StrategyCatalogue catalogue = StrategyCatalogue.BuiltIn;
         if (options.Assembly is not null)
         {
-            options = options with { Assembly = Path.GetFullPath(Path.Combine(ConfigurationLoader.DirectoryOf(section.OriginOf("assembly")), options.Assembly)) };
+            var file = LocalFile.Of(section, "assembly", "this setting refers to executable code, which seed nodes load only "
+                + "for the run in their own configuration. Use a built-in strategy, or put the run in the seed nodes' file.");
+            options = options with { Assembly = file.Path };
             try
             {
-                catalogue = StrategyAssembly.Load(options.Assembly, catalogue);
+                catalogue = StrategyAssembly.Load(file, catalogue);
             }
             catch (MalformedInputException error)
             {

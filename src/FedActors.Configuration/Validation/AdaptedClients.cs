@@ -43,10 +43,6 @@ internal static class AdaptedClients
         }
     }
 
-    /// <summary>Returns the path of a Flower app's pyproject.toml. <c>model.script</c> may name the file or its folder.</summary>
-    public static string? ProjectOf(ModelOptions model) =>
-        Directory.Exists(model.Script) ? Path.Combine(model.Script, "pyproject.toml") : model.Script;
-
     /// <summary>Returns the site's settings that the Python adapter needs, as JSON.</summary>
     public static string Describe(FederationOptions options) => new JsonObject
     {

@@ -56,6 +56,9 @@ internal enum DeclineCause
 
     /// <summary>The site's certificate is revoked. Only the seed node reports this cause.</summary>
     Revoked,
+
+    /// <summary>The site's script or assembly is not the one that the run names.</summary>
+    Code,
 }
 
 /// <summary>The sites of a federation, whatever runs they take part in.</summary>

@@ -81,6 +81,10 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
+    /// <summary>A warning that the sites of a cluster have trained with different code; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CodeWarning? CodeWarning { get; init; }
+
     /// <summary>
     /// A note explaining that the result differs from a fit on the pooled data, and how to obtain that fit. Null unless the
     /// model is a regression trained on tabular data in a cluster.

@@ -16,6 +16,9 @@ internal sealed record NodeTask(
     /// </summary>
     public string? Design { get; init; }
 
+    /// <summary>The script or assembly as it was when the trainer started; null for other trainers.</summary>
+    public LocalCode? Code { get; init; }
+
     /// <summary>The model's additional tensors, which are not among the trained parameters; null if there are none.</summary>
     public ModelRest? Rest { get; init; }
 
@@ -66,11 +69,13 @@ internal sealed record NodeTask(
         }
 
         federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };
+        LocalCode? code = LocalCode.Of(federation.Model);
         FederatedTask task = FederatedTaskFactory.Create(federation, null, new TrainingSecrets(_ => SystemRandomness.Instance, options.Rules.TellsLosses));
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))
         {
-            DataLines = task.DataLines,
+            Code = code,
+            DataLines = code is null ? task.DataLines : [.. task.DataLines, $"{code}"],
             ClipNorm = federation.Run.Local.ClipNorm,
             Card = task.Card,
             Design = federation.DrawsUpdates ? null : federation.Model.Design,

@@ -205,7 +205,7 @@ internal static class ProcessTask
     private static TrainerCommand ScriptOf(FederationOptions options)
     {
         string script = options.Model.Kind == ModelKind.Flower
-            ? FileOf("model.script", AdaptedClients.ProjectOf(options.Model), "the app's project file, for example script = pyproject.toml")
+            ? FileOf("model.script", LocalCode.PathOf(options.Model), "the app's project file, for example script = pyproject.toml")
             : FileOf("model.script", options.Model.Script, "a Python file, for example script = train.py");
         string library = Path.Combine(AppContext.BaseDirectory, "python"), others = Environment.GetEnvironmentVariable("PYTHONPATH") ?? "";
         var environment = new Dictionary<string, string>

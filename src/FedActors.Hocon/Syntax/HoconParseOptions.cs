@@ -25,7 +25,8 @@ internal sealed record HoconParseOptions
     public IReadOnlyList<string> Overrides { get; init; } = [];
 
     /// <summary>
-    /// Reads a file by its full path, returning null if it is missing. If this property is null, files are read from disk.
+    /// Reads a file by its full path, returning null if it is missing. If this property is null, text cannot include files, and
+    /// <see cref="HoconDocument.ParseFile"/> reads from disk.
     /// </summary>
     public Func<string, byte[]?>? ReadFile { get; init; }
 }

@@ -30,6 +30,14 @@ internal sealed class SourceFiles(HoconParseOptions options)
     /// <summary>Loads an included file. Returns null if an optional include does not exist.</summary>
     public ObjectNode? LoadInclude(string name, Source from, bool required, HoconOrigin origin, KeyPath place)
     {
+        if (options.ReadFile is null)
+        {
+            throw new HoconException(
+                origin, place.ToString(),
+                "found an include, but settings that are sent as text cannot include files. Write the included settings into "
+                + "the text, or submit the file with `fedactors start`, which resolves its includes.");
+        }
+
         if (name.Length == 0 || name.Contains('\0'))
         {
             throw new HoconException(
@@ -103,21 +111,7 @@ internal sealed class SourceFiles(HoconParseOptions options)
     {
         try
         {
-            if (options.ReadFile is { } read)
-                return Bounded(read(fullPath), shown);
-            if (Directory.Exists(fullPath))
-                return null;
-            using var file = File.OpenRead(fullPath);
-            // Read just past the limit, to detect an oversized file even if its length is not known in advance.
-            using var content = new MemoryStream();
-            var buffer = new byte[64 * 1024];
-            for (int n; content.Length <= FileBytesMax && (n = file.Read(buffer)) > 0;)
-                content.Write(buffer, 0, n);
-            return Bounded(content.ToArray(), shown);
-        }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return null;
+            return Bounded(options.ReadFile!(fullPath), shown);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

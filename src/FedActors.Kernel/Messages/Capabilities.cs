@@ -23,6 +23,8 @@ public sealed record Capabilities(
 
     private const int CoresMax = 1 << 16, TrainersMax = 16, TrainerNameMax = 64;
 
+    internal const int CodeLengthMax = 200;
+
     /// <summary>Whether the node can embed named metrics in a masked update. Nodes of earlier releases cannot.</summary>
     [DefaultValue(false)]
     public bool MasksMetrics { get; init; }
@@ -33,6 +35,10 @@ public sealed record Capabilities(
     /// <summary>Whether the site's policy would refuse to repeat this analysis with other sites.</summary>
     [DefaultValue(false)]
     public bool RefusesChangedSites { get; init; }
+
+    /// <summary>The start of the digest of the site's script or assembly, and any class; null if it has no such code.</summary>
+    [MaxLength(CodeLengthMax)]
+    public string? Code { get; init; }
 
     /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     public string? Validate() =>

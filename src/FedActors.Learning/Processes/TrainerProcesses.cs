@@ -103,6 +103,11 @@ internal sealed class TrainerProcesses : IDisposable
 
     public TrainerOutput Output { get; } = new();
 
+    /// <summary>
+    /// Called before each further process starts. Returns a reason not to start it, which may leave the site, or null.
+    /// </summary>
+    public Func<string?>? Objection { get; set; }
+
     /// <summary>Receives periodic progress messages of long tasks.</summary>
     public Action<string>? Progressed { get; set; }
 
@@ -402,6 +407,11 @@ internal sealed class TrainerProcesses : IDisposable
 
     private TrainerProcess Begin(int? site = null, TrainerProcess? origin = null)
     {
+        if (Objection?.Invoke() is { } reason)
+        {
+            throw new TrainerException(reason, isOver: true, told: reason);
+        }
+
         int number = Interlocked.Increment(ref _started);
         TrainerMessage.Start start = _start with { Centre = site ?? _start.Centre, Site = NameOf(site ?? _start.Centre), IsTrial = _start.IsTrial && _whole is null };
         var process = new TrainerProcess(_command, start, line => Output.Say(number, line), _time, keepsFirst: _whole is null, origin);

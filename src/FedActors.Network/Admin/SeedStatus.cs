@@ -148,6 +148,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
+    /// <inheritdoc cref="CentresSummary.CodeWarning"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CodeWarning? CodeWarning { get; init; }
+
     /// <inheritdoc cref="CentresSummary.Participation"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SiteShare>? Participation { get; init; }

@@ -11,8 +11,10 @@ internal sealed record LeaderTerms
     /// </summary>
     public required WelcomeTerms Welcome { get; init; }
 
-    /// <summary>Supplies <see cref="WelcomeTerms.Description"/>, which an operator can change during the run.</summary>
-    public Func<Sha256Digest?>? Description { get; init; }
+    /// <summary>
+    /// Supplies <see cref="WelcomeTerms.Description"/> for a protocol version. An operator can change it during the run.
+    /// </summary>
+    public Func<int, Sha256Digest?>? Description { get; init; }
 
     public required ModelShape Shape { get; init; }
 

@@ -198,7 +198,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             Client = session.Client,
             Incarnation = session.Incarnation,
             Channel = cluster is null ? null : ConnectionChannel.Name,
-            Description = terms.Description?.Invoke(),
+            Description = terms.Description?.Invoke(version),
             HeartbeatMilliseconds =
                 Math.Max(terms.Welcome.HeartbeatMilliseconds, (int)(1000 * Crowd / _limits.GreetingsPerSecond)),
         });

@@ -4,7 +4,7 @@ namespace FedActors.Network.Wire;
 internal static class ProtocolVersion
 {
     /// <summary>The newest supported version.</summary>
-    public const int Current = 6;
+    public const int Current = 7;
 
     /// <summary>
     /// The first version in which nodes mask their updates. Older nodes would ignore the request and send them unmasked.
@@ -34,13 +34,16 @@ internal static class ProtocolVersion
     /// <summary>The first version with <see cref="RoundFrames"/>.</summary>
     public const int Binary = 6;
 
+    /// <summary>The first version in which nodes compare their code with the run's. Older nodes drop it from the description.</summary>
+    public const int Code = 7;
+
     /// <summary>
     /// The WebSocket sub-protocol for sessions. It changes only if the format of the <c>open</c> message changes incompatibly.
     /// </summary>
     public const string SubProtocol = "fedactors.v1";
 
     /// <summary>All supported versions.</summary>
-    public static IReadOnlyList<int> Supported { get; } = [1, 2, 3, 4, 5, Current];
+    public static IReadOnlyList<int> Supported { get; } = [1, 2, 3, 4, 5, 6, Current];
 
     /// <summary>Returns the highest version that both sides support, or null if there is none.</summary>
     public static int? Negotiate(IReadOnlyList<int> offered)

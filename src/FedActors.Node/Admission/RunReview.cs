@@ -4,8 +4,8 @@ using FedActors.Core.Projects;
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Reviews a run for a site. It checks, in this order: the data set, the project, the policy, the run limit, the data, the approval, and
-/// overlap with the rows of earlier runs.
+/// Reviews a run for a site. It checks, in this order: the data set, the project, the policy, the code, the run limit, the data,
+/// the approval, and overlap with the rows of earlier runs.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class RunReview(SiteContext site, string lane, ILogger log)
@@ -76,6 +76,12 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             const string Needs = "validation.folds requires the site's data to be its own table, and does not support a script "
                 + "or a custom trainer";
             return new(run, description, options) { Refusal = new(DeclineCause.Misfit, Needs, Needs) };
+        }
+
+        if (!(site.HasTrainer && options.State == site.Options.State)
+            && CodeReview.Refusal(description, options.Federation.Model) is { } ofCode)
+        {
+            return new(run, description, options) { Refusal = ofCode };
         }
 
         if (!hasPlace)

@@ -19,10 +19,13 @@ internal sealed class EveryRunGate(
     private SiteRun? _examined;
 
     /// <summary>
-    /// Whether sessions are no longer admitted because the run requires different script settings or arguments from those that
-    /// the script was started with.
+    /// Whether sessions are no longer admitted because the run requires other code, settings or arguments than the trainer was
+    /// started with.
     /// </summary>
     public bool NeedsOtherScript { get; private set; }
+
+    /// <summary>The code with which the trainer was started; null if the site has none.</summary>
+    public LocalCode? Code { get; init; }
 
     public override async Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation)
     {
@@ -37,9 +40,9 @@ internal sealed class EveryRunGate(
             return false;
         }
 
-        NeedsOtherScript = started is not null && description is not null
+        NeedsOtherScript = CodeReview.Refusal(description, Code) is not null || (started is not null && description is not null
             && ScriptInputs.Over(description.Method.Script, started) is var asked
-            && (asked.Settings != started.Settings || !asked.Arguments.SequenceEqual(started.Arguments));
+            && (asked.Settings != started.Settings || !asked.Arguments.SequenceEqual(started.Arguments)));
         if (NeedsOtherScript || (rereads && Part is { } served && served.Run != terms.RunId))
         {
             Close();

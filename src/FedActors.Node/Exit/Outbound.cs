@@ -54,6 +54,7 @@ internal static partial class Outbound
         return new Capabilities(claims.Cores, claims.MemoryBytes, claims.Trainers, perClass, claims.DownloadBytesPerSecond,
             claims.UploadBytesPerSecond)
         {
+            Code = claims.Code,
             MasksMetrics = claims.MasksMetrics,
             UploadsMin = claims.UploadsMin,
             RefusesChangedSites = claims.RefusesChangedSites,

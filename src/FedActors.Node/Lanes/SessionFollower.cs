@@ -15,7 +15,10 @@ internal static class SessionFollower
         for (NodeTask task = first; ;)
         {
             var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = hasScript };
-            var gate = new EveryRunGate(node.Admission, node.Exit, rereads, node.StopIfWanted, hasScript ? own.Model : null);
+            var gate = new EveryRunGate(node.Admission, node.Exit, rereads, node.StopIfWanted, hasScript ? own.Model : null)
+            {
+                Code = task.Code,
+            };
             (HostExit? end, SiteScores? scores) = NodeHost.RunOnce(node, task, gate, run);
             if (end is { } exit)
             {

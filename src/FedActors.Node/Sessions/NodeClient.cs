@@ -36,7 +36,8 @@ internal static class NodeClient
     {
         NodeOptions options = node.Options;
         string setting = $"{options.Federation.Configuration} part {options.Centre ?? node.Number.Value} "
-            + $"with {task.Trainer.Examples} examples{(options.Rules.Policy is { } policy ? $", telling {policy.Metrics}" : "")}";
+            + $"with {task.Trainer.Examples} examples{(options.Rules.Policy is { } policy ? $", telling {policy.Metrics}" : "")}"
+            + (task.Code is { } code ? $", code {code.Code.Label}" : "");
         return new FileFinishedUpdates(
             node.Lane.PathOf("finished", options), setting, why => node.Log.Event(LogLevel.Warning, "finished-update", why));
     }
@@ -67,6 +68,7 @@ internal static class NodeClient
         return new Capabilities(options.Federation.ThreadCount, memory, kinds, tellsClasses ? task.ExamplesPerClass : null)
         {
             MasksMetrics = true,
+            Code = task.Code is { Code.Label: var label } ? ShownText.Shorten(label, Capabilities.CodeLengthMax / 4, "") : null,
         };
     }
 }

@@ -51,6 +51,13 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
         $"this node has left {(Lane.IsQueue ? "the run queue's current" : "the")} run: {reason.TrimEnd('.')}. The node will try "
         + $"again in {SiteLifecycle.Retry.TotalSeconds} s; its other runs are not affected", ("reason", reason));
 
+    /// <summary>Leaves an accepted run. The site declines it until its life cycle orders another review.</summary>
+    public void Decline(SiteRun? part, RunRefusal refusal)
+    {
+        part?.Setback = refusal;
+        LogTrouble(refusal.ForSite);
+    }
+
     /// <summary>Stops following the address if it was the ended run's own, or if the node exits when a run ends.</summary>
     public void StopIfWanted(RunBrief ended)
     {

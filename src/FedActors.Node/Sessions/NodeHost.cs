@@ -77,6 +77,14 @@ internal sealed class NodeHost : IAsyncDisposable
     /// </returns>
     public static (HostExit? Exit, SiteScores? Scores) RunOnce(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
+        // The files may have changed between the review and the trainer's start.
+        if (run.Name is not null && CodeReview.Refusal(gate.Part?.Description, task?.Code) is { } refusal)
+        {
+            task!.Processes?.Dispose();
+            node.Decline(gate.Part, refusal);
+            return default;
+        }
+
         NodeHost host = Start(node, task, gate, run);
         Task ended = host._stepEnded.Task;
         Task[] ends = [node.Stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended];
@@ -229,8 +237,7 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>Ends the step. The site declines the run until its life cycle orders another review.</summary>
     private void Decline(RunRefusal refusal)
     {
-        _gate.Part?.Setback = refusal;
-        _node.LogTrouble(refusal.ForSite);
+        _node.Decline(_gate.Part, refusal);
         _stepEnded.TrySetResult();
     }
 

@@ -23,6 +23,7 @@ internal sealed class RunTraining : IDisposable
         {
             processes.Output.Heard = line => log.Event(LogLevel.Information, "trainer", line);
             processes.Rounds = () => gate.Part?.Description?.Method.Rounds;
+            processes.Objection = () => ObjectToChangedCode(node, gate.Part);
             processes.Progressed = far => log.Event(LogLevel.Information, "training", far);
             processes.Troubled = why => log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         }
@@ -66,6 +67,18 @@ internal sealed class RunTraining : IDisposable
     {
         _pool.Dispose();
         _task.Processes?.Dispose();
+    }
+
+    /// <summary>A process that replaces a failed one reads the files again, and they may have changed since the review.</summary>
+    private static string? ObjectToChangedCode(NodeContext node, SiteRun? part)
+    {
+        if (CodeReview.Refusal(part?.Description, node.Options.Federation.Model) is not { } refusal)
+        {
+            return null;
+        }
+
+        node.Decline(part, refusal);
+        return refusal.ForOperator;
     }
 
     private static NodeTask Emulated(NodeTask task, NodeOptions options) =>

@@ -24,7 +24,7 @@ internal static class ChangedSettings
         FederationOptions there;
         try
         {
-            there = FederationReader.ReadText(run.Settings, $"settings of run {run.RunId}");
+            there = FederationReader.ReadStored(run);
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {

@@ -88,6 +88,11 @@ internal static class SeedProgram
                 + "seed-node.kit to a seed node's kit.");
         }
 
+        options = options with
+        {
+            Federation = LocalCode.NameIn(options.Federation, warning => log.Event(LogLevel.Warning, "code", warning)),
+            WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? LocalCode.NameIn(earlier, _ => { }) : null,
+        };
         SeedTask? task = options is { HasRun: true, Federation.Study: null }
             ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
         if (options.Federation.Study is not null)

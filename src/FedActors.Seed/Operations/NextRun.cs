@@ -16,7 +16,7 @@ internal static class NextRun
         SignedRequest = null,
         Run = present.Run with { StartedBy = null },
         Data = present.Data with { AgreedSchema = null },
-        Model = present.Model with { Whole = null },
+        Model = present.Model with { Whole = null, Code = null },
         Export = new ExportOptions(),
     });
 

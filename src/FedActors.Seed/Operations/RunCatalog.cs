@@ -99,5 +99,5 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
     /// <summary>Returns a run's options, or null if there is no such run.</summary>
     public FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
-        : Find(run) is { } known ? StartedRuns.Read(known.Settings, $"settings of run {run}", Store.Blobs) : null;
+        : Find(run) is { } known ? StartedRuns.OptionsOf(Store, known) : null;
 }

@@ -72,7 +72,7 @@ internal sealed class RunControl(
             return false;
         }
 
-        FederationOptions options = FederationReader.ReadText(known.Settings, $"settings of run {run}");
+        FederationOptions options = FederationReader.ReadStored(known);
         string? error = parent is not null && change.UploadsMin is not null
             ? "A region's quorum cannot change during a run, because the quorum limits what the parent run can learn about "
                 + "individual sites."
@@ -101,7 +101,7 @@ internal sealed class RunControl(
         }
 
         change = change with { Pacing = (change.Pacing ?? new()) with { By = by } };
-        FederationOptions Begun() => FederationReader.ReadText(known.Settings, $"settings of run {run}");
+        FederationOptions Begun() => FederationReader.ReadStored(known);
         string? error = parent is not null ? $"This federation is a region, so its parent paces the run: steer it at {parent}."
             : SteeringCheck.Refusal(Begun(), runs.Store.Steering.Of(run), change, state.Find(run));
         problem = Refusal(known, RunWish.Run)

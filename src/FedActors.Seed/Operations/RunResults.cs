@@ -67,8 +67,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         {
             CentreRow[] rows = [.. runs.Store.Sites.All()
                 .Select(site => Row(site.Site, known.Of(site.Site.Client.Value), said.GetValueOrDefault(site.Site.Client)))];
-            ModelCard card =
-                StoredColumns.OptionsOf(runs.Find(run)!) is { } options ? FederatedTaskFactory.CardOf(options) : new ModelCard();
+            FederationOptions? options = StoredColumns.OptionsOf(runs.Find(run)!);
+            ModelCard card = options is null ? new ModelCard() : FederatedTaskFactory.CardOf(options);
             IReadOnlyList<string>? classes = card.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
             RoundRecord? last = runs.Journal().Last(run);
             int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
@@ -89,7 +89,11 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             };
             LeakWarning? leak = last is null
                 ? null : _leaks.Of(runs.Find(run)!, last, summary.Metrics, summary.MetricsRound, runs.Store);
-            summary = summary with { Leak = leak, Approximate = Approximation.Of(card) };
+            summary = summary with
+            {
+                Leak = leak, Approximate = Approximation.Of(card),
+                CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),
+            };
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;
         });
     }

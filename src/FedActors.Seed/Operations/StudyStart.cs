@@ -30,7 +30,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     /// <exception cref="MalformedInputException">The run cannot be restarted without these sites.</exception>
     public string Without(RegisteredRun known, IReadOnlyList<string> without, RunProgress? led)
     {
-        FederationOptions run = StartedRuns.Read(known.Settings, $"settings of run {known.RunId}", runs.Store.Blobs);
+        FederationOptions run = StartedRuns.OptionsOf(runs.Store, known);
         IReadOnlyList<string> sites = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
         string[] left = [.. sites.Except(without)];
         string? error = run.Study is null ? "it trains a model; to continue without a site, use `fedactors resume "

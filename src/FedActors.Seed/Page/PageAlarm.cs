@@ -9,4 +9,7 @@ internal sealed record PageAlarm(string Cause, string Concerns, string Next)
         new($"Site {site.Name} is mostly left out of the model.", $"Site {site.Finding}.", site.Fix!);
 
     public static PageAlarm Of(LeakWarning leak) => new(leak.Finding, leak.Suspicion, leak.Fix);
+
+    public static PageAlarm Of(CodeWarning code) =>
+        new(code.Finding, "The model may not be the one that was meant", $"if that is not intended, {code.Fix}");
 }

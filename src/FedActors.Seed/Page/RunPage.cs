@@ -177,6 +177,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             Alarms =
                 [.. who.May(Operation.Audit) ? view.Alarms().Select(PageAlarm.Of) : [],
                 .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[],
+                .. look.Result?.CodeWarning is { } code ? [PageAlarm.Of(code)] : (PageAlarm[])[],
                 .. ParticipationReport.Findings(look.Shares).Where(site => site is { IsLeftOut: true, Missed: > 1 }).Take(3)
                 .Select(PageAlarm.Of)],
             MetricsProblem = look.Status.Run?.Measured?.Problem,

@@ -58,7 +58,12 @@ internal sealed class RegionLink : IAsyncDisposable
                 Queries = queries,
             }.CreateClient(
                 kit.Identity.Client!.Value, examples: 0, run.Clients,
-                new Capabilities(run.ThreadCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, [run.TrainerKind]), isRegion: true);
+                new Capabilities(run.ThreadCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, [run.TrainerKind])
+                {
+                    // The region's sites compare their code with the run's.
+                    Code = run.Model.Code is { Digest: not null } code ? code.Label : null,
+                },
+                isRegion: true);
             var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask("the actor that represents the region in the "
                 + $"parent run failed: {cause.Message}", HostExit.Failed));
             RunMailbox<ClientInput> client = above.Tree.StartClient(run.Name, new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), limits);

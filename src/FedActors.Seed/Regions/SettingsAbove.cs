@@ -37,7 +37,7 @@ internal static class SettingsAbove
                 path[..^1].Aggregate(settings, (section, inner) => section[inner]!)[path[^1]] = JsonNode.Parse(above[name]);
             }
 
-            FederationOptions read = FederationReader.ReadText(settings.ToJsonString(), "the merged settings");
+            FederationOptions read = FederationReader.ReadStored(settings.ToJsonString(), "the merged settings");
             return own with { Strategy = read.Strategy, Run = read.Run };
         }
         catch (Exception error) when (error is HoconException or JsonException or ArgumentException)

@@ -18,7 +18,7 @@ internal static class BegunRun
     {
         try
         {
-            options = WithSplit(options, store);
+            options = WithKept(options, store);
             FederationOptions own = options.Federation;
             if (options.Upstream.Count > 0 || store.Runs.Find(own.Name) is not { } known
                 || store.LastEntry(own.Name) is null)
@@ -26,7 +26,7 @@ internal static class BegunRun
                 return options;
             }
 
-            RunOptions begun = FederationReader.ReadText(known.Settings, $"settings of run {own.Name}").Run;
+            RunOptions begun = FederationReader.ReadStored(known).Run;
             var change = new Steering(
                 own.Run.MembersMin == begun.MembersMin ? null : own.Run.MembersMin,
                 own.Run.UploadsMin == begun.UploadsMin ? null : own.Run.UploadsMin);
@@ -72,9 +72,10 @@ internal static class BegunRun
             : null;
 
     /// <summary>
-    /// Returns the options with the train/test split that the run began with. The split is not part of the run's identity.
+    /// Returns the options with what a run keeps outside its identity: its train/test split, and the lack of named code if an
+    /// earlier release began it. Naming code now would void the sites' approvals.
     /// </summary>
-    private static SeedOptions WithSplit(SeedOptions options, FederationStore store)
+    private static SeedOptions WithKept(SeedOptions options, FederationStore store)
     {
         string name = options.Federation.Name;
         if (store.Runs.Find(name) is not { } known || store.LastEntry(name) is null)
@@ -82,11 +83,16 @@ internal static class BegunRun
             return options;
         }
 
-        SplitKind split = FederationReader.ReadText(known.Settings, $"settings of run {name}").Data.Split;
-        FederationOptions Split(FederationOptions run) => run with { Data = run.Data with { Split = split } };
-        return split == options.Federation.Data.Split ? options : options with
+        FederationOptions begun = FederationReader.ReadStored(known);
+        bool lacksCode = begun.Model is { Code: null, CodeFile: not null, CodeDemand: CodeDemand.Same };
+        FederationOptions Kept(FederationOptions run) => run with
         {
-            Federation = Split(options.Federation), WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? Split(earlier) : null,
+            Data = run.Data with { Split = begun.Data.Split }, Model = lacksCode ? run.Model with { Code = null } : run.Model,
+        };
+        return options with
+        {
+            Federation = Kept(options.Federation),
+            WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? Kept(earlier) : null,
         };
     }
 }

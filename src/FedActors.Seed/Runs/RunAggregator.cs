@@ -129,7 +129,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             Receipts = host.Receipts,
             FollowUps = options.FollowUps,
             MembersMin = rounds.MembersMin,
-            Description = () => lane.Tables.DescriptionDigest,
+            Description = lane.Tables.DescriptionDigestFor,
             Shape = task.Shape,
             Compression = rounds.Local.Compression,
             IsMasked = rounds.Encryption is not null,

@@ -35,7 +35,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             run.Log.Event(LogLevel.Information, "approximate", notice);
         }
 
-        var warnings = new ParticipationLog(run);
+        (var warnings, var code) = (new ParticipationLog(run), new CodeLog(run));
         SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
             : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll) { Saved = warnings.Check };
         await MainRounds.LeadAsync(run, () =>
@@ -45,10 +45,12 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             {
                 lines.Observe(now, happened);
                 meter?.Hear(now, happened);
+                code.Hear(happened);
                 above?.Hear(happened);
             });
             return LeadAsync(run, observed, cancellation);
         }, cancellation);
+        code.Save();
         if (meter is not null)
         {
             meter.Saved = null;

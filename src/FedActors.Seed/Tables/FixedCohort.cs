@@ -47,4 +47,5 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(FixedCohort))]
 [JsonSerializable(typeof(SiteFacts))]
+[JsonSerializable(typeof(SiteCodes))]
 internal sealed partial class CohortJson : JsonSerializerContext;

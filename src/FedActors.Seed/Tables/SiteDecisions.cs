@@ -107,6 +107,9 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     public string[] With(Acceptance decision) =>
         [.. Current().Where(verdict => verdict.Decision == decision).Select(verdict => verdict.Site)];
 
+    public string[] With(DeclineCause cause) =>
+        [.. Current().Where(verdict => verdict.Cause == cause).Select(verdict => verdict.Site)];
+
     /// <summary>Returns a sentence for each site that has not accepted the run. Sites awaiting approval come first.</summary>
     public IReadOnlyList<string> Sentences()
     {

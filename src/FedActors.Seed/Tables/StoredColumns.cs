@@ -86,7 +86,7 @@ internal static class StoredColumns
     {
         try
         {
-            return FederationReader.ReadText(run.Settings, $"settings of run {run.RunId}");
+            return FederationReader.ReadStored(run);
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {

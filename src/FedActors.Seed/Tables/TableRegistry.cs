@@ -61,6 +61,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// </summary>
     public IReadOnlyDictionary<ClientId, JudgedModel> Judged => _gate.Read<IReadOnlyDictionary<ClientId, JudgedModel>>(() => new SortedDictionary<ClientId, JudgedModel>(_judged));
 
+    /// <summary>Returns the digest that a node of the given protocol version computes from the description.</summary>
+    public Sha256Digest? DescriptionDigestFor(int version) =>
+        version < ProtocolVersion.Code && _gate.Read(() => _described?.Description) is { Method.Code: not null } whole
+            ? (whole with { Method = whole.Method with { Code = null } }).Digest() : DescriptionDigest;
+
     /// <summary>Whether the node polls for the run's steps. Other nodes train according to their own configuration.</summary>
     public bool IsAsking(ClientId node) => _gate.Read(() => _askers.Contains(node));
 

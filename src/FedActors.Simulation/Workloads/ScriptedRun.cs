@@ -49,7 +49,7 @@ internal sealed record ScriptedRun
 
         HoconObject alone =
             HoconDocument.ParseText($"name = \"{entry.RequiredString("name")}\", concurrent.runs = [], faults.script = []");
-        return new ConfigSection(Overlay(Overlay(root.Value, changes), alone));
+        return new ConfigSection(Overlay(Overlay(root.Value, changes), alone)) { IsLocal = root.IsLocal };
     }
 
     private static bool IsName(string text) =>

@@ -68,6 +68,7 @@ internal static class RequestSummary
             ("Method", Method(run.Method) + (run.Validation is not { Count: var folds } ? ""
                 : $"; the model is first cross-validated by training it {folds} more times, each time leaving out one fold of "
                     + "the training rows")),
+            .. run.Method.Code is { } code ? [("Code", $"this site's own copy of {code}")] : Array.Empty<(string, string)>(),
             .. run.Method.Script is { } inputs ? [("Script", $"this site's script receives {inputs}")]
             : Array.Empty<(string, string)>(),
             (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),

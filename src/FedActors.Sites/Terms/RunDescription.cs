@@ -46,6 +46,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
         {
             Script = ScriptInputs.Of(options.Model),
+            Code = options.Model.Code,
             BestBy = run.Local.Measure?.Name(),
             WantsMetrics = run.Local.WantsMetrics,
         };
@@ -114,6 +115,9 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
 
     /// <summary>The inputs that the run passes to the site's script; null if there are none.</summary>
     public ScriptInputs? Script { get; init; }
+
+    /// <summary>The script or assembly that the sites must train with; null if each may use its own.</summary>
+    public RunCode? Code { get; init; }
 
     /// <inheritdoc cref="RunDescription.Violation"/>
     public string? Violation(ClientMessage.TrainTask task)

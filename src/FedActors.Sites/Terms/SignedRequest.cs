@@ -70,6 +70,9 @@ internal sealed record SignedRequest(string Federation, string Project, string B
             Run = continues ? asked.Run : Run.Run, RequestedBy = continues ? asked.RequestedBy : By, Signed = asked.Signed,
             Sites = Run.Sites is null || (continues && asked.Sites!.All(Run.Sites.Contains)) ? asked.Sites : Run.Sites,
             Study = continues && ContinuesTrees(asked.Study!) ? Run.Study! with { Analyses = asked.Study!.Analyses } : Run.Study,
+
+            // Commands of earlier releases sign no code. The seed node then adds the file's name, which only restricts the run.
+            Method = Run.Method with { Code = Run.Method.Code ?? asked.Method.Code },
             Protection = Run.Protection with
             {
                 Cohort = asked.Protection.Cohort, UploadsMin = asked.Protection.UploadsMin, Masks = asked.Protection.Masks,

@@ -204,7 +204,7 @@ public sealed class AccessTests : IDisposable
 
     [Theory]
     [InlineData("include", "cannot include")]
-    [InlineData("model.from =", "only administrators")]
+    [InlineData("model.from =", "cannot name a file")]
     public async Task A_researchers_run_cannot_read_a_file_of_the_seed_node(string setting, string reason)
     {
         string file = Path.Combine(_federation.Path, "own.conf");

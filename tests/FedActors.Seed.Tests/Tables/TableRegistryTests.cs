@@ -31,6 +31,18 @@ public sealed class TableRegistryTests
     }
 
     [Fact]
+    public void A_node_that_does_not_know_of_code_gets_the_digest_of_the_description_that_it_reads()
+    {
+        var plain = RunDescription.Of(Configuration.FederationReader.ReadText("model.kind = python", "run.conf"));
+        RunDescription named = plain with { Method = plain.Method with { Code = new("train.py") } };
+        _tables.Describe(named);
+
+        Assert.NotEqual(plain.Digest(), named.Digest());
+        Assert.Equal(plain.Digest(), _tables.DescriptionDigestFor(Network.Wire.ProtocolVersion.Code - 1));
+        Assert.Equal(named.Digest(), _tables.DescriptionDigestFor(Network.Wire.ProtocolVersion.Code));
+    }
+
+    [Fact]
     public async Task What_an_earlier_process_of_a_node_said_does_not_count()
     {
         _tables.Gather(new RunBrief("run", RunStage.Wait));

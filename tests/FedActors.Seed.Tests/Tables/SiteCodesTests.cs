@@ -1,0 +1,49 @@
+using FedActors.Configuration.Options;
+using FedActors.Seed.Tables;
+
+namespace FedActors.Seed.Tests.Tables;
+
+public sealed class SiteCodesTests
+{
+    [Theory]
+    [InlineData("Python", false, "a=1, b=1", null)]
+    [InlineData("Python", false, "a=, b=", null)]
+    [InlineData("Cnn", false, "a=, b=", null)]
+    [InlineData("Module", false, "a=1, b=1 Net", null)]
+    [InlineData("Python", false, "a=1, b=2, c=1", "different code: 1 at a, c; 2 at b")]
+    [InlineData("Python", true, "a=1, a=2", "different code: 1 at a; 2 at a")]
+    [InlineData("Module", false, "a=1 Deep, b=1 Net", "different code: 1 Deep at a; 1 Net at b")]
+    [InlineData("Cnn", false, "a=, b=1", "a script or assembly of their own: 1 at b")]
+    [InlineData("Python", true, "a=, b=", "The code of a, b was not compared with the run's")]
+    [InlineData("Python", false, "a=1, b=", "The code of b was not compared with the other sites'")]
+    public void The_operator_hears_unless_all_sites_train_as_the_run_says(string kind, bool isNamed, string sites, string? finding)
+    {
+        var codes = new SiteCodes([]);
+        Assert.All(sites.Split(", ").Select(site => site.Split('=')), site => Assert.True(codes.Add(site[0], site[1])));
+
+        string? found = codes.WarningFor(new() { Kind = Enum.Parse<ModelKind>(kind), Code = isNamed ? new("train.py") : null })?.Finding;
+        Assert.True(finding is null ? found is null : found?.Contains(finding, StringComparison.Ordinal), found);
+    }
+
+    [Fact]
+    public void A_site_that_declined_for_its_code_is_named_until_it_joins()
+    {
+        var run = new ModelOptions { Kind = ModelKind.Python, Code = new("train.py") };
+        var codes = new SiteCodes([]) { Declined = ["b"] };
+        Assert.StartsWith("The code of b differs from the run's train.py", codes.WarningFor(run)!.Finding, StringComparison.Ordinal);
+
+        codes.Add("b", "1");
+        Assert.Null(codes.WarningFor(run));
+    }
+
+    [Fact]
+    public void What_nodes_claim_stays_one_short_line()
+    {
+        var codes = new SiteCodes([]);
+        Array.ForEach([.. Enumerable.Range(0, 1000)], site => codes.Add($"site-{site}", $"\n`{site}`"));
+
+        string finding = codes.WarningFor(new() { Kind = ModelKind.Python })!.Finding;
+        Assert.InRange(finding.Length, 1, 300);
+        Assert.Equal(-1, finding.IndexOfAny(['\n', '`']));
+    }
+}
