@@ -57,7 +57,7 @@ internal enum DeclineCause
     /// <summary>The site's certificate is revoked. Only the seed node reports this cause.</summary>
     Revoked,
 
-    /// <summary>The site's script or assembly is not the one that the run names.</summary>
+    /// <summary>The site's script or assembly is not the one that the run names. It is stored as <see cref="Misfit"/>.</summary>
     Code,
 }
 

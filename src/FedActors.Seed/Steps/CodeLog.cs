@@ -50,7 +50,7 @@ internal sealed class CodeLog(RunScope run)
 
     private void AddJoined()
     {
-        string[] declined = run.Options.Model.Code is null ? [] : run.Progress.Decisions?.With(DeclineCause.Code) ?? [];
+        IReadOnlyList<string> declined = run.Progress.Decisions?.WithOtherCode ?? [];
         int added = declined.Count(_codes.Declined.Add) + _joined.Count(site => _codes.Add(run.Lane.NameOf(site.Key), site.Value));
         _joined.Clear();
         if (added == 0 || (!run.Options.Model.IsKnownToSites && _codes.Sites.Keys.All(code => code.Length == 0)))

@@ -13,7 +13,7 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, (SiteVerdict Verdict, long At)> _said = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _excluded = [.. excluded ?? []], _accepted = [.. accepted ?? []];
+    private readonly HashSet<string> _excluded = [.. excluded ?? []], _accepted = [.. accepted ?? []], _otherCode = [];
     private volatile IReadOnlyList<string> _only = [];
 
     /// <summary>Called with each decision that differs from the site's last one. The handler must not block.</summary>
@@ -23,6 +23,9 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     public Subject Subject { get; init; } = new();
 
     public IReadOnlyList<string> Accepted => _gate.Read(_accepted.ToArray);
+
+    /// <summary>The sites that have declined because their code is not the run's, and have not accepted since.</summary>
+    public IReadOnlyList<string> WithOtherCode => _gate.Read(_otherCode.ToArray);
 
     /// <summary>Called when all sites must decide again.</summary>
     public Action? Cleared { get; init; }
@@ -56,6 +59,11 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
         verdict = verdict with { Text = verdict.Objects ? ShownText.OneLine(verdict.Text ?? "", ReasonLengthMax, '?').Replace('`', '\'') : null };
         lock (_gate)
         {
+            // Verdicts are stored, and a seed node of an earlier release could not lead with a cause that it does not know.
+            _ = verdict.Cause == DeclineCause.Code ? _otherCode.Add(verdict.Site)
+                : verdict.Decision == Acceptance.Accepted && _otherCode.Remove(verdict.Site);
+            verdict = verdict.Cause == DeclineCause.Code ? verdict with { Cause = DeclineCause.Misfit } : verdict;
+
             // A site that is re-reading its data keeps its earlier refusal.
             SiteVerdict? before = _said.GetValueOrDefault(verdict.Site).Verdict;
             verdict = verdict.Decision == Acceptance.Considering && before is { Decision: Acceptance.Declined }
@@ -106,9 +114,6 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
 
     public string[] With(Acceptance decision) =>
         [.. Current().Where(verdict => verdict.Decision == decision).Select(verdict => verdict.Site)];
-
-    public string[] With(DeclineCause cause) =>
-        [.. Current().Where(verdict => verdict.Cause == cause).Select(verdict => verdict.Site)];
 
     /// <summary>Returns a sentence for each site that has not accepted the run. Sites awaiting approval come first.</summary>
     public IReadOnlyList<string> Sentences()

@@ -1,4 +1,5 @@
 using FedActors.Configuration.Options;
+using FedActors.Core.Lifecycle;
 using FedActors.Seed.Tables;
 
 namespace FedActors.Seed.Tests.Tables;
@@ -34,6 +35,19 @@ public sealed class SiteCodesTests
 
         codes.Add("b", "1");
         Assert.Null(codes.WarningFor(run));
+    }
+
+    [Fact]
+    public void A_refusal_of_the_code_is_stored_with_a_cause_that_earlier_releases_know()
+    {
+        List<SiteVerdict> stored = [];
+        var decisions = new SiteDecisions(TimeProvider.System) { Changed = stored.Add };
+        decisions.Hear(new("b", Acceptance.Declined, DeclineCause.Code, "its code differs"));
+        Assert.Equal(DeclineCause.Misfit, Assert.Single(stored).Cause);
+        Assert.Equal(["b"], decisions.WithOtherCode);
+
+        decisions.Join("b");
+        Assert.Empty(decisions.WithOtherCode);
     }
 
     [Fact]
