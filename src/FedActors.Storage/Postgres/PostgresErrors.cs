@@ -69,9 +69,10 @@ internal static class PostgresErrors
             PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification => NeedsHand(
                 "Check the user name and the password, which is read from PGPASSWORD, PGPASSFILE or the store address."),
             PostgresErrorCodes.InvalidCatalogName => NeedsHand("Create the database, or correct its name in the address."),
+            PostgresErrorCodes.InsufficientPrivilege when error.InvariantSeverity == "FATAL" => NeedsHand(
+                "Grant the role CONNECT on the database."),
             PostgresErrorCodes.InsufficientPrivilege => NeedsHand(
-                "Grant the user the missing privileges: CREATE on the database for a new schema, USAGE on the schema, and "
-                + "SELECT, INSERT, UPDATE and DELETE on its tables."),
+                "The role needs USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on its tables. Grant what it lacks."),
             PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn or PostgresErrorCodes.InvalidSchemaName => NeedsHand(
                 "A table is missing or has been altered: restore the schema from a backup, or specify another schema."),
             PostgresErrorCodes.ReadOnlySqlTransaction => MayPass("The server is a read-only standby; the address must point to "

@@ -3,8 +3,10 @@ namespace FedActors.Storage.Postgres;
 /// <summary>A federation's store in a PostgreSQL schema, shared by any number of seed nodes.</summary>
 internal sealed class PostgresStore : FederationStore
 {
-    private static readonly string[] LaterTables = ["privacy_draws", "receipts", "certificates", "centre_reports"];
-    private static readonly string[] Tables = ["store", "lease", "terms", "rounds", "sites", "lives", "runs", .. LaterTables, "blobs", "blob_chunks"];
+    // The tables that the first release lacked. A reader, which creates nothing, does without the optional ones.
+    private static readonly string[] OptionalTables = ["run_records", "run_blobs", "site_facts", "documents"];
+    private static readonly string[] LaterTables =
+        ["privacy_draws", "receipts", "certificates", "centre_reports", .. OptionalTables];
 
     private readonly PostgresDatabase _database;
     private readonly PostgresLease _lease;
@@ -65,28 +67,36 @@ internal sealed class PostgresStore : FederationStore
 
         // Serialise table creation across seed nodes that start at the same time.
         session.Execute("select pg_advisory_xact_lock(hashtextextended($1, 0))", $"fedactors {schema}");
-        bool hasSchema = session.Scalar("select 1 from pg_namespace where nspname = $1", schema) is not null;
-        bool hasTables = hasSchema && HasTable(session, schema, "store");
-        if (!hasTables && _options.ReadOnly)
+        string[] all = [.. StoreSchema.Postgres.Select(table => table.Name)];
+        string[] present = [.. all.Where(table => HasTable(session, schema, table))], missing = [.. all.Except(present)];
+        bool isNew = !present.Contains("store");
+        if (isNew)
         {
-            throw new MalformedInputException(Name, $"the schema {schema} does not contain a store. Specify another schema.");
+            RequireSchema(session, schema);
         }
 
-        if (!hasTables)
+        // Any other missing table was lost, and an empty one would hide that.
+        string[] added = _options.ReadOnly || !(isNew || missing.All(LaterTables.Contains)) ? [] : missing;
+        PostgresPrivileges.Require(session, Name, schema, present, added, _options.ReadOnly);
+        if (!isNew)
         {
-            Make(session, schema, hasSchema);
+            StoreSettings.RequireVersion(Name, Setting(session, "schema"), StoreSchema.Version);
+            RequireNone([.. missing.Except(added).Except(OptionalTables)]);
         }
 
-        StoreSettings.RequireVersion(Name, Setting(session, "schema"), StoreSchema.Version);
-        RequireTables(session, schema);
-        HasRecords = HasTable(session, schema, "run_records");
-        HasDocuments = HasTable(session, schema, "documents");
-        if (!_options.ReadOnly && !(HasRecords && HasDocuments))
+        foreach (StoreSchema.Table table in StoreSchema.Postgres.Where(table => added.Contains(table.Name)))
         {
-            session.Execute(StoreSchema.Postgres);
-            HasRecords = HasDocuments = true;
+            session.Execute(table.Sql);
         }
 
+        if (isNew)
+        {
+            session.Execute("insert into store (key, value) values ('schema', $1)",
+                StoreSchema.Version.ToString(CultureInfo.InvariantCulture));
+        }
+
+        HasRecords = !_options.ReadOnly || present.Contains("run_records");
+        HasDocuments = !_options.ReadOnly || present.Contains("documents");
         if (_options is { Federation: { } federation, ReadOnly: false })
         {
             session.Execute("insert into store (key, value) values ('federation', $1) on conflict do nothing", federation);
@@ -96,45 +106,32 @@ internal sealed class PostgresStore : FederationStore
         return true;
     });
 
-    private static void Make(SqlSession session, string schema, bool hasSchema)
+    /// <summary>Creates the schema for a new store, unless an administrator has done so.</summary>
+    private void RequireSchema(SqlSession session, string schema)
     {
-        if (!hasSchema)
+        if (_options.ReadOnly)
         {
+            throw new MalformedInputException(Name, $"the schema {schema} does not contain a store. Specify another schema.");
+        }
+
+        if (session.Scalar("select 1 from pg_namespace where nspname = $1", schema) is null)
+        {
+            PostgresPrivileges.RequireNewSchema(session, Name, schema);
+
             // A schema name cannot be a parameter. It is safe to embed, because the address parser allows only a-z, 0-9 and _.
             session.Execute($"create schema \"{schema}\"");
         }
-
-        session.Execute(StoreSchema.Postgres);
-        session.Execute("insert into store (key, value) values ('schema', $1)", StoreSchema.Version.ToString(CultureInfo.InvariantCulture));
     }
 
-    private void RequireTables(SqlSession session, string schema)
+    private void RequireNone(string[] missing)
     {
-        string[] missing = [.. Tables.Where(table => !HasTable(session, schema, table))];
-        // A store from an earlier release lacks only the tables that were added later. Create them as empty tables.
-        bool isEarlier = missing.All(LaterTables.Contains);
-        if (missing.Length > 0 && isEarlier && !_options.ReadOnly)
-        {
-            session.Execute(StoreSchema.Postgres);
-            missing = [];
-        }
-
         if (missing.Length > 0)
         {
-            throw new MalformedInputException(
-                Name, $"the table{(missing.Length > 1 ? "s" : "")} {string.Join(", ", missing)} of the store {(missing.Length > 1 ? "are" : "is")} missing. "
-                    + (isEarlier ? "An earlier release created this store: open it with a seed node of this release first. " : "")
-                    + "Restore the schema from a backup, or specify another schema for a new store.");
-        }
-
-        string rights = _options.ReadOnly ? "select" : "select, insert, update, delete";
-        string[] closed = [.. Tables.Where(table => rights.Split(", ").Any(right => session.Scalar(
-            "select has_table_privilege(format('%I.%I', $1, $2), $3)", schema, table, right) is not true))];
-        if (closed.Length > 0)
-        {
-            throw new MalformedInputException(
-                Name, $"the database user lacks privileges on {string.Join(", ", closed)}. Grant this user {rights} on all "
-                    + $"tables in schema {schema}.");
+            (string tables, string are) = missing.Length > 1 ? ("tables", "are") : ("table", "is");
+            throw new MalformedInputException(Name, $"the {tables} {string.Join(", ", missing)} of the store {are} missing. "
+                + (missing.All(LaterTables.Contains)
+                    ? "An earlier release created this store: open it with a seed node of this release first. " : "")
+                + "Restore the schema from a backup, or specify another schema for a new store.");
         }
     }
 

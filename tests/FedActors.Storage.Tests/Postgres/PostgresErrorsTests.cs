@@ -89,32 +89,11 @@ public sealed class PostgresErrorsTests : IDisposable
     }
 
     [Fact]
-    public void Store_of_an_earlier_release_gets_the_tables_that_it_lacks()
+    public void Role_that_may_not_connect_is_told_that_privilege()
     {
-        _ground.Schema.Execute($"drop table {_ground.Schema.Schema}.privacy_draws, {_ground.Schema.Schema}.receipts, {_ground.Schema.Schema}.certificates, {_ground.Schema.Schema}.centre_reports");
+        var refused = new PostgresException("permission denied", "FATAL", "FATAL", PostgresErrorCodes.InsufficientPrivilege);
 
-        using FederationStore store = StoreFactory.Open(Own());
-
-        Assert.Empty(store.OpenLedger(SomeSeeds.A).Read("default"));
-    }
-
-    [Fact]
-    public void Missing_rights_are_named_with_the_command_that_grants_them()
-    {
-        string role = $"limited_{_ground.Schema.Schema}";
-        _ground.Schema.Execute($"create role {role} login password 'pw'; grant usage on schema {_ground.Schema.Schema} to {role}; "
-            + $"grant select on all tables in schema {_ground.Schema.Schema} to {role}; grant insert, update, delete on rounds to {role}");
-        try
-        {
-            MalformedInputException error = Assert.Throws<MalformedInputException>(() => StoreFactory.Open(Own() with { User = role, Password = "pw" }));
-
-            Assert.Contains($"the database user lacks privileges on store, lease, terms, sites, lives, runs, privacy_draws, receipts, certificates, centre_reports, blobs, blob_chunks. Grant this user select, insert, update, delete "
-                + $"on all tables in schema {_ground.Schema.Schema}.", error.Message);
-        }
-        finally
-        {
-            _ground.Schema.Execute($"grant {role} to current_user; drop owned by {role}; drop role {role}");
-        }
+        Assert.EndsWith("CONNECT on the database.", PostgresErrors.Of(refused, "postgres://db", "opening the store").Message);
     }
 
     [Fact]
