@@ -63,6 +63,8 @@ internal static class InstallTrainerCommand
         Directory.CreateDirectory(folder);
         foreach (string file in packages.Fetch(Console.Error.WriteLine))
         {
+            // The site cannot fetch a replacement, so damage must be found here.
+            PackageArchive.Extract(file, _ => Stream.Null);
             File.Copy(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
         }
 

@@ -1,5 +1,3 @@
-using System.IO.Compression;
-
 namespace FedActors.Federation.Programs;
 
 /// <summary>Unpacks native libraries into an installation folder. A failure leaves an earlier installation as it was.</summary>
@@ -7,32 +5,65 @@ internal static class LibtorchInstaller
 {
     private const string Record = "libtorch-packages.txt";
 
-    /// <param name="source">The folder that holds the packages; null to fetch them.</param>
-    public static void Install(LibtorchPackages packages, string? source, string home, Action<string> say)
+    /// <summary>Installs the libraries unless an installation is recorded. It does not read the installed files.</summary>
+    public static void InstallIfMissing(LibtorchPackages packages, string home, Action<string> say)
     {
-        string libraries = LibtorchFolders.LibrariesIn(home, packages.Platform), record = Path.Combine(libraries, Record);
-        bool IsComplete() => File.Exists(record) && File.ReadAllLines(record) is [var installed, .. var files]
-            && installed == $"{packages}" && files.All(file => File.Exists(Path.Combine(libraries, file)));
-        if (IsComplete())
+        if (IsRecorded(packages, home))
         {
             return;
         }
 
         using FileStream turn = WaitForTurn(Directory.CreateDirectory(home).FullName, say);
-        if (IsComplete())
+        if (!IsRecorded(packages, home))
         {
-            return;
+            InstallFrom(packages.Fetch(say), packages, home, say);
         }
+    }
 
-        IReadOnlyList<string> found = source is null ? packages.Fetch(say) : packages.FindIn(source);
+    /// <summary>Makes the installation equal to the packages, which also repairs a damaged one.</summary>
+    /// <param name="source">The folder that holds the packages; null to fetch them.</param>
+    public static void Install(LibtorchPackages packages, string? source, string home, Action<string> say)
+    {
+        using FileStream turn = WaitForTurn(Directory.CreateDirectory(home).FullName, say);
+        try
+        {
+            InstallFrom(source is null ? packages.Fetch(say) : packages.FindIn(source), packages, home, say);
+        }
+        catch (LibtorchUnavailableException error) when (IsRecorded(packages, home))
+        {
+            // An offline site repeats the command after an upgrade, when it may no longer have the packages.
+            say($"warning: the installed libraries are kept without being checked. {error.Message}");
+        }
+    }
+
+    private static bool IsRecorded(LibtorchPackages packages, string home) =>
+        LibtorchFolders.LibrariesIn(home, packages.Platform) is var libraries
+        && RecordIn(libraries) is [var installed, .. var files] && installed == $"{packages}"
+        && files.All(file => File.Exists(Path.Combine(libraries, file)));
+
+    /// <summary>Returns the packages' names, followed by the installed files.</summary>
+    private static string[] RecordIn(string libraries) =>
+        Path.Combine(libraries, Record) is var record && File.Exists(record) ? File.ReadAllLines(record) : [];
+
+    private static void InstallFrom(IReadOnlyList<string> files, LibtorchPackages packages, string home, Action<string> say)
+    {
+        string libraries = LibtorchFolders.LibrariesIn(home, packages.Platform);
         string staging = Directory.CreateDirectory(Path.Combine(home, $"unpacking-{Guid.NewGuid():N}")).FullName;
         try
         {
             say($"unpacking libtorch into {home} ...");
-            Unpack(found, packages.Platform, staging);
+            Unpack(files, packages.Platform, staging);
             string[] names = [.. Directory.GetFiles(staging).Select(file => Path.GetFileName(file))];
+
+            // A sound installation is left alone, because trainers may be using it.
+            if (IsRecorded(packages, home)
+                && names.All(name => AreEqual(Path.Combine(staging, name), Path.Combine(libraries, name))))
+            {
+                return;
+            }
+
             Directory.CreateDirectory(libraries);
-            foreach (string old in File.Exists(record) ? File.ReadAllLines(record)[1..].Prepend(Record) : [])
+            foreach (string old in RecordIn(libraries).Skip(1).Where(name => name.Length > 0).Prepend(Record))
             {
                 File.Delete(Path.Combine(libraries, Path.GetFileName(old)));
             }
@@ -43,12 +74,23 @@ internal static class LibtorchInstaller
                 File.Move(Path.Combine(staging, name), Path.Combine(libraries, name), overwrite: true);
             }
 
-            File.WriteAllLines(record, [$"{packages}", .. names]);
+            File.WriteAllLines(Path.Combine(libraries, Record), [$"{packages}", .. names]);
         }
         finally
         {
             Array.ForEach(Directory.GetDirectories(home, "unpacking-*"), folder => Directory.Delete(folder, recursive: true));
         }
+    }
+
+    private static bool AreEqual(string unpacked, string installed)
+    {
+        static byte[] DigestOf(string path)
+        {
+            using FileStream file = File.OpenRead(path);
+            return SHA256.HashData(file);
+        }
+
+        return File.Exists(installed) && DigestOf(unpacked).SequenceEqual(DigestOf(installed));
     }
 
     private static FileStream WaitForTurn(string home, Action<string> say)
@@ -77,14 +119,9 @@ internal static class LibtorchInstaller
     {
         foreach (string file in files)
         {
-            using ZipArchive package = LibtorchPackages.Open(file);
-            foreach (ZipArchiveEntry entry in package.Entries)
-            {
-                if (entry.FullName.Split('/') is ["runtimes" or "fragments", var of, "native", not ""] && of == platform)
-                {
-                    entry.ExtractToFile(Path.Combine(folder, Path.GetFileName(entry.Name)), overwrite: true);
-                }
-            }
+            PackageArchive.Extract(file, entry =>
+                entry.Split('/') is ["runtimes" or "fragments", var of, "native", not "" and var name] && of == platform
+                    ? File.Create(Path.Combine(folder, Path.GetFileName(name))) : null);
         }
 
         foreach (string first in Directory.GetFiles(folder, "*.fragment1"))

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.IO.Compression;
 using System.Reflection;
+using System.Xml;
 using System.Xml.Linq;
 
 namespace FedActors.Federation.Programs;
@@ -78,19 +78,6 @@ internal sealed class LibtorchPackages
         }
     }
 
-    /// <exception cref="MalformedInputException">The file is not a package.</exception>
-    public static ZipArchive Open(string file)
-    {
-        try
-        {
-            return ZipFile.OpenRead(file);
-        }
-        catch (InvalidDataException error)
-        {
-            throw new MalformedInputException(file, $"the package is damaged: {error.Message} Copy it again.");
-        }
-    }
-
     private static void Restore(string folder, Action<string> say)
     {
         const string Fix = "Without the .NET SDK or a connection, use `fedactors install-trainer --packages DIR`.";
@@ -103,12 +90,13 @@ internal sealed class LibtorchPackages
         ];
         var start = new ProcessStartInfo(OwnPrograms.Dotnet, arguments)
         {
-            RedirectStandardOutput = true, Environment = { ["RestoreRootConfigDirectory"] = Environment.CurrentDirectory },
+            RedirectStandardOutput = true, RedirectStandardError = true,
+            Environment = { ["RestoreRootConfigDirectory"] = Environment.CurrentDirectory },
         };
         try
         {
             using Process process = Process.Start(start)!;
-            Task<string> output = process.StandardOutput.ReadToEndAsync();
+            Task<string> output = process.StandardOutput.ReadToEndAsync(), errors = process.StandardError.ReadToEndAsync();
             for (int seconds = 30; !process.WaitForExit(TimeSpan.FromSeconds(30)); seconds += 30)
             {
                 say($"still fetching, after {seconds} s ...");
@@ -116,7 +104,9 @@ internal sealed class LibtorchPackages
 
             if (process.ExitCode != 0)
             {
-                string reason = output.Result.Trim().Split('\n')[0].Split(" : ")[^1].Trim().TrimEnd('.');
+                // The cause, such as a feed's 401, is often on a later line. MSBuild repeats the origin and code on each line.
+                string reason = string.Join(' ', $"{output.Result}\n{errors.Result}".Split('\n')
+                    .Select(line => line.Split(" : ", 2)[^1].Trim()).Where(line => line.Length > 0).Distinct()).TrimEnd('.');
                 throw new LibtorchUnavailableException($"the packages could not be fetched: {reason}. {Fix}");
             }
         }
@@ -128,11 +118,19 @@ internal sealed class LibtorchPackages
 
     private static string[] DependenciesOf(string file)
     {
-        using ZipArchive package = Open(file);
-        return [.. package.Entries.Where(entry => entry.FullName.EndsWith(".nuspec", StringComparison.Ordinal))
-            .SelectMany(entry => XDocument.Load(entry.Open()).Descendants())
-            .Where(element => element.Name.LocalName == "dependency").Select(element => element.Attribute("id")!.Value)
-            .Where(id => id.StartsWith("libtorch-", StringComparison.Ordinal)).Distinct()];
+        var manifest = new MemoryStream();
+        PackageArchive.Extract(
+            file, entry => !entry.Contains('/') && entry.EndsWith(".nuspec", StringComparison.Ordinal) ? manifest = new() : null);
+        try
+        {
+            return [.. XDocument.Load(new MemoryStream(manifest.ToArray())).Descendants()
+                .Where(element => element.Name.LocalName == "dependency").Select(element => element.Attribute("id")!.Value)
+                .Where(id => id.StartsWith("libtorch-", StringComparison.Ordinal)).Distinct()];
+        }
+        catch (XmlException)
+        {
+            throw PackageArchive.Damaged(file, "it has no readable .nuspec file");
+        }
     }
 
     private static string Pinned(string id) =>

@@ -40,7 +40,7 @@ internal static class TorchProgram
 
         if (installs)
         {
-            LibtorchInstaller.Install(packages, null, built, line => Console.Error.WriteLine($"fedactors: {line}"));
+            LibtorchInstaller.InstallIfMissing(packages, built, line => Console.Error.WriteLine($"fedactors: {line}"));
         }
 
         return built;
@@ -59,7 +59,7 @@ internal static class TorchProgram
         Directory.CreateDirectory(Path.Combine(home, "torchsharp"));
         File.Delete(Path.Combine(home, $"{Name}.deps.json"));
         foreach (string file in Directory.GetFiles(from, "*.dll").Concat(Directory.GetFiles(Path.Combine(from, "torchsharp")))
-            .Append(Path.Combine(from, $"{Name}.runtimeconfig.json")))
+            .Concat(Directory.GetFiles(from, "THIRD-PARTY-NOTICES.txt")).Append(Path.Combine(from, $"{Name}.runtimeconfig.json")))
         {
             // Replace each file instead of overwriting it, because a running trainer may have it mapped.
             string target = Path.Combine(home, Path.GetRelativePath(from, file));

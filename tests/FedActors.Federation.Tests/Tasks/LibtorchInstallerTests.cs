@@ -70,6 +70,51 @@ public sealed class LibtorchInstallerTests : IDisposable
     }
 
     [Fact]
+    public void No_changed_byte_or_cut_in_a_package_leaves_damage_that_a_sound_copy_does_not_repair()
+    {
+        string file = Path.Combine(_folder, Cpu.Library.File);
+        byte[] sound = File.ReadAllBytes(file);
+        for (int at = 0; at < sound.Length; at += 3)
+        {
+            foreach (byte[] damaged in (byte[][])[sound[..at], [.. sound[..at], (byte)(sound[at] ^ 1), .. sound[(at + 1)..]]])
+            {
+                File.WriteAllBytes(file, damaged);
+                Exception? error = Record.Exception(() => Install(Cpu));
+                Assert.True(error is null or MalformedInputException, $"byte {at}: {error}");
+                File.WriteAllBytes(file, sound);
+                Install(Cpu);
+                Assert.Equal(["cpu", "wrapper"], Installed());
+            }
+        }
+    }
+
+    [Fact]
+    public void A_library_that_does_not_match_its_checksum_is_not_installed()
+    {
+        string file = Path.Combine(_folder, Cpu.Wrapper.File);
+        byte[] bytes = File.ReadAllBytes(file);
+        bytes[bytes.AsSpan().IndexOf("wrapper"u8)] ^= 1;
+        File.WriteAllBytes(file, bytes);
+
+        Assert.Contains("does not match its checksum", Assert.Throws<MalformedInputException>(() => Install(Cpu)).Message);
+        Assert.False(Directory.Exists($"{_folder}/home/{Native}"));
+    }
+
+    [Fact]
+    public void Repeating_the_installation_repairs_a_damaged_library_and_leaves_a_sound_one_alone()
+    {
+        string library = $"{_folder}/home/{Native}/torch_cpu.dll";
+        Install(Cpu);
+        File.SetLastWriteTimeUtc(library, DateTime.UnixEpoch);
+        Install(Cpu);
+        Assert.Equal(DateTime.UnixEpoch, File.GetLastWriteTimeUtc(library));
+
+        File.WriteAllText(library, "cpx");
+        Install(Cpu);
+        Assert.Equal(["cpu", "wrapper"], Installed());
+    }
+
+    [Fact]
     public void A_platform_without_packages_is_told_the_alternative() =>
         Assert.Contains("not on linux-arm64. Use model.kind = python",
         Assert.Throws<LibtorchUnavailableException>(() => new LibtorchPackages("linux-arm64", TrainingDevice.Cpu)).Message);
@@ -90,7 +135,8 @@ public sealed class LibtorchInstallerTests : IDisposable
         string manifest = $"<package>{string.Concat(needs.Select(id => $"<dependency id='{id}' />"))}</package>";
         foreach ((string name, string text) in files.Append(($"{package.Id}.nuspec", manifest)))
         {
-            using var writer = new StreamWriter(archive.CreateEntry(name).Open());
+            CompressionLevel level = text == "wrapper" ? CompressionLevel.NoCompression : CompressionLevel.Optimal;
+            using var writer = new StreamWriter(archive.CreateEntry(name, level).Open());
             writer.Write(text);
         }
     }
