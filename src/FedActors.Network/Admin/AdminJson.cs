@@ -22,4 +22,5 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(KeptModel))]
 [JsonSerializable(typeof(RunRow))]
 [JsonSerializable(typeof(JsonDocument))]
+[JsonSerializable(typeof(Problem))]
 internal sealed partial class AdminJson : JsonSerializerContext;

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
-using System.Text.Json.Schema;
-using FedActors.Core.Projects;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace FedActors.Network.Server;
 
@@ -14,14 +13,18 @@ internal static class OpenApi
 
     public static JsonObject Describe(IEnumerable<RouteEndpoint> routes)
     {
-        JsonObject paths = [], schemas = [];
+        JsonObject paths = [];
+        var schemas = new JsonSchemas();
         foreach (RouteEndpoint route in routes)
         {
             // OpenAPI has no CONNECT, which only opens the same WebSocket as GET.
             foreach (string method in route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Except(["CONNECT"]) ?? [])
             {
-                string path = route.RoutePattern.RawText!.Replace("*", "", StringComparison.Ordinal);
-                (paths[path] ??= new JsonObject())[method.ToLowerInvariant()] = Describe(route, schemas);
+                RouteShape shape = route.Metadata.GetMetadata<RouteShape>() ?? new(new RouteBody("*/*"));
+                string path = shape.Path ?? route.RoutePattern.RawText!.Replace("*", "", StringComparison.Ordinal);
+                JsonObject operation = Describe(method, path, shape, schemas);
+                AddAccess(operation, route);
+                (paths[path] ??= new JsonObject())[method.ToLowerInvariant()] = operation;
             }
         }
 
@@ -33,31 +36,46 @@ internal static class OpenApi
             ["paths"] = paths,
             ["components"] = new JsonObject
             {
-                ["securitySchemes"] = JsonNode.Parse("""{"kit":{"type":"mutualTLS"}}"""), ["schemas"] = schemas,
+                ["securitySchemes"] = JsonNode.Parse("""{"kit":{"type":"mutualTLS"}}"""), ["schemas"] = schemas.All,
             },
         };
     }
 
-    private static JsonObject Describe(RouteEndpoint route, JsonObject schemas)
+    private static JsonObject Describe(string method, string path, RouteShape shape, JsonSchemas schemas)
     {
-        RouteShape shape = route.Metadata.GetMetadata<RouteShape>() ?? new(null);
-        var operation = new JsonObject
+        JsonObject Response(string description, params RouteBody[] bodies) =>
+            method == "HEAD" || bodies is [] ? new() { ["description"] = description }
+            : new() { ["description"] = description, ["content"] = Content(bodies, schemas) };
+
+        var problem = new RouteBody(WirePaths.ProblemType, AdminJson.Default.Problem);
+        JsonObject responses = shape.Answer is null ? new() { ["101"] = Response("A WebSocket") }
+            : new() { ["2XX"] = Response("Success", shape.Answer) };
+        if (shape.AnswersIfUnavailable)
         {
-            ["parameters"] = new JsonArray(
-            [
-                .. route.RoutePattern.Parameters.Select(parameter => Parameter(parameter.Name, "path")),
-                .. shape.Query.Select(name => Parameter(name, "query")),
-            ]),
-            ["responses"] = new JsonObject
-            {
-                ["2XX"] = Body("Success", shape.Answer, schemas), ["default"] = Body("A refusal (RFC 9457)", null, schemas),
-            },
-        };
-        if (shape.Body is not null)
-        {
-            operation["requestBody"] = Body("The request", shape.Body, schemas);
+            responses["503"] = Response("Unavailable", shape.Answer!, problem);
         }
 
+        responses["default"] = Response("A refusal (RFC 9457)", problem);
+        var operation = new JsonObject
+        {
+            ["operationId"] = IdOf(method, path),
+            ["parameters"] = new JsonArray(
+            [
+                .. RoutePatternFactory.Parse(path).Parameters.Select(parameter => Parameter(parameter.Name, "path")),
+                .. shape.Query.Select(name => Parameter(name, "query")),
+            ]),
+            ["responses"] = responses,
+        };
+        if (shape.Body is not null && method is "POST" or "PUT")
+        {
+            operation["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content([shape.Body], schemas) };
+        }
+
+        return operation;
+    }
+
+    private static void AddAccess(JsonObject operation, RouteEndpoint route)
+    {
         if (route.Metadata.GetMetadata<IAllowAnonymous>() is not null)
         {
             operation["security"] = new JsonArray();
@@ -66,34 +84,26 @@ internal static class OpenApi
         {
             operation["x-roles"] = new JsonArray([.. Permissions.RolesFor(Access.OperationOf(policy)).Select(PeerUrn.Word)]);
         }
-
-        return operation;
     }
+
+    /// <summary>Joins the method and the path's fixed words: <c>GET /v1/runs/{run}/status</c> is <c>getRunsStatus</c>.</summary>
+    private static string IdOf(string method, string path) => method.ToLowerInvariant() + string.Concat(
+        path.Split(['/', '-', '.'], StringSplitOptions.RemoveEmptyEntries).Where(word => word != "v1" && word[0] != '{')
+            .DefaultIfEmpty("root").Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 
     private static JsonObject Parameter(string name, string place) => new()
     {
         ["name"] = name, ["in"] = place, ["required"] = place == "path", ["schema"] = new JsonObject { ["type"] = "string" },
     };
 
-    private static JsonObject Body(string description, Type? type, JsonObject schemas)
+    private static JsonObject Content(RouteBody[] bodies, JsonSchemas schemas)
     {
-        var body = new JsonObject { ["description"] = description };
-        if (type is not null)
+        JsonObject content = [];
+        foreach ((string mediaType, var contract) in bodies)
         {
-            string name = type.GenericTypeArguments is [var item] ? $"{item.Name}List" : type.Name;
-            string place = $"#/components/schemas/{name}";
-
-            // The exporter's references are relative to the schema, and OpenAPI's to the document.
-            schemas[name] ??= JsonNode.Parse((AdminJson.Default.GetTypeInfo(type) ?? ProjectJson.Default.GetTypeInfo(type)!)
-                .GetJsonSchemaAsNode(new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true }).ToJsonString()
-                .Replace("\"$ref\":\"#", $"\"$ref\":\"{place}", StringComparison.Ordinal));
-            var media = new JsonObject { ["schema"] = new JsonObject { ["$ref"] = place } };
-            body["content"] = new JsonObject { ["application/json"] = media };
+            content[mediaType] = contract is null ? [] : new JsonObject { ["schema"] = schemas.ReferenceTo(contract) };
         }
 
-        return body;
+        return content;
     }
 }
-
-/// <summary>The types of a route's JSON response and request, and the names of its query parameters.</summary>
-internal sealed record RouteShape(Type? Answer, Type? Body = null, params string[] Query);

@@ -9,12 +9,14 @@ internal sealed class PageEndpoint(IPageSource source)
 {
     public void Map(IEndpointRouteBuilder app)
     {
-        app.MapGet(AdminPaths.Page, Html).RequireAuthorization(Access.Everyone);
-        app.MapGet(AdminPaths.PageData, Data).RequireAuthorization(Access.To(Operation.Watch));
+        app.MapGet(AdminPaths.Page, Html).RequireAuthorization(Access.Everyone)
+            .WithMetadata(new RouteShape(new RouteBody("text/html")));
+        app.MapGet(AdminPaths.PageData, Data).RequireAuthorization(Access.To(Operation.Watch))
+            .WithMetadata(new RouteShape(RouteBody.AnyObject, null, "show", "run", "after", "heard", "measure"));
         app.MapGet(AdminPaths.PageNextRun, NextRun).RequireAuthorization(Access.To(Operation.Read))
-            .WithMetadata(new RouteShape(typeof(JsonDocument), null, "run"));
+            .WithMetadata(new RouteShape(AdminJson.Default.RunOrder, null, "run"));
         app.MapGet(AdminPaths.PageReport, Report).RequireAuthorization(Access.To(Operation.Read))
-            .WithMetadata(new RouteShape(typeof(JsonDocument), null, "run"));
+            .WithMetadata(new RouteShape(RouteBody.AnyObject, null, "run"));
     }
 
     private Task Html(HttpContext context)

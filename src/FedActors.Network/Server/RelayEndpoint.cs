@@ -23,18 +23,20 @@ internal sealed class RelayEndpoint(TrustRelay relay, TimeProvider time)
     {
         RelayJson json = RelayJson.Default;
         app.MapGet(RelayPaths.Trust, Route(0, json.TrustUpdate, (request, _) =>
-            relay.UpdateFor(request.Query["key"] is [{ } key] ? Digest(key) : null))).AllowAnonymous();
+            relay.UpdateFor(request.Query["key"] is [{ } key] ? Digest(key) : null))).AllowAnonymous()
+            .WithMetadata(new RouteShape(json.TrustUpdate, null, "key"));
         app.MapPost(RelayPaths.Join, Route(RelayPaths.JoinBytesMax, json.InvitationState, (_, body) =>
         {
             JoinRequest request = Parse(body, json.JoinRequest);
             return relay.Join(request with { Invitation = Digest(request.Invitation) });
-        })).AllowAnonymous();
+        })).AllowAnonymous().WithMetadata(new RouteShape(json.InvitationState, json.JoinRequest));
         app.MapPost(RelayPaths.Publication, Route(RelayPaths.PublicationBytesMax, json.TrustUpdate, (_, body) =>
-            relay.Publish(Parse(body, json.Publication)))).RequireAuthorization(Access.Operators);
+            relay.Publish(Parse(body, json.Publication)))).RequireAuthorization(Access.Operators)
+            .WithMetadata(new RouteShape(json.TrustUpdate, json.Publication));
         app.MapPost($"{RelayPaths.Invitations}/{{id}}",
             Route(8 * RelayPaths.JoinBytesMax, json.InvitationState, (request, body) =>
             relay.Invite(Digest($"{request.RouteValues["id"]}"), Parse(body, json.InvitationState))))
-            .RequireAuthorization(Access.Operators);
+            .RequireAuthorization(Access.Operators).WithMetadata(new RouteShape(json.InvitationState, json.InvitationState));
     }
 
     private RequestDelegate Route<T>(int bytesMax, JsonTypeInfo<T> type, Func<HttpRequest, byte[], T> answer) =>

@@ -19,18 +19,30 @@ internal static class SeedRoutes
     {
         RouteGroupBuilder held = app.MapGroup("");
         held.DisableRequestTimeout();
-        held.MapMethods(WirePaths.Session, Upgrades, Handler(sessions.Accept)).RequireAuthorization(Access.Nodes);
-        held.MapMethods(WirePaths.Peer, Upgrades, Handler(watchers.Accept)).RequireAuthorization(Access.Seeds);
-        held.MapMethods(WirePaths.Cluster, Upgrades, Handler(seed.Cluster.Accept)).RequireAuthorization(Access.Members);
+        held.MapMethods(WirePaths.Session, Upgrades, Handler(sessions.Accept)).RequireAuthorization(Access.Nodes)
+            .WithMetadata(new RouteShape(null, null, WirePaths.RunQuery));
+        held.MapMethods(WirePaths.Peer, Upgrades, Handler(watchers.Accept)).RequireAuthorization(Access.Seeds)
+            .WithMetadata(new RouteShape(null));
+        held.MapMethods(WirePaths.Cluster, Upgrades, Handler(seed.Cluster.Accept)).RequireAuthorization(Access.Members)
+            .WithMetadata(new RouteShape(null, null, WirePaths.ClusterProcess));
 
         var updates = new UpdateEndpoint(seed.Lanes, seed.Limits, seed.Metrics, seed.Time);
-        app.MapMethods($"{WirePaths.Blobs}{{digest}}", ["GET", "HEAD"], Handler(seed.Blobs.Answer)).RequireAuthorization(Access.Everyone);
-        app.MapMethods($"{WirePaths.Updates}{{**address}}", ["HEAD", "PUT"], Handler(updates.Answer)).RequireAuthorization(Access.Nodes);
+        app.MapMethods($"{WirePaths.Blobs}{{digest}}", ["GET", "HEAD"], Handler(seed.Blobs.Answer))
+            .RequireAuthorization(Access.Everyone).WithMetadata(new RouteShape(RouteBody.Bytes));
+        app.MapMethods($"{WirePaths.Updates}{{**address}}", ["HEAD", "PUT"], Handler(updates.Answer))
+            .RequireAuthorization(Access.Nodes)
+            .WithMetadata(new RouteShape(WireJson.ContractOf<UploadReceipt>(), RouteBody.Bytes, WirePaths.RunQuery)
+            {
+                Path = $"{WirePaths.Updates}{{round}}.{{attempt}}.{{slot}}/{{digest}}",
+            });
         if (seed.Lanes.Queue.Tables is not null)
         {
             var briefs = new BriefEndpoint(seed.Lanes);
-            app.MapMethods(AdminPaths.Brief, ["GET", "PUT"], Handler(briefs.Brief)).RequireAuthorization(Access.Nodes);
-            app.MapGet(WirePaths.ConcurrentRuns, Handler(briefs.ListRuns)).RequireAuthorization(Access.Nodes);
+            app.MapMethods(AdminPaths.Brief, ["GET", "PUT"], Handler(briefs.Brief)).RequireAuthorization(Access.Nodes)
+                .WithMetadata(new RouteShape(
+                    RouteBody.AnyObject, RouteBody.AnyObject, WirePaths.RunQuery, "after", WirePaths.ProtocolQuery));
+            app.MapGet(WirePaths.ConcurrentRuns, Handler(briefs.ListRuns)).RequireAuthorization(Access.Nodes)
+                .WithMetadata(new RouteShape(AdminJson.Default.ConcurrentRunList, null, "after", WirePaths.ProtocolQuery));
         }
 
         if (seed.Admin is { } admin)
@@ -46,9 +58,11 @@ internal static class SeedRoutes
     private static void MapAdmin(IEndpointRouteBuilder app, AdminEndpoint admin, NetworkMetrics metrics)
     {
         const string Run = $"{AdminPaths.Runs}/{{run}}/";
-        Get<HealthReport>(AdminPaths.Health, Operation.Connect, admin.Health);
+        Add("GET", AdminPaths.Health, Operation.Connect, admin.Health,
+            new(Json<HealthReport>()) { AnswersIfUnavailable = true });
         Get<JsonDocument>(AdminPaths.OpenApi, Operation.Connect, context => AdminEndpoint.Describe(context, app));
-        Add("GET", AdminPaths.Metrics, Operation.Audit, context => admin.Figures(context, metrics), new(null));
+        Add("GET", AdminPaths.Metrics, Operation.Audit, context => admin.Figures(context, metrics),
+            new(new RouteBody("text/plain")));
         Get<AuditPage>(AdminPaths.Audit, Operation.Audit, admin.Audit, "after");
         Get<SeedStatus>(AdminPaths.Status, Operation.Read, admin.Status);
         Get<IReadOnlyList<MemberRow>>(AdminPaths.Members, Operation.Read, admin.Members, "run");
@@ -59,7 +73,8 @@ internal static class SeedRoutes
             "sub-runs");
         Post<RunOrder, RunRow>(AdminPaths.Runs, Operation.Start, context => admin.Start(context, isConcurrent: false));
         Post<RunOrder, RunRow>(AdminPaths.StartNow, Operation.Start, context => admin.Start(context, isConcurrent: true));
-        Add("PUT", $"{AdminPaths.FirstModels}/{{**digest}}", Operation.Start, admin.FirstModel, new(typeof(KeptModel)));
+        Add("PUT", $"{AdminPaths.FirstModels}/{{**digest}}", Operation.Start, admin.FirstModel,
+            new(Json<KeptModel>(), RouteBody.Bytes));
         Get<ModelPlace>($"{Run}model", Operation.FetchModel, admin.Model, "round", "counted");
         Get<JsonDocument>($"{Run}schema", Operation.FetchModel, admin.Schema);
         Get<RunStatus>($"{Run}status", Operation.Read, admin.RunStatus, "wait");
@@ -67,22 +82,24 @@ internal static class SeedRoutes
         Get<JsonDocument>($"{Run}statistics", Operation.Read, admin.Statistics);
         Get<JsonDocument>(AdminPaths.Results, Operation.FetchResult, admin.Results, "run", "wait", "partial");
         Post<RestartOrder, RunRow>($"{Run}restart", Operation.Control, admin.Restart);
-        Add("POST", $"{Run}delete", Operation.Control, admin.Delete, new(typeof(RunRow)));
+        Add("POST", $"{Run}delete", Operation.Control, admin.Delete, new(Json<RunRow>()));
         Post<Steering, Steering>($"{Run}steering", Operation.Control, admin.Steer);
         Get<RunOrder>($"{Run}scenario", Operation.Read, admin.Scenario);
         Post<WishOrder, WishOrder>($"{Run}wish", Operation.Control, admin.Wish);
         Get<CentresSummary>($"{Run}centres", Operation.Read, admin.Centres);
-        Add("PUT", $"{Run}centres", Operation.Report, admin.Report, new(typeof(CentreReport), typeof(CentreReport)));
+        Add("PUT", $"{Run}centres", Operation.Report, admin.Report, new(Json<CentreReport>(), Json<CentreReport>()));
 
         void Get<TAnswer>(string path, Operation operation, Func<HttpContext, Task<Problem?>> answer, params string[] query) =>
-            Add("GET", path, operation, answer, new(typeof(TAnswer), null, query));
+            Add("GET", path, operation, answer, new(Json<TAnswer>(), null, query));
 
         void Post<TBody, TAnswer>(string path, Operation operation, Func<HttpContext, Task<Problem?>> answer) =>
-            Add("POST", path, operation, answer, new(typeof(TAnswer), typeof(TBody)));
+            Add("POST", path, operation, answer, new(Json<TAnswer>(), Json<TBody>()));
 
         void Add(string method, string path, Operation operation, Func<HttpContext, Task<Problem?>> answer, RouteShape shape) =>
             app.MapMethods(path, [method], Handler(answer)).RequireAuthorization(Access.To(operation)).WithMetadata(shape);
     }
+
+    private static RouteBody Json<T>() => AdminJson.Default.GetTypeInfo(typeof(T)) ?? ProjectJson.Default.GetTypeInfo(typeof(T))!;
 
     /// <summary>
     /// Maps a handler that refuses each route's unsupported methods. ASP.NET Core's own 405 response has no body and skips the

@@ -26,6 +26,8 @@ internal static partial class WireJson
     [ThreadStatic]
     private static Utf8JsonWriter? s_writer;
 
+    public static JsonTypeInfo ContractOf<T>() => s_options.GetTypeInfo(typeof(T));
+
     /// <summary>Writes a record.</summary>
     /// <returns>The number of bytes written.</returns>
     /// <exception cref="WireException">The record contains a number that JSON cannot represent.</exception>

@@ -17,9 +17,9 @@ internal sealed class CatalogueEndpoint(SeedView view, TimeProvider time)
     public void Map(IEndpointRouteBuilder app)
     {
         app.MapGet(AdminPaths.Catalogue, ProblemAnswers.Handler(Get)).RequireAuthorization(Access.To(Operation.Read))
-            .WithMetadata(new RouteShape(typeof(JsonDocument)));
+            .WithMetadata(new RouteShape(CatalogueJson.Default.DataCatalogue));
         app.MapPut(AdminPaths.Catalogue, ProblemAnswers.Handler(Put)).RequireAuthorization(Access.Nodes)
-            .WithMetadata(new RouteShape(typeof(JsonDocument), typeof(JsonDocument)));
+            .WithMetadata(new RouteShape(CatalogueJson.Default.PublishedDataSet, CatalogueJson.Default.PublishedDataSet));
     }
 
     private static IReadOnlyList<PublishedDataSet> Parse(string? document) =>

@@ -35,7 +35,7 @@ namespace FedActors.Seed.Tests.Operations;
 /// <summary>
 /// A leader's real routes. Project heart has anna, carl and the site north. Everything of bruno's project is called "kidney".
 /// </summary>
-public sealed class AccessTests : IDisposable
+public sealed partial class AccessTests : IDisposable
 {
     private static readonly string[] Callers = ["seed-1", "olga", "anna", "ida", "north"];
     private static readonly string[] Runs = ["annas", "carls", "kidney-run"];
