@@ -14,6 +14,9 @@ public sealed class InstallationTests : IDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("fedactors-test-").FullName;
 
+    private static string Cache => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+        ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+
     private string Tool => Path.Combine(_directory, "tool", "fedactors");
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
@@ -28,6 +31,7 @@ public sealed class InstallationTests : IDisposable
                 "-o", packages, $"-p:PackageVersion={version}", "-nodeReuse:false", "--nologo");
         }
 
+        Assert.All(Directory.GetFiles(packages), package => PackedNotices.RequireComplete(package, Cache));
         await RunAsync("dotnet", "tool", "install", "FedActors.Tool", "--version", version, "--tool-path", "tool", "--source", packages);
         Assert.Contains("accuracy", await RunAsync(Tool, "run", "hocon/scenarios/quickstart.conf", "--rounds", "2"), StringComparison.Ordinal);
 
@@ -172,9 +176,8 @@ public sealed class InstallationTests : IDisposable
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = _directory, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
 
         // Templates and FedActors packages are installed in this directory. Third-party packages come from the existing cache.
-        string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         start.Environment["DOTNET_CLI_HOME"] = _directory;
-        start.Environment["NUGET_FALLBACK_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(home, ".nuget", "packages");
+        start.Environment["NUGET_FALLBACK_PACKAGES"] = Cache;
         if (program != "dotnet" || arguments is not ["pack", ..])
         {
             start.Environment["NUGET_PACKAGES"] = Path.Combine(_directory, "cache");
