@@ -90,6 +90,7 @@ internal static class UpCommand
                 + "the directory that fedactors init created, or create one: fedactors init --help");
         }
 
+        FileOwner.RequireNotForeign(federation.Kits);
         Directory.CreateDirectory(federation.Logs);
         try
         {

@@ -56,6 +56,7 @@ internal sealed partial class CertificateAuthority
 
     public static CertificateAuthority Open(string directory, string? passphrase = null, TimeProvider? time = null)
     {
+        FileOwner.RequireNotForeign(directory);
         var authority = new CertificateAuthority(directory, passphrase, time);
         authority.Read();
         return authority;

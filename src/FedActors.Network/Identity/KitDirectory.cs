@@ -19,6 +19,7 @@ internal static class KitDirectory
     /// <exception cref="ArgumentException">The directory contains unrelated files.</exception>
     public static void RequireFree(string directory)
     {
+        RequireNotForeign(directory);
         if (File.Exists(directory))
         {
             throw new ArgumentException($"--to is {directory}, which is a file; specify a directory.");
@@ -92,6 +93,7 @@ internal static class KitDirectory
     /// <exception cref="ArgumentException">The directory contains another member's kit.</exception>
     public static void RequireKitOf(string directory, string federation, IssuedCertificate entry)
     {
+        RequireNotForeign(directory);
         string path = Path.Combine(directory, SiteKit.CertificateFile);
         if (!File.Exists(path))
         {
@@ -107,6 +109,10 @@ internal static class KitDirectory
                 + $"expected the kit of {PeerUrn.Word(entry.Role)} {entry.Name} in '{federation}'.");
         }
     }
+
+    private static void RequireNotForeign(string directory) => Array.ForEach(
+        [directory, Path.Combine(directory, SiteKit.KeyFile)],
+        path => FileOwner.RequireNotForeign(path, "Or specify a new directory, and copy its files into the kit as that user."));
 
     /// <summary>Returns the run file's path relative to the kit, because the kit will be moved to another machine.</summary>
     private static string? RunOf(string directory, KitSettings settings)

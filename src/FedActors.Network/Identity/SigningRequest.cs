@@ -22,6 +22,7 @@ internal static class SigningRequest
     public static void Make(string directory, string name)
     {
         SiteNames.Require("the site's name", name);
+        FileOwner.RequireNotForeign(directory);
         foreach (string file in (string[])[SiteKit.KeyFile, FileName])
         {
             if (File.Exists(Path.Combine(directory, file)))

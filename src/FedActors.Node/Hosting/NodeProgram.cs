@@ -58,7 +58,9 @@ internal static class NodeProgram
             using IDisposable? telemetry = Telemetry.Start(
                 "fedactors-node", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, exported);
             _ = StartMemory.GiveBackAsync();
-            return ServiceProcess.Run(() => TakePart(options, log, stop), reason => stop.Ask(reason, HostExit.Done));
+            return ServiceProcess.Run(
+                started => TakePart(options, log, stop, started: started), reason => stop.Ask(reason, HostExit.Done),
+                warning => log.Event(LogLevel.Warning, "service-manager", warning), stop.Token);
         }
         catch (Exception error)
         {
@@ -77,8 +79,9 @@ internal static class NodeProgram
     /// <param name="actors">The host program's actors; null for none.</param>
     /// <param name="trainer">The host program's trainer; null to use the trainer from the configuration file.</param>
     /// <param name="contact">Tracks whether a seed node responds, for the host program's health check.</param>
+    /// <param name="started">Called, possibly twice, when the node lacks nothing but an answer from a seed node.</param>
     public static HostExit TakePart(NodeOptions options, ILogger log, StopRequest stop, IOwnActors? actors = null,
-        ITrainer? trainer = null, SeedContact? contact = null)
+        ITrainer? trainer = null, SeedContact? contact = null, Action? started = null)
     {
         log.Warn(options.Ineffective);
         if (!options.Emulate.IsEmpty)
@@ -95,12 +98,15 @@ internal static class NodeProgram
 
         options = options with { SiteName = kit.Identity.Name };
         using var state = StateDirectory.Take(options.State, "node.state");
+        using SiteLog record = OpenSiteLog(options.State);
         contact ??= new SeedContact();
         using NodeProbes? probes = options.Probes is { } address ? NodeProbes.Start(address, contact, log) : null;
         SeedProxy? proxy = SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable);
         using IDisposable renewal = NodeRenewal.Start(kit, options.Seeds, proxy, log, stop);
         if (FirstModelFetch.IsNeeded(options))
         {
+            // The data can be checked only with the model, and the node's start must not depend on a seed node.
+            started?.Invoke();
             using var early = new PeerTransport(new SiteCredentials(kit), proxy: proxy);
             FirstModelFetch.Run(options, early, log, stop);
             if (stop.IsRequested)
@@ -111,7 +117,6 @@ internal static class NodeProgram
 
         ProgramTrainer? own = trainer is null ? null : new ProgramTrainer(trainer);
         NodeTask? prepared = Prepare(options, number, own, log);
-        using SiteLog record = OpenSiteLog(options.State);
         using var look = new DailyCheck(kit.Warnings, log, TimeProvider.System);
         if (kit.Anchors.Forgetfulness is { } forgetfulness)
         {
@@ -137,6 +142,7 @@ internal static class NodeProgram
                 },
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
             });
+            started?.Invoke();
             return lanes.Run(prepared);
         }
         finally

@@ -82,7 +82,9 @@ internal sealed class SeedHost : ILeadershipHost
     /// <summary>
     /// Serves until a stop is requested. If the store is unreachable, the seed node cannot lead but still answers requests.
     /// </summary>
-    public static HostExit Run(SeedOptions options, SeedTask? task, StoreConnection store, SiteKit kit, HostLog log, StopRequest stop, IOwnActors? actors = null)
+    public static HostExit Run(
+        SeedOptions options, SeedTask? task, StoreConnection store, SiteKit kit, HostLog log, StopRequest stop,
+        IOwnActors? actors = null, Action? started = null)
     {
         using RunAbove? above = UpstreamKit.Open(options) is { } aboveKit ? new RunAbove(options, aboveKit, log, stop) : null;
 
@@ -119,6 +121,7 @@ internal sealed class SeedHost : ILeadershipHost
         view.Cluster = () => host._cluster?.Members();
         view.TermChanged = () => host._term?.Changed;
         host._leadership.Start();
+        started?.Invoke();
         Task warmUp = options.IsRehearsal ? Task.CompletedTask
             : WarmUp.Begin(options, store.Store, () => LeaderWatch.GreetAsync(host._transport, new Uri(network.Address)), log, stop.Token);
         (string reason, HostExit exit) = stop.Wait();

@@ -60,7 +60,9 @@ internal static class SeedProgram
 
             using var log = new HostLog(options.Log, Console.Out, TimeProvider.System);
             using IDisposable? telemetry = Telemetry.Start("fedactors-seed", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, log);
-            return ServiceProcess.Run(() => Serve(options, log, stop), reason => stop.Ask(reason, HostExit.Done));
+            return ServiceProcess.Run(
+                started => Serve(options, log, stop, started: started), reason => stop.Ask(reason, HostExit.Done),
+                warning => log.Event(LogLevel.Warning, "service-manager", warning), stop.Token);
         }
         catch (Exception error)
         {
@@ -76,12 +78,15 @@ internal static class SeedProgram
     }
 
     /// <param name="actors">The host program's actors, or null.</param>
-    public static HostExit Serve(SeedOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null)
+    /// <param name="started">Called when the seed node listens and has opened its store.</param>
+    public static HostExit Serve(
+        SeedOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null, Action? started = null)
     {
         log.Warn(options.Ineffective);
         MaskedCohort.Require(options.Federation.Run);
         StoreAddress address = StoreAddress.Parse(options.Store, "seed-node.store");
         SiteKit kit = SiteKit.Load(options.Kit);
+        FileOwner.RequireNotForeign(options.State);
         if (kit.Identity.Role != PeerRole.Seed)
         {
             throw new MalformedInputException(options.Kit, $"this kit belongs to {kit.Identity}, not to a seed node. Set "
@@ -120,6 +125,6 @@ internal static class SeedProgram
             Trouble = trouble => log.Event(LogLevel.Warning, "store-trouble", trouble),
         };
         using var store = new StoreConnection($"{address}", () => StoreFactory.Open(address, storeOptions), log, TimeProvider.System);
-        return SeedHost.Run(options, task, store, kit, log, stop, actors);
+        return SeedHost.Run(options, task, store, kit, log, stop, actors, started);
     }
 }

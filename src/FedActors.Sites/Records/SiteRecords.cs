@@ -26,7 +26,7 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))]);
 
     /// <summary>
-    /// Reads only <c>node.state</c> and the approval modes from a node's configuration. Other settings are not validated.
+    /// Reads only the directories and the approval modes from a node's configuration. Other settings are not validated.
     /// </summary>
     public static SiteRecords Read(string file, IReadOnlyList<string> settings)
     {
@@ -40,8 +40,13 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         ApprovalMode usual = node.Choice("policy.approval", ApprovalMode.Automatic);
         IEnumerable<(string, ApprovalMode)> named = DataSetSettings.NamesIn(node)
             .Select(name => (name, node.Section("data-sets").Section(name).Choice("policy.approval", usual)));
-        string directory =
-            ConfigurationLoader.Resolved(node, "state", HostSettings.Place.Read(node, "state", NodeSettings.Defaults.State));
+        string PlaceOf(string setting, string usually) =>
+            ConfigurationLoader.Resolved(node, setting, HostSettings.Place.Read(node, setting, usually));
+
+        // Before the node's first start, only its kit shows whose the state directory will be.
+        string directory = PlaceOf("state", NodeSettings.Defaults.State);
+        FileOwner.RequireNotForeign(PlaceOf("kit", NodeSettings.Defaults.Kit));
+        FileOwner.RequireNotForeign(directory);
         return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named]);
     }
 

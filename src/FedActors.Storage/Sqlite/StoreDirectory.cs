@@ -18,6 +18,7 @@ internal sealed class StoreDirectory : IDisposable
     public StoreDirectory(string directory, bool readOnly)
     {
         Root = Path.GetFullPath(directory);
+        FileOwner.RequireNotForeign(Root);
         if (readOnly)
         {
             RequireDatabase();

@@ -1,0 +1,57 @@
+namespace FedActors.Core.Files;
+
+/// <summary>
+/// Keeps root out of another user's kit, state, store or authority. The owner could not use the files that root creates there,
+/// and root would follow the owner's links and run the owner's scripts.
+/// </summary>
+internal static partial class FileOwner
+{
+    private const int CurrentDirectory = -100, FollowLink = 0, KeepLink = 0x100, WantsUser = 0x8;
+
+    /// <summary>
+    /// Throws if this process runs as root on Linux, and the path exists and belongs to another user. For a link, both the link
+    /// and its target count.
+    /// </summary>
+    /// <param name="otherwise">A second fix for the message; null to suggest that root takes the files over.</param>
+    /// <exception cref="MalformedInputException">The message names the user to run as.</exception>
+    public static void RequireNotForeign(string path, string? otherwise = null)
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
+        {
+            return;
+        }
+
+        // With a trailing separator, the system would follow the link in either case.
+        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        foreach (int links in (ReadOnlySpan<int>)[FollowLink, KeepLink])
+        {
+            // The caller's own access reports a path that cannot be examined.
+            if (Statx(CurrentDirectory, full, links, WantsUser, out Status status) == 0 && status.User != 0)
+            {
+                string? name = NameOf(status.User);
+                (string owner, string argument) = (name ?? $"{status.User}", name ?? $"'#{status.User}'");
+                throw new MalformedInputException(full, $"this belongs to the user {owner}, who could not use the files that "
+                    + $"root would create. Run the command as that user, with `sudo -u {argument}`. "
+                    + (otherwise ?? "If only root is meant to use these files, make root their owner with `chown -R`."));
+            }
+        }
+    }
+
+    // The name is the first field of struct passwd.
+    private static string? NameOf(uint user) =>
+        GetPasswordEntry(user) is not 0 and var entry ? Marshal.PtrToStringUTF8(Marshal.ReadIntPtr(entry)) : null;
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Statx(int directory, string path, int flags, int fields, out Status status);
+
+    [LibraryImport("libc", EntryPoint = "getpwuid")]
+    private static partial nint GetPasswordEntry(uint user);
+
+    /// <summary>Linux's struct statx, which has the same layout on every processor.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private struct Status
+    {
+        [FieldOffset(20)]
+        public uint User;
+    }
+}
