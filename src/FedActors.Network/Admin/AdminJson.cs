@@ -22,5 +22,4 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(KeptModel))]
 [JsonSerializable(typeof(RunRow))]
 [JsonSerializable(typeof(JsonDocument))]
-[JsonSerializable(typeof(Problem))]
 internal sealed partial class AdminJson : JsonSerializerContext;

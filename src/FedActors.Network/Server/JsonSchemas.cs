@@ -12,6 +12,13 @@ internal sealed class JsonSchemas
         TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Correct,
     };
 
+    // How FieldConverters writes the fields of the wire's records. The exporter cannot see into a converter.
+    private static readonly Dictionary<Type, string> ConvertedTypes = new()
+    {
+        [typeof(int)] = "integer", [typeof(long)] = "integer", [typeof(ClientId)] = "integer", [typeof(RoundNumber)] = "integer",
+        [typeof(bool)] = "boolean", [typeof(string)] = "string", [typeof(Sha256Digest)] = "string",
+    };
+
     /// <summary>The schemas by name, for <c>components.schemas</c>.</summary>
     public JsonObject All { get; } = [];
 
@@ -33,6 +40,12 @@ internal sealed class JsonSchemas
         if (type == typeof(JsonDocument))
         {
             return new JsonObject { ["type"] = "object" };
+        }
+
+        if (context.PropertyInfo is { CustomConverter: not null }
+            && ConvertedTypes.TryGetValue(Nullable.GetUnderlyingType(type) ?? type, out string? written))
+        {
+            return new JsonObject { ["type"] = written };
         }
 
         // The exporter omits null from a nullable number that can also be "NaN" (dotnet/runtime#129432).

@@ -47,7 +47,7 @@ internal static class OpenApi
             method == "HEAD" || bodies is [] ? new() { ["description"] = description }
             : new() { ["description"] = description, ["content"] = Content(bodies, schemas) };
 
-        var problem = new RouteBody(WirePaths.ProblemType, AdminJson.Default.Problem);
+        var problem = new RouteBody(WirePaths.ProblemType, WireJson.ContractOf<Problem>());
         JsonObject responses = shape.Answer is null ? new() { ["101"] = Response("A WebSocket") }
             : new() { ["2XX"] = Response("Success", shape.Answer) };
         if (shape.AnswersIfUnavailable)
@@ -99,9 +99,10 @@ internal static class OpenApi
     private static JsonObject Content(RouteBody[] bodies, JsonSchemas schemas)
     {
         JsonObject content = [];
-        foreach ((string mediaType, var contract) in bodies)
+        foreach (RouteBody body in bodies)
         {
-            content[mediaType] = contract is null ? [] : new JsonObject { ["schema"] = schemas.ReferenceTo(contract) };
+            content[body.MediaType] =
+                body.Contract is null ? [] : new JsonObject { ["schema"] = schemas.ReferenceTo(body.Contract) };
         }
 
         return content;

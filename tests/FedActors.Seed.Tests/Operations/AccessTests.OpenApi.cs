@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
@@ -7,6 +8,7 @@ using FedActors.Federation.Tests.Tasks;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Server;
+using FedActors.Network.Wire;
 using Microsoft.AspNetCore.Routing;
 
 namespace FedActors.Seed.Tests.Operations;
@@ -56,9 +58,23 @@ public sealed partial class AccessTests
             }
         }
 
+        // No round is open here, so an upload's answers are written directly.
+        string upload = operations.Single(operation => operation.Id == "putUpdates").Path;
+        var receipt = new UploadReceipt(new(1), new(2), 1, 0, BlobOf("annas"), 64, DateTimeOffset.UnixEpoch);
+        var refusal = new Problem(503, Reasons.NoLeader, "Later.", true, "https://seed-2", 50, 8);
+        answers.Add(new(upload, "put", 200, "application/json", TextOf(receipt.Write)));
+        answers.Add(new(upload, "put", 503, WirePaths.ProblemType, TextOf(refusal.Write)));
+
         Assert.All(["\"NaN\"", "\"loss\":null", "urn:fedactors:problem:"],
             text => Assert.Contains(answers, answer => answer.Path != AdminPaths.OpenApi && answer.Body.Contains(text)));
         await ValidateAsync(python, JsonSerializer.Serialize(new { api, answers }, JsonSerializerOptions.Web));
+    }
+
+    private static string TextOf(Action<IBufferWriter<byte>> write)
+    {
+        var written = new ArrayBufferWriter<byte>();
+        write(written);
+        return Encoding.UTF8.GetString(written.WrittenSpan);
     }
 
     private static async Task ValidateAsync(string python, string recorded)

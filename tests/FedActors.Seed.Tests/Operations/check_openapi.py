@@ -18,5 +18,8 @@ for answer in recorded["answers"]:
     if media not in content:
         print(f"{name}: {media} is not described")
     elif media.endswith("json"):
-        for error in Draft202012Validator({**api, **content[media]["schema"]}).iter_errors(json.loads(answer["body"])):
+        schema = {**api, **content[media]["schema"]}
+        if not schema["$ref"].endswith("/JsonDocument"):
+            schema["unevaluatedProperties"] = False  # A key that the description lacks is also a mismatch.
+        for error in Draft202012Validator(schema).iter_errors(json.loads(answer["body"])):
             print(f"{name}: {error.json_path}: {error.message[:300]}")
