@@ -1,7 +1,10 @@
 # Scrapes the seed node of compose.yaml: prometheus --config.file=deploy/prometheus.yml
 # Prometheus authenticates with an operator's kit (see docs/INSTALLING.md). Paths are relative to this file.
+# The kit keeps its access to /metrics for as long as the authority renews it (see docs/MONITORING.md).
 global:
   scrape_interval: 5s
+
+rule_files: ["*.rules.yml"]
 
 scrape_configs:
   - job_name: fedactors

@@ -117,7 +117,20 @@ public sealed class ProvisionCommandTests : IDisposable
         Assert.Equal(4, issued.RootElement.GetProperty("number").GetInt32());
         Done("renew --ca ca --name hospital-a --to kits/a");
         Assert.Single(Done("list --ca ca").Output.Split('\n'), line => line.Contains("hospital-a", StringComparison.Ordinal));
-        Assert.Equal(2, Done("list --ca ca --all").Output.Split('\n').Count(line => line.Contains("hospital-a", StringComparison.Ordinal)));
+        string[] all = Done("list --ca ca --all").Output.Split('\n');
+        int Count(string state) => all.Count(line => line.StartsWith("hospital-a", StringComparison.Ordinal)
+            && line.Contains(state, StringComparison.Ordinal));
+        Assert.Equal((2, 19), (Count(" valid "), Count(" future ")));
+    }
+
+    [Fact]
+    public void Issue_and_renew_say_when_a_kit_ends_and_what_extends_it()
+    {
+        Init();
+        const string Issue = "issue --ca ca --role auditor --seed https://localhost:7443";
+        Assert.Matches("renews itself until 20.*provision publish", Done($"{Issue} --name ida --to kits/ida").Output);
+        Assert.Matches("carries no renewals.*provision renew", Done($"{Issue} --name guest --days 7 --to kits/guest").Output);
+        Assert.Matches("old key's future renewals are revoked", Done("renew --ca ca --name ida --new-key --to kits/ida").Output);
     }
 
     [Fact]

@@ -22,7 +22,8 @@ spec:
       tolerations: {{ .Values.tolerations | toJson }}
       initContainers:
         # Copy the kit, because a secret is read-only and its files are readable by other users.
-        # Link the certificates and the revocation list, so that a changed secret takes effect without a restart.
+        # The volume may have later certificates and lists than the secret, so only the first pod copies those. The process
+        # then installs whatever is newer from the link "incoming", at its start and while it runs.
         - name: kit
           image: {{ .Values.image | quote }}
           imagePullPolicy: {{ .Values.imagePullPolicy }}
@@ -30,9 +31,16 @@ spec:
             - bash
             - -ec
             - |
-              umask 077 && mkdir -p /member/kit
-              cp -L --remove-destination /secret/* /member/kit/
-              ln -sf /secret/site.pem /secret/ca.pem /secret/revoked.crl /member/kit/
+              umask 077 && mkdir -p /member/kit && cd /member/kit
+              for file in /secret/*; do
+                name=${file##*/}
+                case $name in site.pem | site.key | ca.pem | revoked.crl | revoked.seen | revoked.kept | publication.json)
+                  if [ -f "$name" ] && [ ! -L "$name" ]; then continue; fi
+                esac
+                cp -L --remove-destination "$file" .
+              done
+              if [ -f site.key ]; then chmod 600 site.key; fi
+              ln -sfn /secret incoming
           resources: {{ .Values.resources | toJson }}
           securityContext: &contained { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:

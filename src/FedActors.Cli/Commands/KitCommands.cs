@@ -13,7 +13,8 @@ internal static class KitCommands
 
     private const string Roles = "node (or steward), seed, operator (or administrator), researcher, auditor";
 
-    public static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30.");
+    public static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30. "
+        + "A shorter certificate is not renewed.");
 
     public static PeerRole RoleOf(string word) => word switch
     {
@@ -63,6 +64,7 @@ internal static class KitCommands
                 Role = RoleOf(parsed.GetValue(role)!),
                 Name = parsed.GetValue(name)!, Number = parsed.GetValue(number), Hosts = parsed.GetValue(hosts)!,
                 Lifetime = ProvisionCommand.Days(parsed.GetValue(Days), IssueOrder.DefaultLifetime), SigningRequest = Request(parsed.GetValue(csr)),
+                SignsAhead = true,
             };
             string? file = parsed.GetValue(run) is { } named ? ConfigurationFile.Require(named) : null;
             Issue(parsed, parsed.GetValue(to)!, order, new KitSettings
@@ -115,7 +117,7 @@ internal static class KitCommands
             var order = new RenewOrder
             {
                 Name = parsed.GetValue(name)!, WantsNewKey = parsed.GetValue(newKey), SigningRequest = Request(parsed.GetValue(csr)),
-                Lifetime = ProvisionCommand.Days(parsed.GetValue(Days), IssueOrder.DefaultLifetime),
+                Lifetime = ProvisionCommand.Days(parsed.GetValue(Days), IssueOrder.DefaultLifetime), SignsAhead = true,
             };
             if (order.WantsNewKey && order.SigningRequest is not null)
             {
@@ -165,6 +167,7 @@ internal static class KitCommands
         Print(parsed, to, kit,
         [
             $"{Who(kit.Entry)} of '{kit.Federation}': kit in {to}, valid until {kit.Entry.NotAfter:u}.",
+            Outlook(kit),
             kit.Key is null ? $"The private key remains in the directory where the request was created. Copy the files in {to} "
                 + "to that directory." :
                 $"{SiteKit.KeyFile} in the kit is secret: move the directory to the machine that will use it, and keep no copy.",
@@ -198,11 +201,20 @@ internal static class KitCommands
         IssuedKit kit = authority.Renew(order);
         Write(() => KitDirectory.Renew(to, kit), to, kit);
         Print(parsed, to, kit,
+        [
             $"{Who(kit.Entry)} of '{kit.Federation}': renewed in {to}, valid until {kit.Entry.NotAfter:u}.",
+            Outlook(kit),
             kit.Key is null ? "The key is unchanged. Copy the renewed files into the kit at the site; no restart is needed."
                 : $"{SiteKit.KeyFile} is a new private key; keep it secret. Copy the renewed files into the kit at the site; no "
-                    + "restart is needed.");
+                    + "restart is needed.",
+            .. kit.RevokesEarlierKey ? ["The old key's future renewals are revoked. Run `fedactors provision publish` to "
+                + "tell the seed nodes now."] : Array.Empty<string>(),
+        ]);
     }
+
+    private static string Outlook(IssuedKit kit) => kit.RenewedUntil is { } end
+        ? $"The kit renews itself until {end:yyyy-MM-dd}. To extend that for all members, run `fedactors provision publish`."
+        : "The kit carries no renewals. To extend it, run `fedactors provision renew`.";
 
     /// <summary>Writes the kit. If that fails, the error names the issued certificate so that it can be revoked.</summary>
     private static void Write(Action write, string to, IssuedKit kit)
@@ -219,7 +231,11 @@ internal static class KitCommands
     }
 
     private static void Print(ParseResult parsed, string to, IssuedKit kit, params string[] lines) => JsonAnswer.Print(
-        parsed, () => new JsonObject { ["federation"] = kit.Federation, ["kit"] = to, ["hasKey"] = File.Exists(Path.Combine(to, SiteKit.KeyFile)) }.Certificate(kit.Entry), lines);
+        parsed, () => new JsonObject
+        {
+            ["federation"] = kit.Federation, ["kit"] = to, ["hasKey"] = File.Exists(Path.Combine(to, SiteKit.KeyFile)),
+            ["renewedUntil"] = kit.RenewedUntil,
+        }.Certificate(kit.Entry), lines);
 
     private static string Who(IssuedCertificate certificate) =>
         $"{JsonAnswer.Word(certificate.Role)} {certificate.Name}{(certificate.Number is { } number ? $" (number {number})" : "")}";

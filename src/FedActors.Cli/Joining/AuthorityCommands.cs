@@ -92,8 +92,10 @@ internal static class AuthorityCommands
 
             if (parsed.GetValue(restored))
             {
-                authority.Recover(seeds.FetchAsync(null, default).GetAwaiter().GetResult().Bulletin
-                    ?? throw new UsageException("--restored has nothing to take over, because nothing was published yet."));
+                TrustUpdate known = seeds.FetchAsync(null, default).GetAwaiter().GetResult();
+                authority.Recover(known.Bulletin
+                    ?? throw new UsageException("--restored has nothing to take over, because nothing was published yet."),
+                    known.Revocations);
             }
 
             Publication sent = Publish(registrar, parsed.GetValue(days), "Published.");
@@ -102,7 +104,8 @@ internal static class AuthorityCommands
             {
                 Renewal[]? renewals = sent.Renewals.GetValueOrDefault(KeyDigest.Of(Convert.FromBase64String(last.PublicKey)));
                 Console.Out.WriteLine(renewals is null
-                    ? $"{last.Name} is not renewed: its certificate has expired, lasts under 30 days or has a revoked key."
+                    ? $"{last.Name} is not renewed: its certificate has expired, lasts under 30 days or has a revoked key. "
+                        + "To keep this member, use `fedactors provision renew`."
                     : $"{last.Name} is renewed until {renewals.LastOrDefault()?.NotAfter ?? last.NotAfter:yyyy-MM-dd}.");
             }
         });

@@ -27,6 +27,10 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Revoked { get; init; }
 
+    /// <summary>Null if the caller may not see alarms, or if the seed node runs an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CertificateStatus? Certificates { get; init; }
+
     /// <summary>Whether the leader has loaded the stored runs and has none to show.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsIdle { get; init; }
@@ -35,6 +39,14 @@ internal sealed record SeedStatus(
     [JsonIgnore]
     public IEnumerable<RunStatus> Concurrent => Runs?.Where(run => run.IsConcurrent || run.RunId != Run?.RunId) ?? [];
 }
+
+/// <summary>When the certificates that a seed node depends on expire.</summary>
+/// <param name="ValidUntil">The end of the seed node's current certificate.</param>
+/// <param name="RevocationList">The number of the revocation list in force.</param>
+/// <param name="RenewedUntil">The end of the seed node's last signed renewal; null if it has none.</param>
+/// <param name="MembersValidUntil">The earliest end among the members that called in the last hour; null if none did.</param>
+internal sealed record CertificateStatus(DateTimeOffset ValidUntil, DateTimeOffset RootValidUntil, long RevocationList,
+    DateTimeOffset? RenewedUntil = null, DateTimeOffset? MembersValidUntil = null);
 
 /// <summary>The status of a seed node's store.</summary>
 /// <param name="Kind">Either sqlite or postgresql.</param>

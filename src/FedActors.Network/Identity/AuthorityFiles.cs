@@ -44,12 +44,19 @@ internal static class AuthorityFiles
     private static string Lists(string directory, AuthorityIndex index, string? passphrase, DateTimeOffset now)
     {
         var text = new StringBuilder();
+        Dictionary<string, DateTimeOffset> others = new(index.RevokedUnknown ?? []);
+        foreach (IssuedCertificate renewal in index.Certificates
+            .Where(each => each is { Advance: not null, RevokedAt: not null } && KeyUsagePeriod.AppliesTo(each.Role)))
+        {
+            others.TryAdd(KeyUsagePeriod.SerialOf(Convert.FromBase64String(renewal.PublicKey)), renewal.RevokedAt!.Value);
+        }
+
         foreach (IssuedRoot trusted in index.Trusted)
         {
             using X509Certificate2 root = AuthorityKeys.Open(directory, trusted, passphrase);
             text.Append(CertificateMaker.Revocations(root, index.RevocationNumber, now,
                 index.Certificates.Where(certificate => certificate.Root == trusted.Number && certificate.RevokedAt is not null),
-                index.RevokedUnknown));
+                others));
         }
 
         return text.ToString();

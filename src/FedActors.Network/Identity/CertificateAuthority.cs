@@ -71,13 +71,13 @@ internal sealed partial class CertificateAuthority
     /// <summary>Issues several certificates atomically. If any request is refused, no certificate is issued.</summary>
     /// <inheritdoc cref="Issue(IssueOrder)"/>
     public IReadOnlyList<IssuedKit> Issue(IReadOnlyList<IssueOrder> orders) =>
-        Sign(orders, (index, order) => (IssueRules.Accept(index, order, Now), order.SigningRequest is { } request ? (SigningRequest.Read(request), null) : NewKey()));
+        Sign(orders, order => order.SignsAhead, (index, order) => (IssueRules.Accept(index, order, Now), order.SigningRequest is { } request ? (SigningRequest.Read(request), null) : NewKey()));
 
     /// <summary>
     /// Renews a member's certificate with the same name, number and hosts. The key is reused unless a new one is requested.
     /// </summary>
     /// <inheritdoc cref="Issue(IssueOrder)"/>
-    public IssuedKit Renew(RenewOrder order) => Sign([order], (index, renewal) =>
+    public IssuedKit Renew(RenewOrder order) => Sign([order], renewal => renewal.SignsAhead, (index, renewal) =>
     {
         (MemberTerms terms, IssuedCertificate earlier) = IssueRules.Renew(index, renewal.Name, renewal.Lifetime, Now);
         return (terms, renewal.SigningRequest is { } request ? (SigningRequest.Read(request), null)
@@ -179,10 +179,9 @@ internal sealed partial class CertificateAuthority
     /// <summary>Returns warnings for the operator: keys that other users can read, and a root that expires soon.</summary>
     public IReadOnlyList<string> Warnings()
     {
-        const int DaysToAct = 90;
         AuthorityIndex index = Read();
         var warnings = index.Trusted.Select(root => SecretFile.Exposure(Path.Combine(Directory, root.KeyFile))).OfType<string>().ToList();
-        if (index.Current.NotAfter - Now < TimeSpan.FromDays(DaysToAct))
+        if (index.Current.NotAfter - Now < SiteKit.RootWarning)
         {
             warnings.Add($"Root {index.Current.Number} {(index.Current.NotAfter < Now ? "expired" : "expires")} at "
                 + $"{index.Current.NotAfter:u}, and no certificate is valid after that time. Begin a root rotation with "
@@ -261,30 +260,42 @@ internal sealed partial class CertificateAuthority
         return (new PublicKey(key), PrivateKeys.Pem(key));
     }
 
-    private IReadOnlyList<IssuedKit> Sign<TOrder>(IReadOnlyList<TOrder> orders, Func<AuthorityIndex, TOrder, (MemberTerms Terms, (PublicKey Public, string? Whole) Key)> accept)
+    private IReadOnlyList<IssuedKit> Sign<TOrder>(IReadOnlyList<TOrder> orders, Func<TOrder, bool> signsAhead,
+        Func<AuthorityIndex, TOrder, (MemberTerms Terms, (PublicKey Public, string? Whole) Key)> accept)
     {
         using AuthorityLock held = AuthorityLock.Take(Directory);
         AuthorityIndex index = ReadWhole();
         using X509Certificate2 root = OpenRoot(index);
-        var made = new List<(IssuedCertificate Entry, string Certificate, string? Key)>();
+        var made = new List<(IssuedCertificate Entry, string Certificate, string? Key, Renewal[] Renewals, bool Revokes)>();
         foreach (TOrder order in orders)
         {
             (MemberTerms terms, (PublicKey key, string? whole)) = accept(index, order);
             string publicKey = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
             IssueRules.RequireOwnKey(index, terms.Name, publicKey);
-            using X509Certificate2 certificate = CertificateMaker.Member(root, key, terms);
+            bool isRenewed = signsAhead(order) && terms.NotAfter - terms.NotBefore >= IssueOrder.DefaultLifetime;
+            using X509Certificate2 certificate =
+                CertificateMaker.Member(root, key, terms with { RenewedUntil = isRenewed ? Horizon(index) : null });
             var entry = new IssuedCertificate
             {
                 Serial = certificate.SerialNumber, Role = terms.Role, Name = terms.Name, Number = terms.Number, Hosts = terms.Hosts, NotBefore = terms.NotBefore,
                 NotAfter = terms.NotAfter, Thumbprint = certificate.Thumbprint, PublicKey = publicKey, Root = index.Current.Number,
             };
-            made.Add((entry, $"{certificate.ExportCertificatePem()}\n", whole));
+            long list = index.RevocationNumber;
             index = WithoutRenewalsOfOtherKeys(index with { Certificates = [.. index.Certificates, entry] }, entry);
+            List<IssuedCertificate> added = [];
+            Renewal[] renewals = isRenewed ? RenewalsOf(index, root, [.. index.Of(entry.Name)], Now, added) ?? [] : [];
+            index = added is [] ? index : index with { Certificates = [.. index.Certificates, .. added] };
+            made.Add((entry, $"{certificate.ExportCertificatePem()}\n", whole, renewals, index.RevocationNumber > list));
         }
 
         Save(index);
         (string roots, string revocations) = (AuthorityFiles.Roots(index), File.ReadAllText(Path.Combine(Directory, TrustAnchors.RevocationsFile)));
-        return [.. made.Select(kit => new IssuedKit(index.Federation, kit.Entry, kit.Certificate, kit.Key, roots, revocations))];
+        return [.. made.Select(kit => new IssuedKit(index.Federation, kit.Entry, kit.Certificate, kit.Key, roots, revocations)
+        {
+            Carried = kit.Renewals is [] ? null
+                : new Publication(BulletinOf(index, root), new() { [KeyIdOf(kit.Entry)] = kit.Renewals }),
+            RevokesEarlierKey = kit.Revokes,
+        })];
     }
 
     /// <summary>Reads the index and repairs any derived files that a crash left outdated.</summary>

@@ -32,6 +32,11 @@ internal static class CertificateMaker
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(key, critical: false));
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(root, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         request.CertificateExtensions.Add(Names(PeerUrn.Of(terms.Federation, terms.Role, terms.Name, terms.Number is { } number ? new(number) : null), terms.Hosts));
+        if (terms.RenewedUntil is { } end && KeyUsagePeriod.AppliesTo(terms.Role))
+        {
+            request.CertificateExtensions.Add(KeyUsagePeriod.Until(end));
+        }
+
         return request.Create(root.SubjectName, X509SignatureGenerator.CreateForECDsa(rootKey), terms.NotBefore, terms.NotAfter, NewSerial());
     }
 

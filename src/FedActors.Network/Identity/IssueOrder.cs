@@ -22,6 +22,9 @@ internal sealed record IssueOrder
     /// A PEM signing request from the site, which keeps its private key; null to have the certificate authority generate a key.
     /// </summary>
     public string? SigningRequest { get; init; }
+
+    /// <summary>Whether the kit carries its renewals, so that it needs no publication.</summary>
+    public bool SignsAhead { get; init; }
 }
 
 /// <summary>An operator's request to renew a certificate.</summary>
@@ -39,11 +42,27 @@ internal sealed record RenewOrder
     /// secret.
     /// </summary>
     public bool WantsNewKey { get; init; }
+
+    /// <inheritdoc cref="IssueOrder.SignsAhead"/>
+    public bool SignsAhead { get; init; }
 }
 
 /// <summary>The result of issuing or renewing a certificate.</summary>
 /// <param name="Key">The private key as PEM; null if only the site has it.</param>
-internal sealed record IssuedKit(string Federation, IssuedCertificate Entry, string Certificate, string? Key, string Roots, string Revocations);
+internal sealed record IssuedKit(string Federation, IssuedCertificate Entry, string Certificate, string? Key, string Roots, string Revocations)
+{
+    /// <summary>The member's own renewals; null if none were signed.</summary>
+    public Publication? Carried { get; init; }
+
+    /// <summary>Whether the renewals of the member's previous key were revoked.</summary>
+    public bool RevokesEarlierKey { get; init; }
+
+    public DateTimeOffset? RenewedUntil => Carried?.Renewals.Values.Single().LastOrDefault()?.NotAfter;
+}
 
 internal sealed record MemberTerms(
-    string Federation, PeerRole Role, string Name, int? Number, IReadOnlyList<string> Hosts, DateTimeOffset NotBefore, DateTimeOffset NotAfter);
+    string Federation, PeerRole Role, string Name, int? Number, IReadOnlyList<string> Hosts, DateTimeOffset NotBefore, DateTimeOffset NotAfter)
+{
+    /// <summary>How far the key's renewals are signed; null if the certificate is signed without them.</summary>
+    public DateTimeOffset? RenewedUntil { get; init; }
+}

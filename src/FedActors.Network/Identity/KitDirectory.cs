@@ -138,11 +138,31 @@ internal static class KitDirectory
         }
     }
 
+    private static Dictionary<string, Renewal[]> EarlierRenewals(string directory)
+    {
+        try
+        {
+            return Publication.ReadFrom(directory)?.Renewals ?? [];
+        }
+        catch (MalformedInputException)
+        {
+            // Renewing the kit is the fix for a damaged file.
+            return [];
+        }
+    }
+
     private static void WriteIdentity(string directory, IssuedKit kit)
     {
         SecretFile.WritePublic(Path.Combine(directory, ReadmeFile), KitTexts.Readme(kit));
         SecretFile.WritePublic(Path.Combine(directory, TrustAnchors.RootsFile), kit.Roots);
         SecretFile.WritePublic(Path.Combine(directory, TrustAnchors.RevocationsFile), kit.Revocations);
+
+        if (kit.Carried is { } carried)
+        {
+            // The seed node of `fedactors init` carries the renewals of all members.
+            (carried with { Renewals = carried.Renewals.UnionBy(EarlierRenewals(directory), pair => pair.Key).ToDictionary() })
+                .WriteTo(directory);
+        }
 
         if (kit.Key is not null)
         {

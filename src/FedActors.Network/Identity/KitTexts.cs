@@ -60,6 +60,9 @@ internal static class KitTexts
         string start = PeerUrn.IsPerson(entry.Role)
             ? "  fedactors status --config operator.conf"
             : $"  fedactors {word} --config {word}.conf";
+        string renewal = kit.RenewedUntil is { } end
+            ? $"It renews itself until {end:yyyy-MM-dd} from {Publication.FileName}, which is not secret, and after that"
+            : "It renews itself";
         return $"""
             FedActors: {word} {entry.Name}{number} of the federation {kit.Federation}
 
@@ -75,7 +78,7 @@ internal static class KitTexts
             {start}
 
             The certificate is valid from {entry.NotBefore:u} to {entry.NotAfter:u}, serial {entry.Serial}.
-            It renews itself if the operator has published renewals (`fedactors provision publish`).
+            {renewal} if the operator has published renewals (`fedactors provision publish`).
             Otherwise, ask your operator to renew it (`fedactors provision renew --name {entry.Name}`)
             and copy the new {SiteKit.CertificateFile} and {TrustAnchors.RootsFile} here:
             they take effect within a second, without a restart. If the key may be compromised, report it immediately: the operator

@@ -31,6 +31,9 @@ internal sealed class RevocationList
     /// </summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Revoked { get; }
 
+    /// <summary>The whole list with its signature.</summary>
+    public string Pem { get; private set; } = "";
+
     /// <summary>Parses a list without verifying its signature.</summary>
     /// <exception cref="FormatException">The data is not a valid revocation list.</exception>
     public static RevocationList Parse(byte[] der)
@@ -45,8 +48,10 @@ internal sealed class RevocationList
             string algorithm = list.ReadSequence().ReadObjectIdentifier();
             byte[] signature = list.ReadBitString(out int unused);
             list.ThrowIfNotEmpty();
-            return unused == 0 ? Body(body, signed, signature, algorithm) : throw new FormatException(
+            RevocationList parsed = unused == 0 ? Body(body, signed, signature, algorithm) : throw new FormatException(
                 "its signature is not a whole number of bytes");
+            parsed.Pem = $"{PemEncoding.WriteString("X509 CRL", der)}\n";
+            return parsed;
         }
         catch (AsnContentException error)
         {

@@ -11,6 +11,9 @@ internal sealed class SeenLists
     /// <summary>The file's name. Each line has a root's thumbprint and a list number.</summary>
     public const string FileName = "revoked.seen";
 
+    /// <summary>A copy of the newest lists, which stays in force if the kit's own file is replaced with a worse one.</summary>
+    public const string CopyFile = "revoked.kept";
+
     // New roots are added only at roll-overs, which are years apart, so this limit is ample.
     private const int RootsMax = 64;
 
@@ -51,6 +54,9 @@ internal sealed class SeenLists
         return new SeenLists(path, numbers);
     }
 
+    /// <summary>Returns the copy of the newest lists, or null if there is none.</summary>
+    public string? ReadCopy() => KitFiles.Read(Path.GetDirectoryName(_path)!, CopyFile);
+
     /// <summary>Throws if any revocation list is older than a list that was previously in effect.</summary>
     public void RequireNotOlder(TrustBundle bundle, string file)
     {
@@ -78,15 +84,20 @@ internal sealed class SeenLists
             _numbers[root] = list.Number;
         }
 
-        if (!isNews)
-        {
-            return;
-        }
-
         try
         {
-            SecretFile.WritePublic(_path, string.Concat(_numbers.TakeLast(RootsMax).Select(pair => $"{pair.Key} {pair.Value.ToString(CultureInfo.InvariantCulture)}\n")), isDurable: true);
-            Trouble = null;
+            // The first list revokes nothing, and no list is older, so a new kit needs no copy.
+            if (bundle.Number > 1 && ReadCopy() != bundle.ListsPem)
+            {
+                SecretFile.WritePublic(Path.Combine(Path.GetDirectoryName(_path)!, CopyFile), bundle.ListsPem, isDurable: true);
+            }
+
+            if (isNews)
+            {
+                SecretFile.WritePublic(_path, string.Concat(_numbers.TakeLast(RootsMax)
+                    .Select(pair => $"{pair.Key} {pair.Value.ToString(CultureInfo.InvariantCulture)}\n")), isDurable: true);
+                Trouble = null;
+            }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -13,21 +13,38 @@ internal sealed class SiteKit
     public const string KeyFile = "site.key";
 
     // A published renewal is installed ten days before expiry, so only a kit without one warns.
-    private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(7);
+    public static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(7);
+
+    /// <summary>A root rotation takes days, and must reach members that are rarely on.</summary>
+    public static readonly TimeSpan RootWarning = TimeSpan.FromDays(90);
 
     private readonly TimeProvider _time;
     private readonly WatchedFiles<Held> _files;
     private TrustAnchors? _anchors;
+    private long _renewedUntilTicks;
 
     private SiteKit(string directory, TimeProvider time)
     {
-        (Directory, _time) = (directory, time);
+        (Directory, _time, Incoming) = (directory, time, new IncomingFiles(directory));
+        Incoming.Install(isStart: true);
         _files = new WatchedFiles<Held>(directory, time, Take, (CertificateFile, true), (KeyFile, true));
     }
 
     public string Directory { get; }
 
     public TrustAnchors Anchors => _anchors!;
+
+    public IncomingFiles Incoming { get; }
+
+    /// <summary>When the last of the trusted roots expires.</summary>
+    public DateTimeOffset RootEnd => Anchors.Roots.Max(root => root.NotAfter.ToUniversalTime());
+
+    /// <summary>The end of the last signed renewal that <see cref="KitUpdater"/> has found; null if it has found none.</summary>
+    public DateTimeOffset? RenewedUntil
+    {
+        get => Interlocked.Read(ref _renewedUntilTicks) is > 0 and var ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : null;
+        set => Interlocked.Exchange(ref _renewedUntilTicks, value?.UtcTicks ?? 0);
+    }
 
     /// <summary>This process's identity. Renewing the certificate changes only the serial number.</summary>
     public PeerIdentity Identity => _files.Current.Identity;
@@ -41,7 +58,7 @@ internal sealed class SiteKit
     public SslStreamCertificateContext TlsContext => _files.Current.TlsContext;
 
     /// <summary>The reason why changed kit files have not been loaded; null if the current files are in use.</summary>
-    public string? Problem => _files.Problem ?? Anchors.Problem;
+    public string? Problem => _files.Problem ?? Anchors.Problem ?? Incoming.Problem;
 
     /// <summary>Opens a kit.</summary>
     /// <param name="time">The clock that determines when to check for changed files; the system clock by default.</param>
@@ -60,8 +77,8 @@ internal sealed class SiteKit
     public string? Validate(DateTimeOffset now) => Anchors.Check(Certificate, null, now) is { IsTrusted: false } verdict ? verdict.Sentence : null;
 
     /// <summary>
-    /// Returns the warnings to log at startup and daily: a key that other users can read, or a certificate that has expired or
-    /// expires soon.
+    /// Returns the warnings to log at startup and daily: a key that other users can read, or a certificate or root that has
+    /// expired or expires soon.
     /// </summary>
     public IReadOnlyList<string> Warnings(DateTimeOffset now)
     {
@@ -81,7 +98,38 @@ internal sealed class SiteKit
                 + "`fedactors provision publish` or `fedactors provision renew`.");
         }
 
+        if (RootEnd > now && RootEnd - now < RootWarning)
+        {
+            warnings.Add($"The root certificate of '{Identity.Federation}' expires at {RootEnd:u}, and every certificate with "
+                + "it. The administrator must run `fedactors provision rotate` and `fedactors provision publish`.");
+        }
+
         return warnings;
+    }
+
+    /// <summary>Returns a warning if the signed renewals end soon, unless they end with the root.</summary>
+    public string? RenewalWarning(DateTimeOffset now) =>
+        RenewedUntil is { } end && end - now < IssueOrder.DefaultLifetime && end < RootEnd
+            ? $"The renewals of {Identity} end at {end:u}. The administrator must run `fedactors provision publish`." : null;
+
+    /// <summary>Replaces the certificate, roots or lists. If the file cannot be written, only this process uses the text.</summary>
+    /// <returns>The reason why the file cannot be written, or null.</returns>
+    public string? Replace(string file, string text)
+    {
+        string? failure = null;
+        try
+        {
+            SecretFile.WritePublic(PathOf(file), text, isDurable: true);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            failure = error.Message;
+            Action<string, string> substitute = file == CertificateFile ? _files.Substitute : Anchors.Substitute;
+            substitute(file, text);
+        }
+
+        LookNow();
+        return failure;
     }
 
     /// <summary>Checks for changed files immediately.</summary>

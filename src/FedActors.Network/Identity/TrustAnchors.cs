@@ -15,6 +15,7 @@ internal sealed class TrustAnchors
     private readonly bool _needsRevocations;
     private readonly SeenLists _seen;
     private readonly WatchedFiles<Known> _files;
+    private volatile string? _problemAtStart;
 
     private TrustAnchors(string directory, bool needsRevocations, TimeProvider time)
     {
@@ -27,7 +28,7 @@ internal sealed class TrustAnchors
     public IReadOnlyList<X509Certificate2> Roots => _files.Current.Bundle.Roots;
 
     /// <summary>The reason why the files on disk could not be loaded; null if they are in use.</summary>
-    public string? Problem => _files.Problem;
+    public string? Problem => _files.Problem ?? _problemAtStart;
 
     /// <summary>
     /// The reason why the newest revocation list's number could not be saved, or null if it was saved. Without the saved
@@ -65,12 +66,45 @@ internal sealed class TrustAnchors
     public string? ChainFault(X509Certificate2? certificate, bool forServer) =>
         certificate is null ? "the peer presented no certificate" : _files.Current.Examine(certificate).HandshakeFault(forServer);
 
-    public bool IsRevoked(string serial) => _files.Current.Bundle.Lists.Values.Any(list => list.Revoked.ContainsKey(serial));
+    public bool IsRevoked(string serial) => Bundle.IsRevoked(serial);
 
     /// <summary>Checks for changed files immediately.</summary>
     public void LookNow() => _files.LookNow();
 
+    /// <inheritdoc cref="WatchedFiles{T}.Substitute"/>
+    public void Substitute(string file, string text) => _files.Substitute(file, text);
+
     private Known Take(string?[] texts, Known? present)
+    {
+        try
+        {
+            Known next = Accept(texts, present);
+            _problemAtStart = null;
+            return next;
+        }
+        catch (MalformedInputException error) when (present is null && FromCopy(texts[0]!) is { } kept)
+        {
+            // A restart changes nothing: the lists that were in force stay in force.
+            _problemAtStart = $"{error.Message} List {kept.Number} stays in force.";
+            return new Known(kept);
+        }
+    }
+
+    private TrustBundle? FromCopy(string roots)
+    {
+        try
+        {
+            var bundle = TrustBundle.Parse(RootsFile, roots, SeenLists.CopyFile, _seen.ReadCopy() ?? "", coversAll: true);
+            _seen.RequireNotOlder(bundle, SeenLists.CopyFile);
+            return bundle;
+        }
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private Known Accept(string?[] texts, Known? present)
     {
         string lists = Path.Combine(_directory, RevocationsFile);
         var next = TrustBundle.Parse(Path.Combine(_directory, RootsFile), texts[0]!, lists, texts[1], _needsRevocations);

@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
@@ -14,13 +13,8 @@ internal sealed record TrustBulletin(string Roots, string Revocations, RootSucce
 
     public static string Vouch(X509Certificate2 old, string successor) => Sign(old, TextOf(successor));
 
-    public static BigInteger NumberOf(TrustBundle bundle) =>
-        bundle.Lists.Values.Select(list => list.Number).DefaultIfEmpty().Max();
-
     /// <summary>A restored authority can reach the same list number again, so the revocations are compared too.</summary>
-    public static bool IsOlder(TrustBundle next, TrustBundle present) =>
-        NumberOf(next) < NumberOf(present) || present.Lists.Any(old =>
-        next.Lists.TryGetValue(old.Key, out RevocationList? list) && !old.Value.Revoked.Keys.All(list.Revoked.ContainsKey));
+    public static bool IsOlder(TrustBundle next, TrustBundle present) => next.Number < present.Number || !next.Includes(present);
 
     /// <summary>Parses the content without establishing who wrote it.</summary>
     public TrustBundle Parse() => TrustBundle.Parse(Source, Roots, Source, Revocations, coversAll: true);

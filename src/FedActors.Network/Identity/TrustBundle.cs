@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
@@ -5,6 +6,10 @@ namespace FedActors.Network.Identity;
 /// <summary>An immutable snapshot of the trusted roots and their revocation lists.</summary>
 internal sealed class TrustBundle
 {
+    /// <summary>The fault of a list that has new revocations but lacks earlier ones.</summary>
+    public const string Diverged = "the list is not in force, because it lacks earlier revocations. If the authority was "
+        + "restored from a backup, run `fedactors provision publish --restored`.";
+
     // The maximum number of trusted roots. A roll-over needs only two, so a much larger number would indicate that old roots
     // were never retired.
     private const int RootsMax = 8;
@@ -18,6 +23,13 @@ internal sealed class TrustBundle
 
     /// <summary>The revocation lists, keyed by their root's thumbprint.</summary>
     public IReadOnlyDictionary<string, RevocationList> Lists { get; }
+
+    /// <summary>The number of the lists, which the authority writes together; 0 if there is no list.</summary>
+    public BigInteger Number => Lists.Values.Select(list => list.Number).DefaultIfEmpty().Max();
+
+    public string RootsPem => string.Concat(Roots.Select(root => $"{root.ExportCertificatePem()}\n"));
+
+    public string ListsPem => ListsOf(Roots);
 
     /// <summary>Parses the roots file and the revocation lists file.</summary>
     /// <param name="lists">The content of the revocation lists file; null if the file is optional and missing.</param>
@@ -40,6 +52,27 @@ internal sealed class TrustBundle
 
         string federation = Federations(rootsFile, trusted);
         return new TrustBundle(federation, trusted, lists is null ? new Dictionary<string, RevocationList>() : ReadLists(listsFile, lists, trusted, coversAll));
+    }
+
+    public string ListsOf(IEnumerable<X509Certificate2> roots) =>
+        string.Concat(roots.Select(root => Lists.GetValueOrDefault(root.Thumbprint)?.Pem));
+
+    public bool IsRevoked(string serial) => Lists.Values.Any(list => list.Revoked.ContainsKey(serial));
+
+    /// <summary>Whether this bundle has all of another's lists and revocations, as far as it trusts their roots.</summary>
+    public bool Includes(TrustBundle other) => Roots.All(root =>
+        !other.Lists.TryGetValue(root.Thumbprint, out RevocationList? theirs)
+        || (Lists.TryGetValue(root.Thumbprint, out RevocationList? own) && theirs.Revoked.Keys.All(own.Revoked.ContainsKey)));
+
+    /// <summary>Returns these roots with lists that anybody may have sent, or null unless they are a complete later set.</summary>
+    /// <exception cref="MalformedInputException">The lists are damaged or forged, or lack a revocation.</exception>
+    public TrustBundle? WithLater(string source, string lists)
+    {
+        var next = new TrustBundle(Federation, Roots, ReadLists(source, lists, [.. Roots], coversAll: false));
+
+        // Equal numbers keep the key of a root that is being retired from raising the number.
+        return next.Number <= Number || next.Lists.Values.Count(list => list.Number == next.Number) < Roots.Count ? null
+            : next.Includes(this) ? next : throw new MalformedInputException(source, Diverged);
     }
 
     public bool IsSameAs(TrustBundle other) => other.Roots.Select(root => root.Thumbprint).SequenceEqual(Roots.Select(root => root.Thumbprint))

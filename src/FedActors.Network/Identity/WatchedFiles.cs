@@ -21,6 +21,7 @@ internal sealed class WatchedFiles<T>
     private readonly TimeProvider _time;
     private readonly Func<string?[], T?, T> _take;
     private readonly IReadOnlyList<(string Name, bool IsRequired)> _names;
+    private readonly Dictionary<string, (string? OnDisk, string Text)> _substitutes = [];
     private (bool IsThere, long Length, DateTime Written)[]? _seen;
     private long _lookedAt;
     private volatile T _current;
@@ -68,6 +69,15 @@ internal sealed class WatchedFiles<T>
         }
     }
 
+    /// <summary>Uses a text instead of a file that cannot be replaced, until the file changes.</summary>
+    public void Substitute(string name, string text)
+    {
+        lock (_looking)
+        {
+            (_substitutes[name], _seen) = ((Read(name, isRequired: false), text), null);
+        }
+    }
+
     private void LookAgain()
     {
         Interlocked.Exchange(ref _lookedAt, _time.GetTimestamp());
@@ -97,7 +107,7 @@ internal sealed class WatchedFiles<T>
             return present;
         }
 
-        T next = _take([.. _names.Select(file => Read(file.Name, file.IsRequired))], present);
+        T next = _take([.. _names.Select(file => TextOf(file.Name, file.IsRequired))], present);
         // File timestamps use the system clock, so do not use the injected time provider here.
         DateTime now = DateTime.UtcNow;
         _seen = Array.TrueForAll(stamps, stamp => now - stamp.Written > Settled) ? stamps : null;
@@ -123,6 +133,12 @@ internal sealed class WatchedFiles<T>
             // Ignore the error here, because reading the file will report it.
             return (true, -1, default);
         }
+    }
+
+    private string? TextOf(string name, bool isRequired)
+    {
+        string? text = Read(name, isRequired);
+        return _substitutes.TryGetValue(name, out (string? OnDisk, string Text) known) && known.OnDisk == text ? known.Text : text;
     }
 
     private string? Read(string name, bool isRequired)

@@ -1,6 +1,9 @@
 namespace FedActors.Network.Joining;
 
-/// <summary>Keeps the kit of a node or a person up to date. It sends nothing but the digest of the kit's public key.</summary>
+/// <summary>
+/// Keeps the kit of a node or a person up to date. It sends only the digest of the kit's public key, and the authority's
+/// revocation lists to a seed node that has older ones.
+/// </summary>
 internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDisposable
 {
     // An invalid kit is checked at every tick, because its process can do nothing else.
@@ -17,10 +20,13 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
     /// <param name="report">See <see cref="KitUpdater"/>.</param>
     public static KitRenewal Start(SiteKit kit, RelayClient seeds, Action<string, bool> report, CancellationToken stop = default)
     {
-        var renewal = new KitRenewal(new KitUpdater(kit, seeds.Time, report), seeds);
+        var updater = new KitUpdater(kit, seeds.Time, report);
+        var renewal = new KitRenewal(updater, seeds);
         DateTimeOffset now = seeds.Time.GetUtcNow();
         string last = File.Exists(renewal.Stamp) ? renewal.Stamp : Path.Combine(kit.Directory, SiteKit.CertificateFile);
-        if (kit.Validate(now) is not null || (now.UtcDateTime - File.GetLastWriteTimeUtc(last)).Duration() > Fresh)
+        bool isDue = kit.Validate(now) is not null || (now.UtcDateTime - File.GetLastWriteTimeUtc(last)).Duration() > Fresh;
+        updater.ApplyLocal();
+        if (isDue)
         {
             renewal.RefreshAsync(stop).GetAwaiter().GetResult();
         }
@@ -43,6 +49,7 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
         using CancellationTokenRegistration ending = _stop.Token.Register(timer.Dispose);
         for (long tick = 1; await timer.WaitForNextTickAsync(); tick++)
         {
+            updater.ApplyLocal();
             if (tick % TicksPerCheck == 0 || updater.Kit.Validate(seeds.Time.GetUtcNow()) is not null)
             {
                 await RefreshAsync(_stop.Token);
@@ -54,7 +61,14 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
     {
         try
         {
-            if (updater.Apply(await FetchAsync(seed, stop)) is null)
+            TrustUpdate update = await FetchAsync(seed, stop);
+            string? failure = updater.Apply(update);
+            if (update.RevocationList < (long)updater.Kit.Anchors.Bundle.Number)
+            {
+                await OfferListsAsync(seed, stop);
+            }
+
+            if (failure is null)
             {
                 await File.WriteAllTextAsync(Stamp, "", stop);
                 File.SetLastWriteTimeUtc(Stamp, seeds.Time.GetUtcNow().UtcDateTime);
@@ -73,6 +87,19 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
         catch (Exception error)
         {
             updater.Warn($"The check for a renewal at {seed.Seeds[0]} failed and will be repeated: {error.Message}");
+        }
+    }
+
+    /// <summary>A seed node has older lists if it has lost its disk, or if nobody has copied the newest to it.</summary>
+    private async Task OfferListsAsync(RelayClient seed, CancellationToken stop)
+    {
+        try
+        {
+            await (seed with { Kit = updater.Kit }).OfferAsync(new RevocationOffer(updater.Kit.Anchors.Bundle.ListsPem), stop);
+        }
+        catch (ProblemException error)
+        {
+            updater.Warn($"{seed.Seeds[0]} has an older revocation list, and refused the newer one: {error.Message}");
         }
     }
 

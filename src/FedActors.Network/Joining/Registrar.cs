@@ -13,6 +13,13 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
     public async Task<(Publication Sent, List<string> Confirmed)> PublishAsync(int? days, CancellationToken stop)
     {
         Publication all = authority.SignAhead(days);
+        var own = new KitUpdater(seeds.Kit!, seeds.Time, (text, isWarning) => (isWarning ? warn : null)?.Invoke(text));
+        if (own.Kit.Validate(seeds.Time.GetUtcNow()) is not null && all.Renewals.TryGetValue(own.KeyId, out Renewal[]? renewals))
+        {
+            // The seed nodes take a publication only from a valid certificate.
+            own.Apply(TrustUpdate.Of(all.Bulletin, renewals, seeds.Time.GetUtcNow()));
+        }
+
         List<string> confirmed = [], failures = [];
         foreach (RelayClient seed in seeds.Each)
         {
@@ -38,7 +45,6 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
         failures.ForEach(warn);
 
         // The publication may have retired the root of the administrator's own certificate.
-        var own = new KitUpdater(seeds.Kit!, seeds.Time, (text, isWarning) => (isWarning ? warn : null)?.Invoke(text));
         using var renewal = new KitRenewal(own, seeds with { Seeds = confirmed });
         await renewal.RefreshAsync(stop);
         return confirmed.Count > 0 ? (all, confirmed) : throw new MalformedInputException(authority.Directory,

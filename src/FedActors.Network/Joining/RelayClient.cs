@@ -17,13 +17,20 @@ internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy
     /// <summary>The roots of a caller without a kit. With neither, any server is accepted: verify the content.</summary>
     public TrustBundle? Roots { get; init; }
 
+    private bool AcceptsExpired { get; init; }
+
     public IEnumerable<RelayClient> Each => Seeds.Select(seed => this with { Seeds = [seed] });
 
     public Task<TrustUpdate> FetchAsync(string? key, CancellationToken stop) =>
         SendAsync(key is null ? RelayPaths.Trust : $"{RelayPaths.Trust}?key={key}", null, RelayJson.Default.TrustUpdate, stop);
 
-    public Task PublishAsync(Publication publication, CancellationToken stop) => SendAsync(RelayPaths.Publication,
-        JsonSerializer.Serialize(publication, RelayJson.Default.Publication), RelayJson.Default.TrustUpdate, stop);
+    /// <summary>Also reaches a seed node whose certificate has expired: a publication is public, and renews it.</summary>
+    public Task PublishAsync(Publication publication, CancellationToken stop) => (this with { AcceptsExpired = true }).SendAsync(
+        RelayPaths.Publication, JsonSerializer.Serialize(publication, RelayJson.Default.Publication),
+        RelayJson.Default.TrustUpdate, stop);
+
+    public Task OfferAsync(RevocationOffer offer, CancellationToken stop) => SendAsync(RelayPaths.Revocations,
+        JsonSerializer.Serialize(offer, RelayJson.Default.RevocationOffer), RelayJson.Default.TrustUpdate, stop);
 
     public Task<InvitationState> InviteAsync(string id, InvitationState state, CancellationToken stop) => SendAsync(
         $"{RelayPaths.Invitations}/{id}", JsonSerializer.Serialize(state, RelayJson.Default.InvitationState),
@@ -75,8 +82,10 @@ internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy
         }
 
         CertificateVerdict verdict = new ExaminedCertificate(certificate, roots).Judge(PeerRole.Seed, Time.GetUtcNow());
-        return verdict.IsTrusted && !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? true
+        bool isSeed = verdict.IsTrusted
+            || (AcceptsExpired && verdict is { Reason: Reasons.CertificateExpired, Identity.Role: PeerRole.Seed });
+        return isSeed && !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? true
             : throw new AuthenticationException(
-                verdict.IsTrusted ? $"its certificate names only {SeedNames.Of(certificate)}" : verdict.Sentence);
+                isSeed ? $"its certificate names only {SeedNames.Of(certificate)}" : verdict.Sentence);
     }
 }

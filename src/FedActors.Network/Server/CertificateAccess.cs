@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Timeouts;
@@ -20,6 +21,12 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
     /// <summary>Checks the run that a request names. Null if the server has no routes for runs.</summary>
     public AdminEndpoint? Admin { get; init; }
 
+    /// <summary>Null to refuse an expired certificate on every route.</summary>
+    public MonitoringAccess? Monitoring { get; init; }
+
+    /// <summary>Is told when each caller's certificate ends; null if nobody watches that.</summary>
+    public ExpiryWatch? Expiries { get; init; }
+
     public Task Identify(HttpContext context, RequestDelegate next)
     {
         if (context.Connection.ClientCertificate is not { } certificate)
@@ -28,6 +35,27 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         }
 
         CertificateVerdict verdict = anchors.Check(certificate, expected: null, time.GetUtcNow());
+        return Monitoring is not null && MonitoringAccess.Covers(context.Request, verdict)
+            ? IdentifyMonitor(context, next, certificate, verdict)
+            : Admit(context, next, certificate, verdict, certificate.NotAfter.ToUniversalTime());
+    }
+
+    private async Task IdentifyMonitor(
+        HttpContext context, RequestDelegate next, X509Certificate2 certificate, CertificateVerdict verdict)
+    {
+        DateTimeOffset now = time.GetUtcNow(), end = await Monitoring!.EndAsync(certificate, verdict.Identity!, now);
+        bool isRenewed = end > certificate.NotAfter.ToUniversalTime() && now <= end;
+        await Admit(context, next, certificate, isRenewed ? verdict with { Reason = CertificateVerdict.Trusted } : verdict, end);
+    }
+
+    private Task Admit(
+        HttpContext context, RequestDelegate next, X509Certificate2 certificate, CertificateVerdict verdict, DateTimeOffset end)
+    {
+        if (verdict.Reason is CertificateVerdict.Trusted or Reasons.CertificateExpired)
+        {
+            Expiries?.Note(verdict.Identity!, end, time.GetUtcNow());
+        }
+
         if (!verdict.IsTrusted)
         {
             context.Features.Set(verdict);

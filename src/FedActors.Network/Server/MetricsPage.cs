@@ -115,6 +115,15 @@ internal readonly record struct StateFigure(string Name, string Help, double? Va
             + "measured.", status.Run?.Accuracy),
         new("runs", "Runs that have not ended, both queued and concurrent; reported only by the leader.",
             status.Standing == "leading" ? status.Runs?.Count(run => run.Phase != "ended") : null),
+        new("certificate_expiry_timestamp_seconds", "When this seed node's current certificate expires, as Unix time.",
+            status.Certificates?.ValidUntil.ToUnixTimeSeconds()),
+        new("renewals_expiry_timestamp_seconds", "When this seed node's last signed renewal expires, as Unix time; absent if "
+            + "it has none.", status.Certificates?.RenewedUntil?.ToUnixTimeSeconds()),
+        new("root_expiry_timestamp_seconds", "When the root certificate expires, as Unix time.",
+            status.Certificates?.RootValidUntil.ToUnixTimeSeconds()),
+        new("member_certificate_expiry_timestamp_seconds", "The earliest expiry among the members that called this seed node "
+            + "in the last hour, as Unix time.", status.Certificates?.MembersValidUntil?.ToUnixTimeSeconds()),
+        new("revocation_list", "The number of the revocation list in force.", status.Certificates?.RevocationList),
     ];
 }
 

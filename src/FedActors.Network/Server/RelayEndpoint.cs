@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -35,6 +36,30 @@ internal sealed class RelayEndpoint(TrustRelay relay, TimeProvider time)
             Route(8 * RelayPaths.JoinBytesMax, json.InvitationState, (request, body) =>
             relay.Invite(Digest($"{request.RouteValues["id"]}"), Parse(body, json.InvitationState))))
             .RequireAuthorization(Access.Operators);
+        app.MapPost(RelayPaths.Revocations, Route(RelayPaths.RevocationsBytesMax, json.TrustUpdate, (_, body) =>
+            relay.Accept(Parse(body, json.RevocationOffer)))).RequireAuthorization(Access.Everyone);
+    }
+
+    /// <summary>Returns a key's published renewal without verifying it; null if there is none or the store fails.</summary>
+    public async Task<X509Certificate2?> RenewalOfAsync(string key)
+    {
+        if (!await _store.WaitAsync(StoreWaitMax))
+        {
+            return null;
+        }
+
+        try
+        {
+            return await Task.Run(() => relay.UpdateFor(key).Certificate) is { } pem ? Renewal.Open(pem) : null;
+        }
+        catch (WireException)
+        {
+            return null;
+        }
+        finally
+        {
+            _store.Release();
+        }
     }
 
     private RequestDelegate Route<T>(int bytesMax, JsonTypeInfo<T> type, Func<HttpRequest, byte[], T> answer) =>

@@ -116,7 +116,8 @@ internal sealed class SeedServer : IAsyncDisposable
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = _options.Limits.StopTimeout);
         var access = new CertificateAccess(_options.Kit.Anchors, _options.Limits, _options.Time, () => _options.Lanes.Offered)
         {
-            Admin = _options.Admin,
+            Admin = _options.Admin, Expiries = _options.Expiries,
+            Monitoring = new MonitoringAccess(_options.Kit.Anchors, _options.Relay),
         };
         builder.Services.AddSingleton(_refusals).AddSingleton<IAuthorizationMiddlewareResultHandler>(access).AddRoutingCore();
         builder.Services.AddAuthorization(policies => policies.FallbackPolicy = Access.Everyone);

@@ -35,6 +35,9 @@ internal sealed record SeedServerOptions
     /// <summary>The routes for joining and renewal; null to refuse all connections without a certificate.</summary>
     public RelayEndpoint? Relay { get; init; }
 
+    /// <inheritdoc cref="CertificateAccess.Expiries"/>
+    public ExpiryWatch? Expiries { get; init; }
+
     public ServerLimits Limits { get; init; } = new();
 
     public required NetworkMetrics Metrics { get; init; }

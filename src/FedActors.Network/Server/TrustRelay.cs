@@ -13,15 +13,17 @@ internal sealed class TrustRelay(
 {
     private const string Bulletins = "bulletin", Current = "current", Renewals = "renewals", Invitations = "invitation";
 
-    /// <summary>Brings this seed node's own kit up to date.</summary>
+    private Publication? _imported;
+
+    /// <summary>Brings the store up to date from this seed node's own kit, and the kit from the store.</summary>
     public void Refresh()
     {
+        own.ApplyLocal();
         TrustUpdate update = UpdateFor(own.KeyId);
-        string first = Path.Combine(own.Kit.Directory, Publication.FileName);
-        if (update.Bulletin is null && File.Exists(first))
+        if (own.ReadCarried() is { } carried && (update.Bulletin is null || !ReferenceEquals(carried, _imported)))
         {
-            Store(JsonSerializer.Deserialize(File.ReadAllText(first), RelayJson.Default.Publication)!);
-            update = UpdateFor(own.KeyId);
+            Import(carried, Authentic(update.Bulletin));
+            (_imported, update) = (carried, UpdateFor(own.KeyId));
         }
 
         own.Apply(update);
@@ -29,13 +31,20 @@ internal sealed class TrustRelay(
 
     public TrustUpdate UpdateFor(string? key)
     {
-        Renewal[] all = (key is null ? null : Read(find(Renewals, key), RelayJson.Default.RenewalArray)) ?? [];
+        TrustBulletin? bulletin = Read(find(Bulletins, Current), RelayJson.Default.TrustBulletin);
+        TrustBundle inForce = own.Kit.Anchors.Bundle;
+        return TrustUpdate.Of(bulletin, key is null ? [] : RenewalsOf(key), time.GetUtcNow()) with
+        {
+            RevocationList = (long)inForce.Number,
+            Revocations = inForce.ListsPem is var lists && lists != bulletin?.Revocations ? lists : null,
+        };
+    }
 
-        // Hold a renewal back until it is valid on slow clocks too.
-        DateTimeOffset now = time.GetUtcNow(), begun = now - (IssueRules.ClockSlack / 2);
-        return new TrustUpdate(Read(find(Bulletins, Current), RelayJson.Default.TrustBulletin),
-            all.LastOrDefault(each => each.NotBefore <= begun && now < each.NotAfter)?.Certificate,
-            all.LastOrDefault()?.NotAfter);
+    /// <summary>Installs a member's revocation lists if they are later than this seed node's.</summary>
+    public TrustUpdate Accept(RevocationOffer offer)
+    {
+        own.InstallLists("the offered revocation lists", offer.Revocations);
+        return new TrustUpdate(null, RevocationList: (long)own.Kit.Anchors.Bundle.Number);
     }
 
     /// <summary>Stores a publication. If this returns, the publication is in force at this seed node.</summary>
@@ -64,6 +73,17 @@ internal sealed class TrustRelay(
             { Refusal: { } reason } when stored.Request == request => throw new WireException(Reasons.InvitationRefused, reason),
             _ => new InvitationState(stored.Expires, request),
         });
+
+    private Renewal[] RenewalsOf(string key) => Read(find(Renewals, key), RelayJson.Default.RenewalArray) ?? [];
+
+    /// <summary>Stores those parts of the kit's publication that are later than the store's.</summary>
+    private void Import(Publication carried, TrustBundle? stored)
+    {
+        // A kit no longer accepts the bulletin that it was issued with once it has a later root.
+        bool isCurrent = Authentic(carried.Bulletin) is { } bundle && (stored is null || !TrustBulletin.IsOlder(bundle, stored));
+        Store(new Publication(carried.Bulletin, carried.Renewals.Where(pair => RenewalsOf(pair.Key) is not [.., var last]
+            || (isCurrent && pair.Value.LastOrDefault()?.NotAfter > last.NotAfter)).ToDictionary(), IsPartial: !isCurrent));
+    }
 
     private void Store(Publication publication)
     {

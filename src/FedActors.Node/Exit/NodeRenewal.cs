@@ -3,8 +3,8 @@ using FedActors.Network.Joining;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Fetches the node's renewals and revocation lists. The requests carry only the digest of the node's public key and depend on
-/// no data, so the site's log has no entry for them.
+/// Fetches the node's renewals and revocation lists. The requests carry only the digest of the node's public key or the
+/// authority's own lists. They depend on no data, so the site's log has no entry for them.
 /// </summary>
 internal static class NodeRenewal
 {

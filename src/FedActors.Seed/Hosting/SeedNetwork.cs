@@ -17,12 +17,13 @@ internal sealed class SeedNetwork : IDisposable
         Lanes = new LaneFactory(options, _metrics, log);
         Router = new LaneRouter(Lanes.Default.Sessions, time) { HasEnded = run => view.Catalog.RecordOf(run)?.End is not null };
         state.Idle.Sessions = Lanes.Default.Sessions;
-        _renewal = new SeedRenewal(options, store, kit, log);
+        _renewal = new SeedRenewal(options, store, kit, view.Expiries, log);
         _server = new SeedServer(new SeedServerOptions
         {
             Endpoints = [IPEndPoint.Parse(options.Listen)],
             Kit = kit,
             Relay = _renewal.Endpoint,
+            Expiries = view.Expiries,
             Lanes = Router,
             Presence = view.Sites.Presence,
             Sites = store,

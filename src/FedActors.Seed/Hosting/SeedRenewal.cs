@@ -5,19 +5,19 @@ namespace FedActors.Seed.Hosting;
 /// <summary>Hosts a seed node's relay, and keeps its own kit and a region's upstream kit up to date.</summary>
 internal sealed class SeedRenewal : IDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-
-    private readonly PeriodicTimer _timer = new(Interval);
+    // The kit has a timer of its own, so that a store that hangs delays no incoming revocation.
+    private readonly PeriodicTimer _kitTimer = new(TimeSpan.FromSeconds(1)), _storeTimer = new(TimeSpan.FromSeconds(5));
+    private readonly ExpiryWatch _expiries;
     private readonly KitUpdater _updater;
     private readonly TrustRelay _relay;
     private readonly KitRenewal? _upstream;
 
-    public SeedRenewal(SeedOptions options, StoreConnection store, SiteKit kit, ILogger log)
+    public SeedRenewal(SeedOptions options, StoreConnection store, SiteKit kit, ExpiryWatch expiries, ILogger log)
     {
         void Report(string text, bool isWarning) =>
             log.Event(isWarning ? LogLevel.Warning : LogLevel.Information, isWarning ? "kit" : "kit-updated", text);
         TimeProvider time = TimeProvider.System;
-        _updater = new KitUpdater(kit, time, Report);
+        (_updater, _expiries) = (new KitUpdater(kit, time, Report), expiries);
         _relay = new TrustRelay(_updater, time, (kind, name) => Ask(() => store.Store.Documents.Find(kind, name)),
             (kind, name, expected, body) => Ask(() => store.Store.Documents.TryReplace(kind, name, expected, body)));
         Endpoint = new RelayEndpoint(_relay, time);
@@ -28,15 +28,17 @@ internal sealed class SeedRenewal : IDisposable
         }
 
         // Catch up before serving, so that nobody is admitted who was revoked while this seed node was off.
-        Refresh();
-        _ = RepeatAsync();
+        Attempt(_relay.Refresh);
+        _ = RepeatAsync(_storeTimer, _relay.Refresh);
+        _ = RepeatAsync(_kitTimer, CheckKit);
     }
 
     public RelayEndpoint Endpoint { get; }
 
     public void Dispose()
     {
-        _timer.Dispose();
+        _kitTimer.Dispose();
+        _storeTimer.Dispose();
         _upstream?.Dispose();
     }
 
@@ -53,19 +55,28 @@ internal sealed class SeedRenewal : IDisposable
         }
     }
 
-    private async Task RepeatAsync()
+    private async Task RepeatAsync(PeriodicTimer timer, Action step)
     {
-        while (await _timer.WaitForNextTickAsync())
+        while (await timer.WaitForNextTickAsync())
         {
-            Refresh();
+            Attempt(step);
         }
     }
 
-    private void Refresh()
+    private void CheckKit()
+    {
+        _updater.ApplyLocal();
+        foreach (string warning in _expiries.Warnings(TimeProvider.System.GetUtcNow()))
+        {
+            _updater.Warn(warning);
+        }
+    }
+
+    private void Attempt(Action step)
     {
         try
         {
-            _relay.Refresh();
+            step();
         }
         catch (WireException error) when (error.Reason == Reasons.StoreUnavailable)
         {

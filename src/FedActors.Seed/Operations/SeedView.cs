@@ -29,6 +29,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         _models = new RunModels(Catalog);
         Blobs = new BlobAccess(state, Catalog, options.ModelsKept);
         Sites = new SiteDirectory(new SitePresence(time), kit.Anchors, options.Sites);
+        Expiries = new ExpiryWatch(kit);
         _firstModels = new FirstModels(Catalog, Blobs);
         _starter = new RunStarter(state, Catalog, Sites, _firstModels, options.Federation.Methods, options.Limits.RunsMax, log);
         OwnRun = options.HasRun ? options.Federation : null;
@@ -48,6 +49,8 @@ internal sealed class SeedView : ISeedView, IRunResults
     public MeasuredSites Measured => new(State, Catalog, Sites);
 
     public SiteDirectory Sites { get; }
+
+    public ExpiryWatch Expiries { get; }
 
     public Action? ProjectsChanged { get; set; }
 
@@ -108,7 +111,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         int connected = cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0;
         SeedStatus status =
             State.Status(_kit.Identity.Name, HostSoftware.Name, _startedAt, connected, _store.Kind, OtherAlarms());
-        return Caller.Filter(status) with
+        return Caller.Filter(status with { Certificates = Expiries.Status(_time.GetUtcNow()) }) with
         {
             Cluster = cluster,
             RegionOf = Above?.Address,
@@ -237,6 +240,10 @@ internal sealed class SeedView : ISeedView, IRunResults
         DateTimeOffset now = _time.GetUtcNow();
         IEnumerable<string> findings =
             [.. _kit.Problem is { } problem ? [problem] : Array.Empty<string>(), .. _kit.Warnings(now)];
-        return [.. findings.Select(finding => new Alarm.Kit(finding)), .. Above?.Alarms(now) ?? [], .. Leader?.Alarms ?? []];
+        return
+        [
+            .. findings.Select(finding => new Alarm.Kit(finding)), .. Expiries.Warnings(now).Select(each => new Alarm.Expiry(each)),
+            .. Above?.Alarms(now) ?? [], .. Leader?.Alarms ?? [],
+        ];
     }
 }

@@ -125,6 +125,18 @@ internal abstract record Alarm
             + "without a restart";
     }
 
+    /// <param name="Finding">The renewals or members' certificates that end soon, and the command that extends them.</param>
+    public sealed record Expiry(string Finding) : Alarm
+    {
+        public override string Event => "kit";
+
+        public override string Cause => Finding;
+
+        public override string Concerns => "A member whose certificate has expired is refused until it is renewed";
+
+        public override string Next => "run that command where the certificate authority is; no restart is needed";
+    }
+
     /// <param name="Reason">The export destination that is failing, and the cause.</param>
     public sealed record Export(string Reason) : Alarm
     {

@@ -83,24 +83,30 @@ public sealed partial class DeployTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public void The_kit_of_a_pod_that_has_restarted_hides_its_key_and_follows_the_secret()
+    public void A_new_pod_hides_its_key_takes_the_secrets_settings_and_keeps_the_volumes_certificates()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The chart's command is for Linux.");
         using var directory = new WorkDirectory();
         Directory.CreateDirectory(directory["secret"]);
-        string[] followed = ["site.pem", "ca.pem", "revoked.crl"];
-        Array.ForEach([.. followed, "site.key"], file => File.WriteAllText(directory[$"secret/{file}"], "old"));
+        string[] kept = ["site.pem", "site.key", "ca.pem", "revoked.crl", "revoked.seen", "publication.json"];
+        void Supply(string text) =>
+            Array.ForEach([.. kept, "seed.conf"], file => File.WriteAllText(directory[$"secret/{file}"], text));
         string[] command = DeployedFiles.Yaml(Render("member.yaml", "seed", kit: "anna"))["spec"]!["template"]!["spec"]!["initContainers"]![0]!["command"].Texts();
 
+        // The chart of earlier releases left links on the volume.
+        Supply("old");
+        Directory.CreateDirectory(directory["member/kit"]);
+        File.CreateSymbolicLink(directory["member/kit/ca.pem"], directory["secret/ca.pem"]);
         Start();
 
         // Kubernetes makes a volume's files readable by the pod's group whenever it mounts the volume.
         File.SetUnixFileMode(directory["member/kit/site.key"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
+        Supply("new");
         Start();
-        Array.ForEach(followed, file => File.WriteAllText(directory[$"secret/{file}"], "new"));
 
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(directory["member/kit/site.key"]));
-        Assert.All(followed, file => Assert.Equal("new", File.ReadAllText(directory[$"member/kit/{file}"])));
+        Assert.All(kept, file => Assert.Equal("old", File.ReadAllText(directory[$"member/kit/{file}"])));
+        Assert.All(["seed.conf", "incoming/ca.pem"], file => Assert.Equal("new", File.ReadAllText(directory[$"member/kit/{file}"])));
 
         void Start()
         {

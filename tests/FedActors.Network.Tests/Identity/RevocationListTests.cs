@@ -107,6 +107,12 @@ public sealed class RevocationListTests : IDisposable
         _federation.Revoke("good");
         Assert.Equal(Reasons.CertificateRevoked, SiteKit.Load(_kit).Anchors.Check(_good, null, _clock.Now).Reason);
         File.WriteAllText(ListPath, older);
+        SiteKit restarted = SiteKit.Load(_kit);
+        Assert.Equal(Reasons.CertificateRevoked, restarted.Anchors.Check(_good, null, _clock.Now).Reason);
+        Assert.Contains("List 3 stays in force", restarted.Problem, StringComparison.Ordinal);
+
+        // Earlier releases kept only the number.
+        File.Delete(Path.Combine(_kit, SeenLists.CopyFile));
         MalformedInputException refused = Assert.Throws<MalformedInputException>(() => SiteKit.Load(_kit));
         Assert.Equal(ListPath, refused.Origin);
         Assert.Contains("was in force here before", refused.Message, StringComparison.Ordinal);
@@ -116,6 +122,18 @@ public sealed class RevocationListTests : IDisposable
         Assert.Equal(seen, Assert.Throws<MalformedInputException>(() => SiteKit.Load(_kit)).Origin);
         File.Delete(seen);
         Assert.Null(SiteKit.Load(_kit).Problem);
+    }
+
+    [Fact]
+    public void A_restart_with_a_forged_list_keeps_the_last_good_one_until_the_file_is_repaired()
+    {
+        SiteKit.Load(_kit);
+        File.WriteAllText(ListPath, Forged(9));
+        TrustAnchors anchors = TrustAnchors.Load(_kit, true, _clock);
+        AssertStillInForce(anchors, "forged");
+        _federation.Distribute();
+        anchors.LookNow();
+        Assert.Null(anchors.Problem);
     }
 
     [Fact]

@@ -37,19 +37,41 @@ internal sealed class Consortium : IAsyncDisposable
 
     public Registrar Registrar => new(Federation.Authority, Anonymous with { Kit = Open("olga") }, Warnings.Enqueue);
 
+    /// <summary>The watch of each seed node, by the order of its address.</summary>
+    public Dictionary<int, ExpiryWatch> Expiries { get; } = [];
+
     public static async Task<Consortium> Start(params string[] sites)
     {
+        Consortium consortium = await StartUnpublished(signsAhead: false, sites);
+        await consortium.Publish();
+        return consortium;
+    }
+
+    /// <param name="signsAhead">False gives the kits of earlier releases, which carry no renewals.</param>
+    public static async Task<Consortium> StartUnpublished(bool signsAhead, params string[] sites)
+    {
         var consortium = new Consortium();
-        consortium.Federation.Operator();
-        Array.ForEach(sites, site => consortium.Federation.Node(site));
+        void Issue(PeerRole role, string name, params string[] hosts) =>
+            consortium.Federation.Issue(new IssueOrder { Role = role, Name = name, Hosts = hosts, SignsAhead = signsAhead });
+        Issue(PeerRole.Operator, "olga");
+        Array.ForEach(sites, site => Issue(PeerRole.Node, site));
         for (int seed = 0; seed < 2; seed++)
         {
-            consortium.Federation.Seed($"seed-{seed}");
+            Issue(PeerRole.Seed, $"seed-{seed}", "127.0.0.1");
             await consortium.Run(seed, isOn: true);
         }
 
-        await consortium.Publish();
         return consortium;
+    }
+
+    /// <summary>Advances the clock, and lets the running seed nodes make their periodic check.</summary>
+    public void Pass(double days)
+    {
+        Clock.Now += TimeSpan.FromDays(days);
+        foreach ((_, TrustRelay relay) in _running.Values)
+        {
+            relay.Refresh();
+        }
     }
 
     public Task Publish() => Registrar.PublishAsync(null, Token);
@@ -82,10 +104,10 @@ internal sealed class Consortium : IAsyncDisposable
     }
 
     /// <summary>Returns the status of a request that needs valid certificates on both sides.</summary>
-    public async Task<int> Call(SiteKit kit, int seed = 0)
+    public async Task<int> Call(SiteKit kit, int seed = 0, string path = "/members")
     {
         using var transport = new PeerTransport(new SiteCredentials(kit), SeedFixture.Patience, time: Clock);
-        return (await new SeedClient(transport, [Anonymous.Seeds[seed]]).PassOnAsync(HttpMethod.Get, "/members", null)).Status;
+        return (await new SeedClient(transport, [Anonymous.Seeds[seed]]).PassOnAsync(HttpMethod.Get, path, null)).Status;
     }
 
     public async ValueTask DisposeAsync()
@@ -117,7 +139,9 @@ internal sealed class Consortium : IAsyncDisposable
             Endpoints = [new IPEndPoint(IPAddress.Loopback, _ports[seed])], Kit = own.Kit, Sites = new Sites(),
             Lanes = new LaneRouter(new SessionHub(spool, limits, _metrics, Clock), Clock),
             Blobs = new BlobEndpoint(new Blobs(Path.Combine(own.Kit.Directory, "blobs")), _metrics),
-            Routes = app => app.MapGet("/members", _ => Task.CompletedTask).RequireAuthorization(Access.Everyone),
+            Routes = app => Array.ForEach(["/members", "/metrics"],
+                path => app.MapGet(path, _ => Task.CompletedTask).RequireAuthorization(Access.Everyone)),
+            Expiries = Expiries[seed] = new ExpiryWatch(own.Kit),
             Relay = new RelayEndpoint(relay, Clock), Metrics = _metrics, Log = Log, Time = Clock,
         });
         await server.StartAsync();
