@@ -118,7 +118,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Done("renew --ca ca --name hospital-a --to kits/a");
         Assert.Single(Done("list --ca ca").Output.Split('\n'), line => line.Contains("hospital-a", StringComparison.Ordinal));
         string[] all = Done("list --ca ca --all").Output.Split('\n');
-        int Count(string state) => all.Count(line => line.StartsWith("hospital-a", StringComparison.Ordinal)
+        int Count(string state) => all.Count(line => line.Contains("hospital-a", StringComparison.Ordinal)
             && line.Contains(state, StringComparison.Ordinal));
         Assert.Equal((2, 19), (Count(" valid "), Count(" future ")));
     }

@@ -34,7 +34,9 @@ internal sealed class KitMerge(string source, KitFiles offered, bool isStart)
 
         bool isSeed = (theirs ?? mine) is { } any && MemberOf(any).Role == PeerRole.Seed;
         TrustBundle? stored = Parse(own.Roots, own.Lists, isSeed);
-        if (NewestBundle(own, Newest([stored, Parse(own.Roots, listsCopy, isSeed)]), isSeed) is not { } bundle)
+        string? roots = Parse(own.Roots, null, false) is null ? offered.Roots : own.Roots;
+        TrustBundle? present = Newest([Parse(roots, own.Lists, isSeed), Parse(roots, listsCopy, isSeed)]);
+        if (NewestBundle(own, present, isSeed) is not { } bundle)
         {
             return own;
         }

@@ -105,6 +105,7 @@ internal static class SeedProgram
             ModelSize.Require(options.Federation.Run, task);
         }
 
+        SeedRenewal.Prepare(kit, log);
         using var look = new DailyCheck(kit.Warnings, log, TimeProvider.System);
 
         if (kit.Anchors.Forgetfulness is { } forgetfulness)

@@ -14,8 +14,7 @@ internal sealed class SeedRenewal : IDisposable
 
     public SeedRenewal(SeedOptions options, StoreConnection store, SiteKit kit, ExpiryWatch expiries, ILogger log)
     {
-        void Report(string text, bool isWarning) =>
-            log.Event(isWarning ? LogLevel.Warning : LogLevel.Information, isWarning ? "kit" : "kit-updated", text);
+        void Report(string text, bool isWarning) => Log(log, text, isWarning);
         TimeProvider time = TimeProvider.System;
         (_updater, _expiries) = (new KitUpdater(kit, time, Report), expiries);
         _relay = new TrustRelay(_updater, time, (kind, name) => Ask(() => store.Store.Documents.Find(kind, name)),
@@ -35,12 +34,25 @@ internal sealed class SeedRenewal : IDisposable
 
     public RelayEndpoint Endpoint { get; }
 
+    /// <summary>Installs a renewal that the kit carries, so that the start logs no expiry that needs no action.</summary>
+    public static void Prepare(SiteKit kit, ILogger log) => new KitUpdater(kit, TimeProvider.System, (text, isWarning) =>
+    {
+        // The periodic check finds the same faults, and logs them once a day.
+        if (!isWarning)
+        {
+            Log(log, text, isWarning);
+        }
+    }).ApplyLocal();
+
     public void Dispose()
     {
         _kitTimer.Dispose();
         _storeTimer.Dispose();
         _upstream?.Dispose();
     }
+
+    private static void Log(ILogger log, string text, bool isWarning) =>
+        log.Event(isWarning ? LogLevel.Warning : LogLevel.Information, isWarning ? "kit" : "kit-updated", text);
 
     /// <summary>Hides the store's address and errors, because callers can be anonymous.</summary>
     private static T Ask<T>(Func<T> query)

@@ -1,4 +1,5 @@
 using FedActors.Network.Identity;
+using FedActors.Network.Tests.Identity;
 using Shared;
 using static FedActors.Network.Tests.Joining.Consortium;
 
