@@ -1,4 +1,5 @@
 # A trial with one seed node and three sites on this machine. docs/INSTALLING.md shows how to build the image and issue the kits.
+# The kits are mounted writable, because each process stores its renewals, revocation lists and state there.
 x-member: &member
   image: fedactors
   # The image is built locally and is not published.

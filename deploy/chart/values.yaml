@@ -26,7 +26,8 @@ settings: []
 # A persistent volume claim to mount at /data, for example for a table: data.csv.file=/data/patients.csv
 data: ""
 
-# The size of the persistent volume. It holds a node's pending update and privacy account, or a seed node's store.
+# The size of the persistent volume. It holds the newest certificates and revocation list, and a node's pending update and
+# privacy account or a seed node's store.
 storage: 1Gi
 storageClass: ""
 

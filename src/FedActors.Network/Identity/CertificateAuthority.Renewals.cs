@@ -7,7 +7,7 @@ internal sealed partial class CertificateAuthority
 {
     public static readonly TimeSpan DefaultAhead = TimeSpan.FromDays(400);
 
-    /// <summary>How long before a certificate's end its renewal begins. It exceeds the week in which kits warn of expiry.</summary>
+    /// <summary>How long before a certificate's end its renewal begins. It exceeds the week in which kits warn.</summary>
     public static readonly TimeSpan Overlap = TimeSpan.FromDays(10);
 
     // The notice lets members learn a new root before it is used.

@@ -71,7 +71,8 @@ internal sealed partial class CertificateAuthority
     /// <summary>Issues several certificates atomically. If any request is refused, no certificate is issued.</summary>
     /// <inheritdoc cref="Issue(IssueOrder)"/>
     public IReadOnlyList<IssuedKit> Issue(IReadOnlyList<IssueOrder> orders) =>
-        Sign(orders, order => order.SignsAhead, (index, order) => (IssueRules.Accept(index, order, Now), order.SigningRequest is { } request ? (SigningRequest.Read(request), null) : NewKey()));
+        Sign(orders, order => order.SignsAhead, (index, order) => (IssueRules.Accept(index, order, Now),
+            order.SigningRequest is { } request ? (SigningRequest.Read(request), null) : NewKey()));
 
     /// <summary>
     /// Renews a member's certificate with the same name, number and hosts. The key is reused unless a new one is requested.

@@ -115,7 +115,9 @@ internal sealed class ExaminedCertificate
         if (now > _notAfter)
         {
             return new CertificateVerdict(Reasons.CertificateExpired,
-                $"The certificate of {identity} expired at {_notAfter:u}; the clock of the machine that checks it says {now.ToUniversalTime():u}. Renew it with `fedactors provision renew`.", identity);
+                $"The certificate of {identity} expired at {_notAfter:u}; the clock of the machine that checks it says "
+                + $"{now.ToUniversalTime():u}. Renew it with `fedactors provision publish` or `fedactors provision renew`.",
+                identity);
         }
 
         DateTimeOffset rootEnds = new(_root!.NotAfter.ToUniversalTime());

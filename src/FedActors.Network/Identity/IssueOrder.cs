@@ -49,7 +49,8 @@ internal sealed record RenewOrder
 
 /// <summary>The result of issuing or renewing a certificate.</summary>
 /// <param name="Key">The private key as PEM; null if only the site has it.</param>
-internal sealed record IssuedKit(string Federation, IssuedCertificate Entry, string Certificate, string? Key, string Roots, string Revocations)
+internal sealed record IssuedKit(
+    string Federation, IssuedCertificate Entry, string Certificate, string? Key, string Roots, string Revocations)
 {
     /// <summary>The member's own renewals; null if none were signed.</summary>
     public Publication? Carried { get; init; }
@@ -61,7 +62,8 @@ internal sealed record IssuedKit(string Federation, IssuedCertificate Entry, str
 }
 
 internal sealed record MemberTerms(
-    string Federation, PeerRole Role, string Name, int? Number, IReadOnlyList<string> Hosts, DateTimeOffset NotBefore, DateTimeOffset NotAfter)
+    string Federation, PeerRole Role, string Name, int? Number, IReadOnlyList<string> Hosts,
+    DateTimeOffset NotBefore, DateTimeOffset NotAfter)
 {
     /// <summary>How far the key's renewals are signed; null if the certificate is signed without them.</summary>
     public DateTimeOffset? RenewedUntil { get; init; }

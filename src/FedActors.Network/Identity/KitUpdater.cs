@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>Verifies roots, revocation lists and renewals from any source, and installs the newest in a kit. Thread-safe.</summary>
+/// <summary>Verifies roots, lists and renewals from any source, and installs the newest in a kit. Thread-safe.</summary>
 internal sealed class KitUpdater
 {
     private const int WarningsMax = 100;
@@ -90,7 +90,7 @@ internal sealed class KitUpdater
         }
     }
 
-    /// <summary>Installs revocation lists if they are later than the kit's. Their signatures make the sender irrelevant.</summary>
+    /// <summary>Installs revocation lists if they are later than the kit's. They are signed, so anybody may send them.</summary>
     /// <exception cref="MalformedInputException">The lists are damaged or forged, or lack a revocation.</exception>
     public void InstallLists(string source, string lists) => Exclusively(() =>
     {

@@ -112,7 +112,7 @@ internal sealed class SiteKit
         RenewedUntil is { } end && end - now < IssueOrder.DefaultLifetime && end < RootEnd
             ? $"The renewals of {Identity} end at {end:u}. The administrator must run `fedactors provision publish`." : null;
 
-    /// <summary>Replaces the certificate, roots or lists. If the file cannot be written, only this process uses the text.</summary>
+    /// <summary>Replaces the certificate, roots or lists. If the kit is read-only, only this process uses the text.</summary>
     /// <returns>The reason why the file cannot be written, or null.</returns>
     public string? Replace(string file, string text)
     {

@@ -64,7 +64,7 @@ internal sealed class TrustBundle
         !other.Lists.TryGetValue(root.Thumbprint, out RevocationList? theirs)
         || (Lists.TryGetValue(root.Thumbprint, out RevocationList? own) && theirs.Revoked.Keys.All(own.Revoked.ContainsKey)));
 
-    /// <summary>Returns these roots with lists that anybody may have sent, or null unless they are a complete later set.</summary>
+    /// <summary>Returns these roots with lists from any sender, or null unless they are a complete later set.</summary>
     /// <exception cref="MalformedInputException">The lists are damaged or forged, or lack a revocation.</exception>
     public TrustBundle? WithLater(string source, string lists)
     {

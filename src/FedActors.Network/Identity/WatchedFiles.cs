@@ -138,7 +138,8 @@ internal sealed class WatchedFiles<T>
     private string? TextOf(string name, bool isRequired)
     {
         string? text = Read(name, isRequired);
-        return _substitutes.TryGetValue(name, out (string? OnDisk, string Text) known) && known.OnDisk == text ? known.Text : text;
+        return _substitutes.TryGetValue(name, out (string? OnDisk, string Text) known) && known.OnDisk == text
+            ? known.Text : text;
     }
 
     private string? Read(string name, bool isRequired)

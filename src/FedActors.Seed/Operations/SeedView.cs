@@ -242,7 +242,8 @@ internal sealed class SeedView : ISeedView, IRunResults
             [.. _kit.Problem is { } problem ? [problem] : Array.Empty<string>(), .. _kit.Warnings(now)];
         return
         [
-            .. findings.Select(finding => new Alarm.Kit(finding)), .. Expiries.Warnings(now).Select(each => new Alarm.Expiry(each)),
+            .. findings.Select(finding => new Alarm.Kit(finding)),
+            .. Expiries.Warnings(now).Select(finding => new Alarm.Expiry(finding)),
             .. Above?.Alarms(now) ?? [], .. Leader?.Alarms ?? [],
         ];
     }

@@ -106,7 +106,8 @@ public sealed partial class DeployTests
 
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(directory["member/kit/site.key"]));
         Assert.All(kept, file => Assert.Equal("old", File.ReadAllText(directory[$"member/kit/{file}"])));
-        Assert.All(["seed.conf", "incoming/ca.pem"], file => Assert.Equal("new", File.ReadAllText(directory[$"member/kit/{file}"])));
+        Assert.All(["seed.conf", "incoming/ca.pem"],
+            file => Assert.Equal("new", File.ReadAllText(directory[$"member/kit/{file}"])));
 
         void Start()
         {

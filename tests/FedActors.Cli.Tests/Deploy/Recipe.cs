@@ -5,7 +5,7 @@ using Shared;
 
 namespace FedActors.Cli.Tests.Deploy;
 
-/// <summary>A federation that the commands in docs/INSTALLING.md set up 31 days ago, with its addresses moved to loopback.</summary>
+/// <summary>A federation that the commands in docs/INSTALLING.md set up 31 days ago, with loopback addresses.</summary>
 internal sealed partial class Recipe : IDisposable
 {
     public const int Days = 31;

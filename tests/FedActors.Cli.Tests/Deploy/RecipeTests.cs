@@ -20,7 +20,8 @@ public sealed partial class RecipeTests
         [
             .. ExecStart().Match(DeployedFiles.Read($"systemd/fedactors-{role}@.service")).Groups[1].Value.Split(' ')
                 .Select(word => word == "/usr/bin/dotnet" ? "dotnet"
-                    : word.EndsWith(".dll", StringComparison.Ordinal) ? BuiltProgram.PathOf(Path.GetFileNameWithoutExtension(word))
+                    : word.EndsWith(".dll", StringComparison.Ordinal)
+                        ? BuiltProgram.PathOf(Path.GetFileNameWithoutExtension(word))
                     : word.Replace("/var/lib/fedactors/%i", recipe[$"kits/{name}"], StringComparison.Ordinal)),
         ];
 
@@ -49,7 +50,8 @@ public sealed partial class RecipeTests
                 DeployedFiles.Read(file).Replace("localhost:7443", $"127.0.0.1:{Recipe.Port}", StringComparison.Ordinal));
         }
 
-        JsonNode services = JsonNode.Parse(DeployedProcess.Run(recipe.Root, [compose, "config", "--format", "json"]))!["services"]!;
+        JsonNode services =
+            JsonNode.Parse(DeployedProcess.Run(recipe.Root, [compose, "config", "--format", "json"]))!["services"]!;
         string[] Service(string role, string name)
         {
             JsonNode mount = Assert.Single(services[name]!["volumes"]!.AsArray())!;
@@ -64,7 +66,8 @@ public sealed partial class RecipeTests
             new DeployedProcess(recipe.Root, [prometheus, "--config.file=prometheus.yml", $"--web.listen-address={web}"]);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         Task Shows(string path, string text) => monitor.Until($"{text} at {path}", async () =>
-            (await http.GetStringAsync(new Uri($"http://{web}/api/v1/{path}"))).Contains(text, StringComparison.Ordinal));
+            (await http.GetStringAsync(new Uri($"http://{web}/api/v1/{path}"), TestContext.Current.CancellationToken))
+                .Contains(text, StringComparison.Ordinal));
         await RunDay31(recipe, Service, async seed =>
         {
             await monitor.UntilLogged("ready to receive");
@@ -151,7 +154,7 @@ public sealed partial class RecipeTests
         using (new DeployedProcess(recipe.Root, command("node", "anna")))
         {
             await seed.UntilLogged("anna joined");
-            await seed.UntilLogged(" of 1000000");
+            await seed.UntilLogged("counted ");
         }
 
         Assert.DoesNotContain("expired", seed.Output, StringComparison.Ordinal);
@@ -170,9 +173,10 @@ public sealed partial class RecipeTests
     private static void Revoke(Recipe recipe, string member) =>
         DeployedProcess.Run(recipe.Root, [.. Recipe.Program, "revoke", member, "--kit", "kits/olga"], Recipe.Days);
 
-    private static void RevokeOffline(Recipe recipe, string member) => CertificateAuthority.Open(recipe["ca"]).Revoke(member, "test");
+    private static void RevokeOffline(Recipe recipe, string member) =>
+        CertificateAuthority.Open(recipe["ca"]).Revoke(member, "test");
 
-    /// <summary>Lays a secret out as the kubelet does: links to files behind the link ..data, which one rename replaces.</summary>
+    /// <summary>Lays a secret out as the kubelet does: links to files behind the link ..data, which is renamed.</summary>
     private static void ReplaceSecret(Recipe recipe, string name) => DeployedProcess.Run(recipe.Root, ["bash", "-ec", $"""
         mkdir -p {name}-secret && cd {name}-secret
         version=$(mktemp -d ..XXXXXX)

@@ -71,7 +71,8 @@ public sealed class NewestListTests
     public async Task A_restored_authority_also_takes_over_a_list_that_was_never_published()
     {
         await using Consortium all = await Start("berlin");
-        string index = Path.Combine(all.Federation.Authority.Directory, AuthorityIndex.FileName), backup = File.ReadAllText(index);
+        string index = Path.Combine(all.Federation.Authority.Directory, AuthorityIndex.FileName);
+        string backup = File.ReadAllText(index);
         all.Federation.Revoke("berlin");
         all.Pass(1);
         File.WriteAllText(index, backup);
