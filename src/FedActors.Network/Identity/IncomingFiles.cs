@@ -9,7 +9,7 @@ internal sealed class IncomingFiles(string kit)
     public const string DirectoryName = "incoming";
 
     private readonly Lock _gate = new();
-    private readonly string _source = Path.Combine(kit, DirectoryName);
+    private readonly string _source = Path.GetFullPath(Path.Combine(kit, DirectoryName));
     private KitFiles? _installed;
     private volatile string? _problem;
 

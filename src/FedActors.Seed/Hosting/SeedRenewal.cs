@@ -35,14 +35,8 @@ internal sealed class SeedRenewal : IDisposable
     public RelayEndpoint Endpoint { get; }
 
     /// <summary>Installs a renewal that the kit carries, so that the start logs no expiry that needs no action.</summary>
-    public static void Prepare(SiteKit kit, ILogger log) => new KitUpdater(kit, TimeProvider.System, (text, isWarning) =>
-    {
-        // The periodic check finds the same faults, and logs them once a day.
-        if (!isWarning)
-        {
-            Log(log, text, isWarning);
-        }
-    }).ApplyLocal();
+    public static void Prepare(SiteKit kit, ILogger log) =>
+        new KitUpdater(kit, TimeProvider.System, (text, isWarning) => Log(log, text, isWarning)).ApplyLocal();
 
     public void Dispose()
     {
