@@ -10,6 +10,9 @@ internal sealed class ExpiryWatch(SiteKit kit)
     // Running nodes call every minute. A member that is off renews its kit when it starts, so it is forgotten.
     private static readonly TimeSpan RememberedFor = TimeSpan.FromHours(1), RefreshedAfter = TimeSpan.FromMinutes(1);
 
+    // A member that was off calls with its expired certificate until it has fetched its renewal and reconnected.
+    private static readonly TimeSpan TimeToRenew = TimeSpan.FromMinutes(2);
+
     private readonly ConcurrentDictionary<string, Member> _members = new();
 
     /// <summary>Records the end of a certificate that a trusted root has signed.</summary>
@@ -19,7 +22,8 @@ internal sealed class ExpiryWatch(SiteKit kit)
         if (!_members.TryGetValue(who.Name, out Member? known) || end > known.End
             || now - known.SeenAt > (end == known.End ? RefreshedAfter : RememberedFor))
         {
-            _members[who.Name] = new Member(who, end, now);
+            bool isSame = known?.End == end && now - known.SeenAt <= RememberedFor;
+            _members[who.Name] = new Member(who, end, isSame ? known!.FirstSeenAt : now, now);
         }
     }
 
@@ -49,7 +53,8 @@ internal sealed class ExpiryWatch(SiteKit kit)
 
     private IEnumerable<Member> Active(DateTimeOffset now) => _members.Select(pair => pair.Value).Where(member =>
         now - member.SeenAt <= RememberedFor && member.Who.Name != kit.Identity.Name
+        && (member.End > member.FirstSeenAt || now - member.FirstSeenAt >= TimeToRenew)
         && !kit.Anchors.IsRevoked(member.Who.SerialNumber));
 
-    private sealed record Member(PeerIdentity Who, DateTimeOffset End, DateTimeOffset SeenAt);
+    private sealed record Member(PeerIdentity Who, DateTimeOffset End, DateTimeOffset FirstSeenAt, DateTimeOffset SeenAt);
 }

@@ -70,7 +70,11 @@ public sealed class ExpiryTests
         all.Pass(2);
         Assert.Matches("renewed: first expires at [^,]*, second expires at [^,]*\\. Run", await Warnings());
         Assert.Equal(all.Clock.Now.AddDays(6), all.Expiries[0].Status(all.Clock.Now).MembersValidUntil);
+
+        // A member that returns with an expired certificate first gets time to fetch a renewal.
         all.Pass(7);
+        Assert.Equal("", await Warnings());
+        all.Clock.Now += TimeSpan.FromMinutes(2);
         Assert.Contains("first expired at", await Warnings(), StringComparison.Ordinal);
         all.Federation.Renew("first");
         all.Federation.Authority.Revoke("second", "test");
