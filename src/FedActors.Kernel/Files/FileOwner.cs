@@ -1,24 +1,37 @@
 namespace FedActors.Core.Files;
 
 /// <summary>
-/// Keeps root out of another user's kit, state, store or authority. The owner could not use the files that root creates there,
+/// Keeps root from writing to another user's kit, state, store or authority. The owner could not use the files that root creates there,
 /// and root would follow the owner's links and run the owner's scripts.
 /// </summary>
 internal static partial class FileOwner
 {
     private const int CurrentDirectory = -100, FollowLink = 0, KeepLink = 0x100, WantsUser = 0x8;
 
-    /// <summary>
-    /// Throws if this process runs as root on Linux, and the path exists and belongs to another user. For a link, both the link
-    /// and its target count.
-    /// </summary>
     /// <param name="otherwise">A second fix for the message; null to suggest that root takes the files over.</param>
-    /// <exception cref="MalformedInputException">The message names the user to run as.</exception>
+    /// <exception cref="MalformedInputException">There is an <see cref="Objection"/>.</exception>
     public static void RequireNotForeign(string path, string? otherwise = null)
+    {
+        if (Objection(path) is { } objection)
+        {
+            throw new MalformedInputException(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)),
+                $"{objection} {otherwise ?? "If only root is meant to use these files, make root their owner with `chown -R`."}");
+        }
+    }
+
+    /// <summary>Checks a process's state directory. Before the first start, only the kit shows whose that will be.</summary>
+    /// <inheritdoc cref="RequireNotForeign"/>
+    public static void RequireOwnState(string state, string kit) => RequireNotForeign(Path.Exists(state) ? state : kit);
+
+    /// <summary>
+    /// Returns whom to run as if this process runs as root on Linux, and the path exists and belongs to another user; otherwise
+    /// null. For a link, both the link and its target count.
+    /// </summary>
+    public static string? Objection(string path)
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
         {
-            return;
+            return null;
         }
 
         // With a trailing separator, the system would follow the link in either case.
@@ -30,11 +43,12 @@ internal static partial class FileOwner
             {
                 string? name = NameOf(status.User);
                 (string owner, string argument) = (name ?? $"{status.User}", name ?? $"'#{status.User}'");
-                throw new MalformedInputException(full, $"this belongs to the user {owner}, who could not use the files that "
-                    + $"root would create. Run the command as that user, with `sudo -u {argument}`. "
-                    + (otherwise ?? "If only root is meant to use these files, make root their owner with `chown -R`."));
+                return $"this belongs to the user {owner}, who could not use the files that root would create. Run the command "
+                    + $"as that user, with `sudo -u {argument}`.";
             }
         }
+
+        return null;
     }
 
     // The name is the first field of struct passwd.

@@ -36,7 +36,7 @@ internal sealed record KitFiles(string? Lists, string? Roots, string? Key, strin
         string path = Path.Combine(directory, "trust.lock");
         try
         {
-            return LockFile.Take(path, FileAccess.Read, TimeSpan.FromSeconds(2));
+            return FileOwner.Objection(directory) is null ? LockFile.Take(path, FileAccess.Read, TimeSpan.FromSeconds(2)) : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException && !File.Exists(path))
         {

@@ -28,6 +28,14 @@ internal static class SecretFile
                 + $"{Convert.ToString((int)mode, 8)}). Run: chmod 600 {path}";
     }
 
-    private static void Write(string path, string text, UnixFileMode mode, bool isDurable) =>
+    private static void Write(string path, string text, UnixFileMode mode, bool isDurable)
+    {
+        // For root, another user's kit is read-only. Commands such as status still work with it.
+        if (FileOwner.Objection(Path.GetDirectoryName(Path.GetFullPath(path))!) is { } objection)
+        {
+            throw new UnauthorizedAccessException(objection);
+        }
+
         DurableFile.Replace(path, file => file.Write(Encoding.UTF8.GetBytes(text)), mode, isDurable);
+    }
 }

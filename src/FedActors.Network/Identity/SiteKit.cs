@@ -68,8 +68,6 @@ internal sealed class SiteKit
     public static SiteKit Load(string directory, TimeProvider? time = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(directory);
-        FileOwner.RequireNotForeign(directory);
-        FileOwner.RequireNotForeign(Path.Combine(directory, KeyFile));
         return new SiteKit(directory, time ?? TimeProvider.System);
     }
 

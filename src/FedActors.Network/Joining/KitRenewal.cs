@@ -70,7 +70,7 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
 
             if (failure is null)
             {
-                await File.WriteAllTextAsync(Stamp, "", stop);
+                SecretFile.WritePublic(Stamp, "");
                 File.SetLastWriteTimeUtc(Stamp, seeds.Time.GetUtcNow().UtcDateTime);
             }
         }

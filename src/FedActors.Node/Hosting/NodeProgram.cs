@@ -89,6 +89,7 @@ internal static class NodeProgram
             log.Event(LogLevel.Information, "emulation", "node.emulate slows this node down on purpose");
         }
 
+        FileOwner.RequireOwnState(options.State, options.Kit);
         SiteKit kit = SiteKit.Load(options.Kit);
         if (kit.Identity is not { Role: PeerRole.Node, Client: { } number })
         {

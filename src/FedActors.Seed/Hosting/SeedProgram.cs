@@ -85,8 +85,8 @@ internal static class SeedProgram
         log.Warn(options.Ineffective);
         MaskedCohort.Require(options.Federation.Run);
         StoreAddress address = StoreAddress.Parse(options.Store, "seed-node.store");
+        FileOwner.RequireOwnState(options.State, options.Kit);
         SiteKit kit = SiteKit.Load(options.Kit);
-        FileOwner.RequireNotForeign(options.State);
         if (kit.Identity.Role != PeerRole.Seed)
         {
             throw new MalformedInputException(options.Kit, $"this kit belongs to {kit.Identity}, not to a seed node. Set "

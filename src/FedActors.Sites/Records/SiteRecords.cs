@@ -43,10 +43,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         string PlaceOf(string setting, string usually) =>
             ConfigurationLoader.Resolved(node, setting, HostSettings.Place.Read(node, setting, usually));
 
-        // Before the node's first start, only its kit shows whose the state directory will be.
         string directory = PlaceOf("state", NodeSettings.Defaults.State);
-        FileOwner.RequireNotForeign(PlaceOf("kit", NodeSettings.Defaults.Kit));
-        FileOwner.RequireNotForeign(directory);
+        FileOwner.RequireOwnState(directory, PlaceOf("kit", NodeSettings.Defaults.Kit));
         return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named]);
     }
 

@@ -18,7 +18,6 @@ internal sealed class StateDirectory : IDisposable
     /// <exception cref="MalformedInputException">Another process holds the lock, or the directory is not writable.</exception>
     public static StateDirectory Take(string path, string setting, TimeSpan? patience = null)
     {
-        FileOwner.RequireNotForeign(path);
         long begun = Environment.TickCount64;
         while (true)
         {

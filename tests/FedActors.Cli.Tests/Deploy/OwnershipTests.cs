@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using FedActors.Cli.Failures;
+using FedActors.Network.Identity;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -26,7 +27,6 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("NODE/state", "site log --kit NODE")]
     [InlineData("NODE/state", "node --kit NODE --seed https://127.0.0.1:1")]
     [InlineData("SEED", "seed --kit SEED --listen 127.0.0.1:0")]
-    [InlineData("SEED", "status --kit SEED --seed https://127.0.0.1:1")]
     [InlineData("SEED/store", "verify --store sqlite:SEED/store")]
     [InlineData("CA", "provision issue --ca CA --role operator --name olga --to olga")]
     [InlineData("empty", "provision request --name ben --to empty")]
@@ -51,6 +51,22 @@ public sealed class OwnershipTests : IDisposable
         Assert.Contains("`sudo -u nobody`", outcome.Errors, StringComparison.Ordinal);
         Assert.Equal(ExitCode.BadInput, outcome.Code);
         Assert.Equal(before, Contents(path));
+    }
+
+    [Fact]
+    public void Root_reads_another_users_kit_and_keeps_its_updates_in_memory()
+    {
+        string kit = _federation.Operator();
+        _federation.Node("anna");
+        _federation.Revoke("anna");
+        GiveAway("-R", kit);
+        string[] before = Contents(kit);
+        var updater = new KitUpdater(SiteKit.Load(kit), TimeProvider.System, (_, _) => { });
+
+        updater.InstallLists("the test", File.ReadAllText(Path.Combine(_federation.Authority.Directory, "revoked.crl")));
+
+        Assert.Equal(2, updater.Kit.Anchors.Bundle.Number);
+        Assert.Equal(before, Contents(kit));
     }
 
     [Fact]
