@@ -38,7 +38,7 @@ def seed_all(number: int) -> None:
 
 
 #: Libraries that draw privacy noise from the global generators.
-NOISE_LIBRARIES = ("opacus", "tensorflow_privacy")
+NOISE_LIBRARIES = ("opacus", "tensorflow_privacy", "nvflare.app_common.filters.svt_privacy")
 _has_trained = False
 
 

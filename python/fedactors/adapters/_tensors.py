@@ -74,6 +74,16 @@ class Tensors:
             return value.astype(kind, copy=copy)
         return sys.modules["torch"].from_numpy(value).to(kind, copy=copy)
 
+    @contextlib.contextmanager
+    def clipped(self, bound: float | None) -> Iterator[None]:
+        """Scales the change that is made in this context down to the bound on its Euclidean norm."""
+        before = {} if bound is None else {name: value.copy() for name, value in self.shared.items()}
+        yield
+        norm = sum(float(numpy.square(self.shared[name] - old, dtype="f8").sum()) for name, old in before.items()) ** 0.5
+        if bound is not None and norm > bound:
+            for name, old in before.items():
+                self.shared[name][...] = old + (self.shared[name] - old) * (bound / norm)
+
     def take(self, sent: Mapping[str, Any], is_difference: bool = False) -> None:
         """Stores a client's result. A tensor that it omits gets a zero update."""
         if unknown := [str(name) for name in sent if name not in self._values]:

@@ -68,7 +68,7 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
             $"the node has no {(dataSet is null ? "default data set" : $"data set {dataSet}")}. Use --data-set to select an "
             + "entry of node.data-sets (available: "
             + $"{string.Join(", ", all.DataSets.Select(set => set.Name).DefaultIfEmpty("none"))}).");
-        FederationOptions own = node.Federation with { Threads = 1 };
+        FederationOptions own = node.Federation with { Threads = 1, Protection = run is null ? ProtectionOffer.NoUpdates : null };
         if (node.Centre is not null || own.Data.Centres == 1)
         {
             string? name = File.Exists(Path.Combine(node.Kit, SiteKit.CertificateFile)) ? SiteKit.Load(node.Kit).Identity.Name : null;

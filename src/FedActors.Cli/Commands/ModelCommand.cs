@@ -139,7 +139,7 @@ internal static class ModelFirstCommand
             options = options with { Model = options.Model with { From = isOther ? from.Identified(out _) : null } };
         }
 
-        Write(options, file);
+        Write(options with { Protection = ProtectionOffer.NoUpdates }, file);
     }
 
     public static void Write(FederationOptions options, string file)

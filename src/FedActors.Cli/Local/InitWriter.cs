@@ -86,6 +86,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         string file = Path.Combine(federation.KitOf(LocalFederation.SeedName), FirstModel);
         FederationOptions site =
             NodeReader.Read(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), [])).Federation;
+        site = site with { Protection = ProtectionOffer.Of(plan.Run.Run) };
         try
         {
             ModelFirstCommand.Write(schema is null ? site : ForRun(site, schema), file);

@@ -15,6 +15,7 @@ internal static class FederationJob
             options = FederationReader.ReadAlone(root);
         }
 
+        options = root.HasValue("run.deadline") ? options : AdaptedClients.AsBegun(options, directory.ConfigurationBefore);
         options = request.Changes.Threads is { } threads ? options with { Threads = threads } : options;
         SayWhatIsIgnored(request, root);
         DownloadedImages.Require(options.Data, request.Changes.DataDirectory);

@@ -23,6 +23,9 @@ internal sealed class RunDirectory
     /// </summary>
     public SplitKind? SplitBefore => SettingsBefore?.Section("data").Choice("split", SplitKind.Shuffled);
 
+    /// <summary>The identity that the run started with, or null for a new run.</summary>
+    public Sha256Digest? ConfigurationBefore { get; private init; }
+
     /// <summary>The schema that a resumed run started with, or null if it was not saved.</summary>
     public Schema? ColumnsBefore { get; private init; }
 
@@ -79,6 +82,7 @@ internal sealed class RunDirectory
         {
             CommittedRounds = committed ?? 0, SettingsBefore = committed > 0 ? SettingsIn(store, name) : null, ColumnsBefore = committed > 0 ? ColumnsIn(path) : null,
             LayoutBefore = committed > 0 ? LayoutIn(store, name) : null,
+            ConfigurationBefore = committed > 0 ? ConfigurationIn(store, name) : null,
         };
     }
 
@@ -128,6 +132,12 @@ internal sealed class RunDirectory
         using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
         return store.Runs.All().FirstOrDefault(run => run.RunId == name) is { } run
             ? new ConfigSection(HoconDocument.ParseText(run.Settings, $"settings of run {name}")) : null;
+    }
+
+    private static Sha256Digest? ConfigurationIn(StoreAddress.Sqlite address, string name)
+    {
+        using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
+        return store.Runs.Find(name)?.Configuration;
     }
 
     private static ModelShape? LayoutIn(StoreAddress.Sqlite address, string name)

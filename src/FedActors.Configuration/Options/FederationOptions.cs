@@ -64,6 +64,11 @@ internal sealed record FederationOptions
 
     public TrainerOptions Trainer { get; init; } = new();
 
+    /// <summary>
+    /// The protections of the run that a site's client trains for; null if <see cref="Run"/> states them. This is not a setting.
+    /// </summary>
+    public ProtectionOffer? Protection { get; init; }
+
     /// <summary>The site that this process trains for, or null if it trains for all sites.</summary>
     public LocalSite? Site { get; init; }
 

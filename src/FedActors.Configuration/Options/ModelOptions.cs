@@ -138,6 +138,8 @@ internal sealed record TrainerOptions
 
     public int WeightScale { get; init; } = 1;
 
+    public IReadOnlyList<string> WaivedProtections { get; init; } = [];
+
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
     public long? MemoryBytesMax { get; init; }

@@ -172,6 +172,11 @@ internal static class TrainerSettings
             "The factor that makes a client's fractional weights whole. Every site must use the same factor. A site's policy "
             + "treats the product as its number of examples.")
             .In(Model(ModelKind.Flower, ModelKind.Nvflare))
+        .Set("waived-protections", Texts.Unless(AdaptedClients.FlawOfWaiver), o => o.WaivedProtections,
+            "The protections without which this site trains although its Flower app or NVFlare job asks for them: any of noise, "
+            + "clipping, secure-aggregation and filters. The site refuses a run that lacks any other protection that is asked "
+            + "for. A submitted run cannot set this for a site.")
+            .OmittedIfUsual().In(Model(ModelKind.Flower, ModelKind.Nvflare))
         .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
             "The maximum number of examples that the script may report for a task (task.count). null uses the number of "
             + "examples in the site's data, or 1048575 if the script counts its own examples. A larger limit reduces the "
@@ -183,7 +188,7 @@ internal static class TrainerSettings
             .In(Process)
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax,
             "If the trainer process neither completes a step nor responds for this long, the process is terminated and the "
-            + "site declines the task.")
+            + "site declines the task. The default is 24 h for Flower and NVFlare clients, which report no steps.")
             .In(Process)
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,
             "If the trainer process uses more memory than this, the process is terminated and the site declines the task. null "

@@ -9,11 +9,39 @@ internal static class AdaptedClients
     // client's loop.
     private static readonly string[] StrategiesOfTheLoop = ["fedsgd", "fedprox", "scaffold", "fednova", "qfedavg", "perfedavg", "ditto"];
 
-    /// <summary>Makes <c>data.source = none</c> the default, because a Flower or NVFlare client reads its own data.</summary>
+    private static readonly string[] Protections = ["noise", "clipping", "secure-aggregation", "filters"];
+
+    // Flower's own default. A lost site does not delay a round for this long, because its heartbeats stop.
+    private static readonly TimeSpan Deadline = TimeSpan.FromHours(1);
+
+    // A client is silent for its whole task, and a node must not end the task before a run's longer deadline does.
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromHours(24);
+
+    /// <summary>Returns the defaults for a Flower or NVFlare client, which reads its own data and may train for long.</summary>
     public static FederationOptions Defaults(ConfigSection root, FederationOptions usual) =>
         usual.Model with { Kind = root.Section("model").Choice("kind", usual.Model.Kind) } is { IsAdapted: true }
-            ? usual with { Data = usual.Data with { Source = DataSource.None } }
+            ? usual with
+            {
+                Data = usual.Data with { Source = DataSource.None },
+                Run = usual.Run with { Deadline = Deadline },
+                Trainer = usual.Trainer with { SilenceMax = SilenceMax },
+            }
             : usual;
+
+    /// <summary>
+    /// Returns the options with the general default deadline if an earlier release began the run with it, because the deadline
+    /// is part of a run's identity.
+    /// </summary>
+    /// <param name="begun">The identity of the run's committed rounds; null if it has none.</param>
+    public static FederationOptions AsBegun(FederationOptions options, Sha256Digest? begun)
+    {
+        FederationOptions earlier = options with { Run = options.Run with { Deadline = RunSettings.Defaults.Deadline } };
+        bool hasDefault = options is { Model.IsAdapted: true, Run.IsAutoPaced: false } && options.Run.Deadline == Deadline;
+        return hasDefault && earlier.Configuration == begun ? earlier : options;
+    }
+
+    public static string? FlawOfWaiver(IReadOnlyList<string> names) => names.Except(Protections).FirstOrDefault() is { } wrong
+        ? $"found \"{wrong}\"; expected a list of any of {string.Join(", ", Protections)}." : null;
 
     /// <exception cref="HoconException">A setting cannot take effect with a Flower or NVFlare client.</exception>
     public static void Refuse(ConfigSection root, FederationOptions options)
@@ -54,6 +82,8 @@ internal static class AdaptedClients
         ["class"] = options.Model.Class,
         ["checkpoint"] = options.Model.Checkpoint,
         ["weight_scale"] = options.Trainer.WeightScale,
+        ["protection"] = (options.Protection ?? ProtectionOffer.Of(options.Run)).ToJson(),
+        ["waived"] = new JsonArray([.. options.Trainer.WaivedProtections.Select(name => (JsonNode)name)]),
         ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
 }

@@ -26,6 +26,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
         {
             Model = description is null || !options.Federation.Model.IsOfSiteCode ? options.Federation.Model
                 : ScriptInputs.Over(description.Method.Script, options.Federation.Model),
+            Protection = description?.Offer(),
             Data = Data?.Rows?.Data ?? (options.Federation.Data is var own && description?.Data is { } asked
                 ? own with
                 {

@@ -94,6 +94,12 @@ internal static class LocalSchema
             return RunRefusal.Fault(own);
         }
 
+        // An adapter answers at startup only to refuse a run that lacks a protection.
+        if (part.Options.Federation.Model.IsAdapted && ofScript is { IsOver: false, Told: { } lacking })
+        {
+            return new(DeclineCause.Policy, lacking, lacking);
+        }
+
         if (isOfScript)
         {
             return new(ofScript is { LacksModule: true } ? DeclineCause.Unavailable : DeclineCause.Misfit,

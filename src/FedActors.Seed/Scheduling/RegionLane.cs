@@ -87,7 +87,7 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
 
     private PlannedRun PlanOf(RunBrief brief) => Planned(() =>
     {
-        FederationOptions options = above.OptionsOf(brief);
+        FederationOptions options = AdaptedClients.AsBegun(above.OptionsOf(brief), _store.Runs.Find(brief.Run)?.Configuration);
         return new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) };
     });
 

@@ -74,6 +74,22 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     public bool Admits(IReadOnlyList<string> sites) =>
         sites.Count >= Protection.UploadsMin && Sites?.SequenceEqual(sites) != false;
 
+    public ProtectionOffer Offer() => Method.IsEvaluation ? ProtectionOffer.NoUpdates
+        : new(Protection.Cohort, Method.Rounds, Protection.ClipNorm, Protection.Privacy,
+            Protection.IsMasked ? Protection.Masks : null);
+
+    /// <summary>
+    /// Returns a clause that explains how a training task falls short of <see cref="Offer"/>, or null if it does not. Unlike
+    /// <see cref="Violation"/>, it lets an operator change the quorum and the number of rounds.
+    /// </summary>
+    public string? Shortfall(ClientMessage.TrainTask task) => task switch
+    {
+        _ when Method.IsEvaluation =>
+            EvaluationOnly.IsAskedBy(task.Local) ? null : "it asks for training in an evaluation-only run",
+        { HidesUpdate: false, IsKept: false } when Protection.IsMasked => "it asks for an unmasked answer",
+        _ => (Protection with { UploadsMin = 0 }).Violation(task, task.Terms ?? new RunTerms(Run, 0, 0, null, default)),
+    };
+
     /// <summary>Returns a clause that explains how a task violates this description, or null if it complies.</summary>
     public string? Violation(ClientMessage.TrainTask task)
     {

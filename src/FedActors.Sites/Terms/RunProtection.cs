@@ -23,13 +23,12 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
             Masks = training.IsMasked ? MaskPlan.OfFixedCohort(training.UploadsMin) : null,
         };
 
-    public static RunProtection Of(RunOptions run) => new(CohortOf(run), run.UploadsMin, run.Encryption is not null, run.Receipts)
+    public static RunProtection Of(RunOptions run) => new(
+        ProtectionOffer.CohortOf(run), run.UploadsMin, run.Encryption is not null, run.Receipts)
     {
-        Masks = MasksOf(run),
+        Masks = ProtectionOffer.MasksOf(run),
         ClipNorm = run.Privacy?.ClipNorm ?? run.Local.ClipNorm,
-        Privacy = run.Privacy is not { } promised ? null : new PrivacyTerms(
-            PrivacyUnit.Client, promised.Mechanism, promised.ClipNorm, promised.NoiseMultiplier, promised.EpsilonMax, promised.Delta,
-            promised.PopulationSize),
+        Privacy = ProtectionOffer.PrivacyOf(run),
         ExamplePrivacy = run.Local.ExamplePrivacy,
     };
 
@@ -55,32 +54,5 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
             : ClipNorm is { } bound && !(task.Local.ClipNorm <= bound) ? $"it does not clip updates to a norm of {bound}"
             : terms.UploadsMin < UploadsMin ? $"its round may combine as few as {terms.UploadsMin} updates"
             : null;
-    }
-
-    /// <summary>A run that selects whoever is present can promise only its smallest round.</summary>
-    private static int CohortOf(RunOptions run) =>
-        run.SelectsAll ? Math.Max(run.UploadsMin, Steering.MaskedMin(run)) : run.CohortSize;
-
-    private static MaskPlan? MasksOf(RunOptions run)
-    {
-        if (run.Encryption is not { } encryption)
-        {
-            return null;
-        }
-
-        try
-        {
-            // An evaluation run uses however many sites are available, so it can guarantee only its minimum number of sites.
-            int cohort = run.IsEvaluation ? Math.Max(run.MembersMin, run.UploadsMin) : run.Versions?.BufferSize ?? CohortOf(run);
-            return MaskPlan.Of(MaskPlanning.TaskFor(
-                encryption with { Dimension = 1 }, run.RunId, new RoundNumber(1), 1, default, cohort,
-                Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);
-        }
-        catch (ArgumentException)
-        {
-            // The round cannot be planned. Omitting the plan is safe, because sites still validate the secure aggregation
-            // parameters of each task.
-            return null;
-        }
     }
 }

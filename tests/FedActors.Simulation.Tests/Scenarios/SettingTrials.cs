@@ -66,7 +66,7 @@ internal sealed class SettingTrials : IDisposable
         ["privacy.adaptive-clip.enabled"] = ["true, privacy.adaptive-clip.count-noise = 5"], ["aggregation.krum.attackers"] = ["4", "1"], ["aggregation.multi-krum.attackers"] = ["3"],
         ["aggregation.bulyan.attackers"] = ["2", "1"], ["privacy.mechanism"] = ["central, privacy { noise-multiplier = 9, accountant = rdp }"],
         ["data.derive"] = ["{ c = \"a * b\" }"], ["data.column-order"] = ["[z, b, a]"], ["model.settings"] = ["{ gamma = 2 }"],
-        ["trainer.settings"] = ["{ gamma = 2 }"],
+        ["trainer.settings"] = ["{ gamma = 2 }"], ["trainer.waived-protections"] = ["[noise]"],
         ["data.source"] = ["none, model.kind = none"], ["model.kind"] = ["mlp, model.hidden = [4]"],
         ["run.best-by"] = ["loss", "auc", "r2"], ["run.best-direction"] = ["min, run.best-by = loss"], ["run.target"] = ["50, run.best-by = loss"],
         ["fleet.sites"] = ["[{ name = a, speed = 3 }]"],

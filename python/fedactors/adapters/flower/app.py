@@ -15,11 +15,13 @@ from ..._errors import ShareableError
 from ..._frameworks import seed_secretly
 from .._errors import AdapterError, not_carried_over
 from .._loop import Turn, for_site, serve_client
+from .._protections import Protections
 from .._results import Result, numbers_of, weight_of
 from .._tensors import Tensors, watching_state_dicts
-from .client import evaluates, load_client, noise_mod
+from .client import evaluates, load_client
 from .messages import Messages, arrays_of, content_of
 from .project import Project, flattened
+from .protection import Protection
 from .server import RUN_ID, Plan, plan_of, tell_differences
 
 # Flower reserves lower node ids for its server.
@@ -36,13 +38,14 @@ class App:
         with contextlib.suppress(ImportError, AttributeError):
             identity = importlib.import_module("flwr.supercore.task_identity").TaskIdentity
             identity.run_id, identity.task_id, identity.node_id = RUN_ID, 1, 1
+        self._protection = Protection(Protections(options))
         self._client = load_client(project)
-        self._noise = noise_mod()
         with watching_state_dicts() as layouts:
             self._plan = self._plan_of(project.load("serverapp"))
             self._messages = Messages(self._plan)
             first = self._messages.first_arrays()
             self._tensors = Tensors(self._parameters_of_client() if first is None else first, layouts)
+        self._protection.check(self._client, [self._plan.strategy, *self._plan.replaced], self._first_config)
 
     def serve(self) -> None:
         tell_differences(self._plan)
@@ -75,8 +78,14 @@ class App:
             raise AdapterError("there are no initial arrays. Give the strategy initial_parameters, or the client get_parameters")
         return arrays
 
+    def _first_config(self) -> list[str]:
+        message = self._messages.request("train", 1, self._tensors.current(copy=False), _FIRST_NODE)
+        return [key for record in message.content.config_records.values() for key in record]
+
     def _call(self, kind: str, turn: Turn, context: Any) -> tuple[Result, Any]:
         message = self._messages.request(kind, turn.round, self._tensors.current(copy=False), context.node_id)
+        for record in message.content.config_records.values():
+            record.update({key: value for key, value in self._protection.config.items() if key not in record})
         stated, metrics, records = self._messages.result(kind, self._client(message, context))
         if (weight := weight_of(stated)) is None:
             raise ShareableError("the client's number of examples is the site's weight and must be a finite number of at least 0")
@@ -88,8 +97,8 @@ class App:
                 f"the server app's {self._plan.rounds} rounds",
                 f"The run has run.rounds = {turn.rounds}; if the client reads the number, set it in model.settings too",
             )
-        if self._noise is not None:
-            seed_secretly(self._noise)
+        if self._protection.adds_noise:
+            seed_secretly("the Flower client")
         context = self._context(session.state.get("context", RecordDict()))
         result, records = self._call("train", turn, context)
         if context.state or "context" in session.state:
@@ -100,7 +109,8 @@ class App:
             return result
         if len(records) != 1:
             raise ShareableError(f"the train reply has {len(records)} ArrayRecords. Exactly one can be averaged: the model")
-        self._tensors.take(arrays_of(next(iter(records.values()))))
+        with self._tensors.clipped(self._protection.clip_norm):
+            self._tensors.take(arrays_of(next(iter(records.values()))))
         return result
 
     def _evaluate(self, turn: Turn) -> Result:

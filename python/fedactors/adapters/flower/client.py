@@ -2,30 +2,17 @@
 
 from __future__ import annotations
 
-import gc
-import sys
 from typing import Any
 
 import flwr.client
-import flwr.client.mod
 
-from .._errors import AdapterError, not_carried_over
+from .._errors import AdapterError
 from .project import Project
 from .server import family
 
 
-def _without_masks(message: Any, context: Any, call_next: Any) -> Any:
-    not_carried_over("Flower's secure aggregation mod", "Updates are masked only if the run has aggregation.encryption = secagg")
-    return call_next(message, context)
-
-
 def load_client(project: Project) -> Any:
     """Returns the ClientApp. A bare NumPyClient, its class or a client_fn is wrapped in one."""
-    # Replace these two mods, which expect a handshake with Flower's server. All other mods run unchanged.
-    for module in [module for name, module in sys.modules.items() if name.startswith("flwr.")]:
-        for name in ("secaggplus_mod", "secagg_mod"):
-            if callable(vars(module).get(name)):
-                setattr(module, name, _without_masks)
     found, clients = project.load("clientapp"), (flwr.client.NumPyClient, flwr.client.Client)
     if isinstance(found, flwr.client.ClientApp):
         return found
@@ -45,11 +32,3 @@ def evaluates(app: Any) -> bool:
     bases = (flwr.client.NumPyClient, flwr.client.Client)
     classes = [(base, each) for base in bases for each in family(base) if not each.__module__.startswith("flwr.")]
     return not classes or any(each.evaluate is not base.evaluate for base, each in classes)
-
-
-def noise_mod() -> str | None:
-    """Returns the name of a noise-adding mod if the app has created one.
-
-    It scans the heap, because Flower does not list the mods of individual functions.
-    """
-    return "LocalDpMod" if any(type(each).__name__ == "LocalDpMod" for each in gc.get_objects()) else None

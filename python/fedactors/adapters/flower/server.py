@@ -10,6 +10,9 @@ from typing import Any, Iterator
 
 from ..._frameworks import optional_module
 from .._errors import AdapterError, not_carried_over
+from .library import find
+from .reachable import named_later
+from .server_demands import privacy_wrappers
 
 RUN_ID = 1
 
@@ -36,6 +39,8 @@ class Plan:
     rounds: int | None = None
     #: The arguments of a Message API strategy's `start`.
     arguments: dict[str, Any] = field(default_factory=dict)
+    #: The server, workflow or code that FedActors replaces, and what the server app would have used afterwards.
+    replaced: list[Any] = field(default_factory=list)
 
     def layers(self) -> Iterator[Any]:
         """Yields the strategy and those that it wraps."""
@@ -88,16 +93,20 @@ def plan_of(server_app: Any, context: Any) -> Plan:
 
     def workflow(self: Any, grid: Any, context: Any) -> None:
         if not all(getattr(part, "__name__", "").startswith("default_") for part in (self.fit_workflow, self.evaluate_workflow)):
-            not_carried_over("the server app's workflow", "For secure aggregation, set aggregation.encryption = secagg")
-        stop(Plan(context.strategy, True, context.config.num_rounds))
+            not_carried_over("the server app's workflow", "FedActors runs the rounds")
+        stop(Plan(context.strategy, True, context.config.num_rounds, replaced=[self]))
 
-    def fit(self: Any, num_rounds: int, timeout: float | None = None) -> None:
-        if type(self) is not flwr.server.Server:
-            not_carried_over(f"the server class {type(self).__name__}", "FedActors runs the rounds")
-        stop(Plan(self.strategy, True, num_rounds))
+    def fit_of(original: Any) -> Any:
+        def fit(self: Any, num_rounds: int, timeout: float | None = None) -> None:
+            if type(self) is not flwr.server.Server:
+                not_carried_over(f"the server class {type(self).__name__}", "FedActors runs the rounds")
+            stop(Plan(self.strategy, True, num_rounds, replaced=[self, original]))
+
+        return fit
 
     def start_of(strategy_class: Any) -> Any:
-        signature = inspect.signature(strategy_class.start)
+        original = strategy_class.start
+        signature = inspect.signature(original)
 
         def start(*arguments: Any, **options: Any) -> None:
             bound = signature.bind(*arguments, **options)
@@ -105,13 +114,13 @@ def plan_of(server_app: Any, context: Any) -> Plan:
             given = {**bound.arguments.get("kwargs", {}), **bound.arguments}
             if not strategy_class.__module__.startswith("flwr."):
                 not_carried_over(f"{strategy_class.__name__}.start", "FedActors runs the rounds")
-            stop(Plan(arguments[0], False, given.get("num_rounds"), given))
+            stop(Plan(arguments[0], False, given.get("num_rounds"), given, replaced=[original]))
 
         # An override such as start(self, *args) hides the argument names, so let it run until it calls the base class.
-        return start if "initial_arrays" in signature.parameters else strategy_class.start
+        return start if "initial_arrays" in signature.parameters else original
 
     for server_class in family(flwr.server.Server):
-        server_class.fit = fit
+        server_class.fit = fit_of(server_class.fit)
     flwr.server.workflow.DefaultWorkflow.__call__ = workflow
     if optional_module("flwr.serverapp.strategy") is not None:
         for strategy_class in family(flwr.serverapp.strategy.Strategy):
@@ -119,8 +128,9 @@ def plan_of(server_app: Any, context: Any) -> Plan:
                 strategy_class.start = start_of(strategy_class)
     try:
         server_app(Grid(100), context)
-    except _Started:
+    except _Started as started:
         _stop_polling()
+        plans[0].replaced += named_later(started.__traceback__)
         return plans[0]
     raise AdapterError("the server app ended without starting a strategy, so there are no initial arrays. Call "
                        "strategy.start(...)")
@@ -141,9 +151,8 @@ def tell_differences(plan: Plan) -> None:
     aggregate = "aggregate_fit" if plan.is_legacy else "aggregate_train"
     for strategy in plan.layers():
         name, owner = type(strategy).__name__, next(c for c in type(strategy).__mro__ if aggregate in vars(c))
-        if owner.__name__.startswith(("DifferentialPrivacy", "DPFedAvg")):
-            not_carried_over(f"server-side clipping and noise in {name}", "No noise is added unless privacy.mechanism is set")
-        elif owner.__name__ != "FedAvg" or not owner.__module__.startswith("flwr."):
+        # The run is checked for what Flower's privacy wrappers do.
+        if owner not in (*find("server.strategy serverapp.strategy", "FedAvg"), *privacy_wrappers()):
             nearest = f"; the closest match is {_INSTEAD[owner.__name__]}" if owner.__name__ in _INSTEAD else ""
             not_carried_over(f"the aggregation of the server strategy {name}", f"strategy.name is used instead{nearest}")
     if any(0 < fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit", "fraction_evaluate")):

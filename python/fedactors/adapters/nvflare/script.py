@@ -13,11 +13,13 @@ from ..._errors import ShareableError, warn_once
 from ..._frameworks import seed_all, seed_task
 from .._errors import AdapterError, missing_module, not_carried_over
 from .._loop import Turn, for_site, serve_client, site_name
+from .._protections import Protections
 from .._results import Result, numbers_of, weight_of
 from .._tensors import Tensors, watching_state_dicts
 from . import api, modules
 from .exchange import Exchange, Request
 from .first_model import first_model
+from .job_demands import demands_of_job
 from .types import ConfigKey, MetaKey
 
 # Entries of a result's meta that NVFlare's own classes add, or that are used here.
@@ -53,6 +55,7 @@ def _config(form: str) -> dict[str, Any]:
 
 class Script:
     def __init__(self, path: str, options: dict[str, Any]) -> None:
+        Protections(options).require(demands_of_job(path))
         self._exchange = api.exchange = Exchange(path)
         self._weight_scale: int = options["weight_scale"]
         # Reading the site's name now gives every simulated site its own process, for evaluation too.

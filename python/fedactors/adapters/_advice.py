@@ -1,0 +1,68 @@
+"""Translates an app's protections into the settings of a run."""
+
+from __future__ import annotations
+
+import math
+from typing import Any, Sequence
+
+from ._demands import Clipping, Demand, Masks, Noise, Offer
+
+# The defaults of privacy.delta, aggregation.dropout-rate and aggregation.corruption-rate.
+_DELTA, _DROPOUT_RATE, _CORRUPTION_RATE = 1e-5, 0.2, 0.1
+
+
+def settings_for(demands: Sequence[Demand], run: Offer) -> dict[str, Any]:
+    """Returns the settings with which the run meets all demands that can be met. They keep what the run already provides."""
+    noises = [each.multiplier for each in demands if isinstance(each, Noise)]
+    clippings = [each for each in demands if isinstance(each, Clipping)]
+    masks = [each for each in demands if isinstance(each, Masks)]
+    is_private = bool(noises) or run.noise_multiplier is not None
+    settings: dict[str, Any] = {}
+    if is_private:
+        settings["privacy.mechanism"] = "distributed" if masks or run.colluders is not None else "central"
+    if noises:
+        multiplier = max([*noises, run.noise_multiplier or 0])
+        settings["privacy.noise-multiplier"] = multiplier
+        settings["privacy.epsilon"] = _epsilon(multiplier, run.rounds, run.delta or _DELTA)
+        # Noise needs a fixed cohort, and the run may have cohort = all.
+        settings["run.cohort"] = run.cohort
+    norms = [norm for norm in (run.clip_norm, *(each.norm for each in clippings)) if norm is not None]
+    settings["privacy.clip-norm" if is_private else "training.clip-norm"] = min(
+        norms or [each.clip_norm for each in masks] or [1]
+    )
+    if is_private and run.noise_multiplier is None and run.clip_norm is not None:
+        settings["training.clip-norm"] = "null"
+    if noises and clippings and all(each.adaptive for each in clippings):
+        settings["privacy.adaptive-clip.enabled"] = "true"
+        settings.update({f"privacy.adaptive-clip.{name}": value for name, value in clippings[0].adaptive.items()})
+    if masks:
+        settings.update(_masks(masks, run, is_private))
+    return settings
+
+
+def _epsilon(multiplier: float, rounds: int, delta: float) -> int:
+    """Returns a budget that lasts for all rounds: the bound from zero-concentrated privacy, without credit for sampling."""
+    rho = rounds / (2 * multiplier**2)
+    return min(math.ceil(rho + 2 * math.sqrt(rho * math.log(1 / delta))), 10**6)
+
+
+def _masks(masks: Sequence[Masks], run: Offer, is_private: bool) -> dict[str, Any]:
+    cohort = max(run.cohort, *(each.cohort_min() for each in masks))
+    colluders = max(run.colluders or 0, *(each.colluders(cohort) for each in masks))
+    # Prefer a workflow to a mod, which has no numbers.
+    first = max(masks, key=lambda each: each.weight_max is not None)
+    settings: dict[str, Any] = {"aggregation.encryption": first.encryption, "run.cohort": cohort}
+    if colluders > math.ceil(cohort * _CORRUPTION_RATE - 1e-9):
+        settings["aggregation.corruption-rate"] = _rate(colluders, cohort)
+    # Unmasking needs more surviving neighbours than there are colluders.
+    if (dropouts := cohort - 2 - colluders) < math.ceil(cohort * _DROPOUT_RATE - 1e-9):
+        settings["aggregation.dropout-rate"] = _rate(max(0, dropouts), cohort)
+    if first.weight_max is not None and not is_private:
+        settings["aggregation.weight-max"] = min(math.ceil(first.weight_max), 1 << 24)
+    return settings
+
+
+def _rate(sites: int, cohort: int) -> float:
+    """Returns a short fraction of the cohort that FedActors rounds up to this many sites."""
+    scale = 10 ** (len(str(cohort)) + 1)
+    return sites * scale // cohort / scale
