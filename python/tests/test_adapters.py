@@ -146,6 +146,12 @@ class AdapterTests(InFolder):
         self.write(SCRIPT % [1, 1] + "time.sleep(600) if site == 1 else 1 / 0", "trainer.silence-max = 3 s")
         self.assertRegex(self.output(), "did not finish.*trainer.silence-max.*did not finish.*ZeroDivisionError")
 
+    def test_a_run_that_began_with_the_earlier_default_deadline_resumes(self) -> None:
+        self.write(SCRIPT % [1, 1])
+        command("run", "run.conf", "--set", "run.deadline=60s", "--rounds", 1)
+        self.assertNotEqual(0, attempt("run", "run.conf", "--resume", "--set", "run.deadline=1h").returncode)
+        self.assertRegex(command("run", "run.conf", "--resume"), r"round +2\b")
+
     def test_tracking_configuration_and_shutdown_behave_as_in_nvflare(self) -> None:
         Path("helper.py").write_text("import nvflare.client as flare\nSITE = flare.get_site_name()")
         self.write(SURFACE)

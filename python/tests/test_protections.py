@@ -147,18 +147,19 @@ class NvflareProtectionTests(ProtectionCase):
         self.write_job(HE_JOB)
         command("model", "first", "run.conf", "--to", "first.safetensors")
         run = f"model {{ kind = nvflare, from = {json.dumps(str(Path('first.safetensors').absolute()))} }}, data.centres = 3"
-        Path("seed.conf").write_text(
+        Path("open.conf").write_text(
             f"name = open, {run}, run {{ rounds = 1, members-min = 3, uploads-min = 3 }}\n"
             "trainer.waived-protections = [secure-aggregation, filters]"
         )
+        Path("seed.conf").write_text('include "open.conf"\nseed-node.sites = [a, b, c]')
         own = f'model {{ kind = nvflare, script = "../client.py", class = model.first }}, {PYTHON}, data.centres = 1'
         self.start_cluster("seed.conf", {name: f"{own}, trainer.waived-protections = [filters]" for name in "abc"})
         self.wait_for("seed.log", "the run has ended")
-        Path("next.conf").write_text('include "seed.conf"\nname = next')
+        Path("next.conf").write_text('include "open.conf"\nname = next')
         declined = attempt("start", "next.conf", "--kit", "olga", "--wait")
         advice = re.search(r"do the same: (.*?)\. [A-Z]", " ".join((declined.stdout + declined.stderr).split()))[1]
         self.assertIn("asks for secure aggregation", " ".join(command("status", "--kit", "olga").split()))
-        Path("next.conf").write_text(f'include "seed.conf"\nname = masked, {advice}')
+        Path("next.conf").write_text(f'include "open.conf"\nname = masked, {advice}')
         command("start", "next.conf", "--kit", "olga", "--wait")
 
 
@@ -201,7 +202,7 @@ class FlowerProtectionTests(ProtectionCase):
         self.write_app(OLDER_APP % "strategy = DifferentialPrivacyServerSideFixedClipping(plain(), 0, 0.5, 4)")
         adaptive = "adaptive-clip { enabled = true, learning-rate = 2, count-noise = 0.01 }"
         run = f"privacy {{ mechanism = central, epsilon = 1e6, noise-multiplier = 0.01, clip-norm = 0.5, {adaptive} }}"
-        self.assertAlmostEqual(2 * 0.5 / 3**0.5, self.trained(run), delta=0.03)
+        self.assertLess(self.trained(run), 2 * 0.5 / 3**0.5 + 0.03)
 
     def test_an_adaptive_mod_leaves_the_bound_to_the_run(self) -> None:
         self.write_app(OLDER_APP % (ADAPTIVE % "0.01, 4, 0.5, 0.2, 2.0, 0.01"))

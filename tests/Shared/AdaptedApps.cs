@@ -63,7 +63,6 @@ internal static class AdaptedApps
     public const string NumPyClient = """
         import numpy as np
         from flwr.client import ClientApp, NumPyClient
-        from flwr.client.mod import secaggplus_mod
         from flwr.common import MetricRecord
         from flwr.server import ServerApp, ServerAppComponents
         from flwr.server.strategy import FedMedian
@@ -89,7 +88,7 @@ internal static class AdaptedApps
             scale = context.run_config["step.scale"]
             return ServerAppComponents(strategy=FedMedian(on_fit_config_fn=lambda number: {"scale": scale, "round": number}))
 
-        client = ClientApp(lambda context: Client(context).to_client(), mods=[secaggplus_mod])
+        client = ClientApp(lambda context: Client(context).to_client())
         server = ServerApp(server_fn=components)
         """;
 

@@ -3,6 +3,7 @@ using FedActors.Configuration;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
+using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Receipts;
 using FedActors.Core.Rounds;
@@ -138,6 +139,22 @@ public sealed class SiteRecordTests : IDisposable
         ];
         Assert.All(beyond, each => Assert.NotNull(run.Violation(each)));
         Assert.Equal("it asks for an unmasked answer", (run with { Protection = run.Protection with { IsMasked = true } }).Violation(task));
+    }
+
+    [Fact]
+    public void A_task_may_change_the_quorum_and_the_rounds_but_not_the_protections_that_a_client_relies_on()
+    {
+        RunDescription run = Request("training.clip-norm = 1").Description;
+        var task = new ClientMessage.TrainTask(
+            new TaskKey(new RoundNumber(99), 1, 0), default, 1, new LocalTraining { ClipNorm = 1 }, TimeSpan.Zero,
+            Terms: new RunTerms("study", 3, 1, null, ReceiptDemand.Off));
+        var noise = new PrivacyTerms(PrivacyUnit.Client, PrivacyMechanism.Central, 1, 1, 8, 1e-5, 3);
+
+        Assert.Null(run.Shortfall(task));
+        Assert.NotNull(run.Shortfall(task with { Terms = null, Local = new LocalTraining { ClipNorm = 2 } }));
+        Assert.NotNull((run with { Protection = run.Protection with { IsMasked = true } }).Shortfall(task));
+        Assert.NotNull((run with { Protection = run.Protection with { Privacy = noise } }).Shortfall(task));
+        Assert.NotNull((run with { Method = run.Method with { Strategy = "evaluation-only" } }).Shortfall(task));
     }
 
     [Fact]

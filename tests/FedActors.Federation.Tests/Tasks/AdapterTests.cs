@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
@@ -36,7 +37,7 @@ public sealed class AdapterTests : IDisposable
         double last = AdaptedApps.Expected("11", Sites, Rounds);
         Assert.Equal(AdaptedApps.Mean(Sites, site => Math.Pow(last - site, 2)), metrics["distance"], 1e-4);
         Assert.Equal(AdaptedApps.Mean(Sites, site => site), metrics["train_site"], 1e-9);
-        string[] replaced = client == "numpy-client" ? ["FedMedian", "1 rounds", "secure aggregation", "\"text\""] : [];
+        string[] replaced = client == "numpy-client" ? ["FedMedian", "1 rounds", "\"text\""] : [];
         Assert.All(replaced, part => Assert.Single(_said, line => line.Contains("not carried over") && line.Contains(part)));
         Assert.Equal(replaced.Length, _said.Count(line => line.Contains("not carried over")));
     }
@@ -139,6 +140,24 @@ public sealed class AdapterTests : IDisposable
     [InlineData("training.parameters = [head]", "training.parameters")]
     public void A_setting_that_needs_the_loop_or_the_data_of_the_client_is_refused(string setting, string path) =>
         Assert.Equal(path, Assert.Throws<HoconException>(() => Texts.Options($"model.kind = flower, {setting}")).Path);
+
+    [Theory]
+    [InlineData("model.kind = flower", 3600, 86_400)]
+    [InlineData("model.kind = nvflare", 3600, 86_400)]
+    [InlineData("model.kind = nvflare, run.deadline = 60 s, trainer.silence-max = 10 min", 60, 600)]
+    [InlineData("model.kind = python", 60, 600)]
+    public void A_client_gets_an_hour_for_a_task_unless_the_user_sets_a_limit(string settings, double deadline, double silence)
+    {
+        FederationOptions options = Texts.Options(settings), stored = Texts.Options(EffectiveConfiguration.Json(options));
+
+        Assert.Equal((deadline, silence), (options.Run.Deadline.TotalSeconds, options.Trainer.SilenceMax.TotalSeconds));
+        Assert.Equal(options.Configuration, stored.Configuration);
+    }
+
+    [Fact]
+    public void A_waiver_of_an_unknown_protection_is_refused() => Assert.Contains(
+        "noise, clipping, secure-aggregation, filters",
+        Assert.Throws<HoconException>(() => Texts.Options("model.kind = flower, trainer.waived-protections = [all]")).Message);
 
     private Outcome Run(string client, string settings = "", string? module = null)
     {
