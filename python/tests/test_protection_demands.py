@@ -131,7 +131,7 @@ class FlowerDemandTests(unittest.TestCase):
 
     def test_the_threshold_of_a_workflow_becomes_a_share_of_colluders(self) -> None:
         workflow = self.workflow(num_shares=1.0, reconstruction_threshold=3, clipping_range=8.0, max_weight=200.0)
-        self.assertRegex(self.refusal(workflow), "encryption = secagg, .*corruption-rate = 0.5, .*weight-max = 200")
+        self.assertRegex(self.refusal(workflow), "encryption = secagg-plus, .*corruption-rate = 0.5, .*weight-max = 200")
 
     def test_a_masking_mod_without_a_workflow_asks_for_secure_aggregation(self) -> None:
         self.assertIn("secagg_mod asks for secure aggregation", self.refusal(mod="secagg_mod"))

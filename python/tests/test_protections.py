@@ -154,7 +154,7 @@ class NvflareProtectionTests(ProtectionCase):
         Path("seed.conf").write_text('include "open.conf"\nseed-node.sites = [a, b, c]')
         own = f'model {{ kind = nvflare, script = "../client.py", class = model.first }}, {PYTHON}, data.centres = 1'
         self.start_cluster("seed.conf", {name: f"{own}, trainer.waived-protections = [filters]" for name in "abc"})
-        self.wait_for("seed.log", "the run has ended")
+        self.wait_for("seed.log", "the run has failed")
         Path("next.conf").write_text('include "open.conf"\nname = next')
         declined = attempt("start", "next.conf", "--kit", "olga", "--wait")
         advice = re.search(r"do the same: (.*?)\. [A-Z]", " ".join((declined.stdout + declined.stderr).split()))[1]

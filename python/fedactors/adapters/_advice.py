@@ -49,16 +49,15 @@ def _epsilon(multiplier: float, rounds: int, delta: float) -> int:
 def _masks(masks: Sequence[Masks], run: Offer, is_private: bool) -> dict[str, Any]:
     cohort = max(run.cohort, *(each.cohort_min() for each in masks))
     colluders = max(run.colluders or 0, *(each.colluders(cohort) for each in masks))
-    # Prefer a workflow to a mod, which has no numbers.
-    first = max(masks, key=lambda each: each.weight_max is not None)
-    settings: dict[str, Any] = {"aggregation.encryption": first.encryption, "run.cohort": cohort}
+    # Unlike secagg, secagg-plus can plan for no dropouts, which the highest thresholds need.
+    settings: dict[str, Any] = {"aggregation.encryption": "secagg-plus", "run.cohort": cohort}
     if colluders > math.ceil(cohort * _CORRUPTION_RATE - 1e-9):
         settings["aggregation.corruption-rate"] = _rate(colluders, cohort)
     # Unmasking needs more surviving neighbours than there are colluders.
     if (dropouts := cohort - 2 - colluders) < math.ceil(cohort * _DROPOUT_RATE - 1e-9):
         settings["aggregation.dropout-rate"] = _rate(max(0, dropouts), cohort)
-    if first.weight_max is not None and not is_private:
-        settings["aggregation.weight-max"] = min(math.ceil(first.weight_max), 1 << 24)
+    if (weight := max(each.weight_max or 0 for each in masks)) and not is_private:
+        settings["aggregation.weight-max"] = min(math.ceil(weight), 1 << 24)
     return settings
 
 

@@ -72,7 +72,6 @@ class Masks:
 
     kind: ClassVar[str] = MASKS
     source: str
-    encryption: str = "secagg-plus"
     shares: float = 1.0
     threshold: float = 2
     #: Secure aggregation needs a bound on updates. This one is advised if nothing else sets one.
