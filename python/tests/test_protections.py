@@ -145,6 +145,8 @@ class NvflareProtectionTests(ProtectionCase):
 
     def test_only_a_site_can_waive_and_the_operator_sees_why_it_declines(self) -> None:
         self.write_job(HE_JOB)
+        # The long name makes the reason as long as that of an app with several protections.
+        Path("job.py").rename(f"job{'_long' * 40}.py")
         command("model", "first", "run.conf", "--to", "first.safetensors")
         run = f"model {{ kind = nvflare, from = {json.dumps(str(Path('first.safetensors').absolute()))} }}, data.centres = 3"
         Path("open.conf").write_text(
@@ -158,7 +160,7 @@ class NvflareProtectionTests(ProtectionCase):
         Path("next.conf").write_text('include "open.conf"\nname = next')
         declined = attempt("start", "next.conf", "--kit", "olga", "--wait")
         advice = re.search(r"do the same: (.*?)\. [A-Z]", " ".join((declined.stdout + declined.stderr).split()))[1]
-        self.assertIn("asks for secure aggregation", " ".join(command("status", "--kit", "olga").split()))
+        self.assertRegex(" ".join(command("status", "--kit", "olga").split()), f"asks for secure aggregation.*{WAIVER}")
         Path("next.conf").write_text(f'include "open.conf"\nname = masked, {advice}')
         command("start", "next.conf", "--kit", "olga", "--wait")
 

@@ -6,7 +6,8 @@ namespace FedActors.Seed.Tables;
 /// <param name="excluded">The sites that an earlier leader knew not to take part.</param>
 internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excluded = null, IEnumerable<string>? accepted = null)
 {
-    private const int NamedMax = 5, ReasonLengthMax = 400;
+    // A reason can list the settings that the run needs.
+    private const int NamedMax = 5, ReasonLengthMax = 1000;
 
     // Nodes resend their decision twice a second. An older decision is from a node that is gone, and is not shown.
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(3);
