@@ -154,6 +154,12 @@ internal static class ModelSettings
 
 internal static class TrainerSettings
 {
+    private static readonly string[] Protections = ["noise", "clipping", "secure-aggregation", "filters"];
+
+    private static readonly SettingType<IReadOnlyList<string>> Waiver = Texts.Unless(
+        names => names.Except(Protections).FirstOrDefault() is { } wrong
+            ? $"found \"{wrong}\"; expected a list of any of {string.Join(", ", Protections)}." : null);
+
     public static SettingScope Process { get; } = When("a model trained by a separate process", o => o.Model.IsOfProcess)
         | (Nodes & When("the node's own table or images", FollowsRun));
 
@@ -172,7 +178,7 @@ internal static class TrainerSettings
             "The factor that makes a client's fractional weights whole. Every site must use the same factor. A site's policy "
             + "treats the product as its number of examples.")
             .In(Model(ModelKind.Flower, ModelKind.Nvflare))
-        .Set("waived-protections", Texts.Unless(AdaptedClients.FlawOfWaiver), o => o.WaivedProtections,
+        .Set("waived-protections", Waiver, o => o.WaivedProtections,
             "The protections without which this site trains although its Flower app or NVFlare job asks for them: any of noise, "
             + "clipping, secure-aggregation and filters. The site refuses a run that lacks any other protection that is asked "
             + "for. A submitted run cannot set this for a site.")

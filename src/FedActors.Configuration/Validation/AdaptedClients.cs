@@ -9,8 +9,6 @@ internal static class AdaptedClients
     // client's loop.
     private static readonly string[] StrategiesOfTheLoop = ["fedsgd", "fedprox", "scaffold", "fednova", "qfedavg", "perfedavg", "ditto"];
 
-    private static readonly string[] Protections = ["noise", "clipping", "secure-aggregation", "filters"];
-
     // Flower's own default. A lost site does not delay a round for this long, because its heartbeats stop.
     private static readonly TimeSpan Deadline = TimeSpan.FromHours(1);
 
@@ -39,9 +37,6 @@ internal static class AdaptedClients
         bool hasDefault = options is { Model.IsAdapted: true, Run.IsAutoPaced: false } && options.Run.Deadline == Deadline;
         return hasDefault && earlier.Configuration == begun ? earlier : options;
     }
-
-    public static string? FlawOfWaiver(IReadOnlyList<string> names) => names.Except(Protections).FirstOrDefault() is { } wrong
-        ? $"found \"{wrong}\"; expected a list of any of {string.Join(", ", Protections)}." : null;
 
     /// <exception cref="HoconException">A setting cannot take effect with a Flower or NVFlare client.</exception>
     public static void Refuse(ConfigSection root, FederationOptions options)
