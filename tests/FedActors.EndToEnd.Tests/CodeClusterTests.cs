@@ -112,6 +112,27 @@ public sealed class CodeClusterTests : IDisposable
         Assert.Contains("the run names train.py", node.Said("decision")[^1].Sentence, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_begun_run_keeps_its_digest_at_a_seed_node_that_lacks_the_file()
+    {
+        string[] own =
+        [
+            "name=own", "data.source=none", "model.kind=python", "run.cohort=1",
+            $"model.from=\"{_cluster.PathOf("first.safetensors")}\"",
+            $"model.script=\"{_cluster.PathOf("office/train.py")}\"",
+        ];
+        Site seed = _cluster.Seed([.. own, "run.rounds=1"]), node = Node(0);
+        seed.Until("run-ended");
+        StandingCluster.Stop(seed);
+        File.Delete(_cluster.PathOf("office/train.py"));
+        Write("0", step: 300);
+
+        _cluster.Seed([.. own, "run.rounds=2"]);
+
+        node.Until("decision", line => line.GetProperty("decision").GetString() == "declined");
+        Assert.Equal(1, Weight("own"));
+    }
+
     private void Write(string folder, int step)
     {
         Directory.CreateDirectory(_cluster.PathOf(folder));

@@ -14,7 +14,7 @@ internal static class KitCommands
     private const string Roles = "node (or steward), seed, operator (or administrator), researcher, auditor";
 
     public static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30. "
-        + "A shorter certificate is not renewed.");
+        + "A shorter certificate is not renewed, unless its key already has renewals.");
 
     public static PeerRole RoleOf(string word) => word switch
     {

@@ -95,7 +95,8 @@ internal static class JoinCommand
             : Path.Exists(data) ? $"data {{ source = {source} = {HoconText.PathFrom(kit, data)} }}\n"
             : throw new UsageException($"--data is {data}, which does not exist.");
         text += HoconText.Lines(changes);
-        NodeReader.Read(ConfigurationLoader.Parse($"node.seeds = [{HoconText.Quoted(invitation.Addresses[0])}]\n{text}", "--set", []));
+        NodeReader.Read(ConfigurationLoader.Parse(
+            $"node.seeds = [{HoconText.Quoted(invitation.Addresses[0])}]\n{text}", "--set", []));
         return text;
     }
 }

@@ -67,7 +67,7 @@ internal static class ModelSettings
             ? "Seed nodes run no code, so they take the initial model from model.from." : null,
     };
 
-    private static readonly SettingScope OfCluster = SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region);
+    private static readonly SettingScope OfCluster = SettingScope.Of(SettingPlace.Seed | SettingPlace.Start);
 
     private static readonly SettingType<RunCode?> NamedCode = new(
         "section with name, digest and class, or null",

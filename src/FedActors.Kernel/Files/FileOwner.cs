@@ -1,8 +1,8 @@
 namespace FedActors.Core.Files;
 
 /// <summary>
-/// Keeps root from writing to another user's kit, state, store or authority. The owner could not use the files that root creates there,
-/// and root would follow the owner's links and run the owner's scripts.
+/// Keeps root from writing to another user's kit, state, store or authority. The owner could not use the files that root
+/// creates there, and root would follow the owner's links and run the owner's scripts.
 /// </summary>
 internal static partial class FileOwner
 {

@@ -34,9 +34,15 @@ internal sealed record AuthorityIndex
 
     public IReadOnlyList<IssuedCertificate> Of(string name) => [.. Certificates.Where(certificate => certificate.Name == name)];
 
-    /// <summary>Returns each member's newest certificate, apart from renewals that have not begun.</summary>
+    /// <summary>
+    /// Returns each member's newest certificate, apart from renewals that have not begun. A renewal that was signed earlier
+    /// succeeds a certificate of the same key that has expired.
+    /// </summary>
     public IEnumerable<IssuedCertificate> Newest(DateTimeOffset now) =>
-        Certificates.Where(each => each.HasBegun(now)).GroupBy(each => each.Name).Select(member => member.Last());
+        from member in Certificates.Where(each => each.HasBegun(now)).GroupBy(each => each.Name)
+        let last = member.Last()
+        select last.RevokedAt is not null ? last
+            : member.LastOrDefault(each => each.PublicKey == last.PublicKey && each.IsInForce(now)) ?? last;
 
     internal static AuthorityIndex Read(string directory)
     {

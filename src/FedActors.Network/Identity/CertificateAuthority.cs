@@ -274,7 +274,10 @@ internal sealed partial class CertificateAuthority
             (MemberTerms terms, (PublicKey key, string? whole)) = accept(index, order);
             string publicKey = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
             IssueRules.RequireOwnKey(index, terms.Name, publicKey);
-            bool isRenewed = signsAhead(order) && terms.NotAfter - terms.NotBefore >= IssueOrder.DefaultLifetime;
+
+            // A short certificate cannot take back the renewals that its key already has, so the kit states them.
+            bool isRenewed = signsAhead(order) && (terms.NotAfter - terms.NotBefore >= IssueOrder.DefaultLifetime
+                || index.Of(terms.Name).Any(each => each.PublicKey == publicKey && each.Advance is not null && each.IsInForce(Now)));
             using X509Certificate2 certificate =
                 CertificateMaker.Member(root, key, terms with { RenewedUntil = isRenewed ? Horizon(index) : null });
             var entry = new IssuedCertificate

@@ -93,7 +93,8 @@ internal static class SeedProgram
                 + "seed-node.kit to a seed node's kit.");
         }
 
-        options = options with
+        // A region's sites compare their code with the parent run's.
+        options = options.Upstream.Count > 0 ? options : options with
         {
             Federation = LocalCode.NameIn(options.Federation, warning => log.Event(LogLevel.Warning, "code", warning)),
             WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? LocalCode.NameIn(earlier, _ => { }) : null,

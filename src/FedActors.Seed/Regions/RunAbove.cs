@@ -241,7 +241,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         {
             Name = brief.Run,
             Run = RegionOptions.Of(own.Run) with { RunId = brief.Run, RoundsMax = brief.Rounds ?? own.Run.RoundsMax },
-            Model = (brief.Model?.Over(own.Model) ?? own.Model) with { Code = brief.Description?.Method.Code ?? own.Model.Code },
+            Model = (brief.Model?.Over(own.Model) ?? own.Model) with { Code = brief.Description?.Method.Code },
             Data = own.Data with { AgreedSchema = brief.Schema, Request = brief.Description?.Data ?? own.Data.Request },
         };
     }

@@ -73,7 +73,8 @@ internal static class BegunRun
 
     /// <summary>
     /// Returns the options with what a run keeps outside its identity: its train/test split, and the lack of named code if an
-    /// earlier release began it. Naming code now would void the sites' approvals.
+    /// earlier release began it. Naming code now would void the sites' approvals, and so would a seed node that lacks the file
+    /// and dropped its digest.
     /// </summary>
     private static SeedOptions WithKept(SeedOptions options, FederationStore store)
     {
@@ -87,7 +88,9 @@ internal static class BegunRun
         bool lacksCode = begun.Model is { Code: null, CodeFile: not null, CodeDemand: CodeDemand.Same };
         FederationOptions Kept(FederationOptions run) => run with
         {
-            Data = run.Data with { Split = begun.Data.Split }, Model = lacksCode ? run.Model with { Code = null } : run.Model,
+            Data = run.Data with { Split = begun.Data.Split },
+            Model = lacksCode ? run.Model with { Code = null }
+                : run.Model.WithCode(run.Model.Code is { Digest: not null } own ? own : begun.Model.Code),
         };
         return options with
         {

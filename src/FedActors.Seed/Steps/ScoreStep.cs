@@ -86,14 +86,19 @@ internal sealed class ScoreStep : IRunStep
                 (hasQuorum, limit) = (true, passed + (passed > OthersMin ? passed : OthersMin));
             }
 
-            if ((sites.Length > 0 && sites.All(results.ContainsKey)) || passed >= limit)
+            // The deadline can be hours, which is worth waiting only for a site that is still connected.
+            if ((sites.Length > 0 && sites.All(results.ContainsKey)) || passed >= limit
+                || (passed >= EvaluateMax && !IsAnyConnected(run, sites.Except(results.Keys))))
             {
                 return [.. results.Values];
             }
 
-            await heard.WaitAsync(limit - passed, cancellation);
+            await heard.WaitAsync(limit - passed < OthersMin ? limit - passed : OthersMin, cancellation);
         }
     }
+
+    private static bool IsAnyConnected(RunScope run, IEnumerable<ClientId> sites) => run.Term.Seed.Sites.Presence.All
+        .Where(site => site.IsConnected).Select(site => site.Name).Intersect(sites.Select(run.Lane.NameOf)).Any();
 
     /// <summary>
     /// Returns the sites that have prediction counts. If there are too few, returns the sites that have named metrics instead,

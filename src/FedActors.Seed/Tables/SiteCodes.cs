@@ -45,9 +45,10 @@ internal sealed record SiteCodes(SortedDictionary<string, SortedSet<string>> Sit
             : Declined.Count > 0
             ? new($"The code of {Some(Declined)} differs from the run's {run.Code}, so the run has trained without "
                 + (Declined.Count == 1 ? "that site" : "those sites"), "copy the run's files there, or set model.code = any")
-            : silent is not null && (run.Code is not null || own.Length > 0)
-            ? new($"The code of {silent} was not compared with the {(run.Code is null ? "other sites'" : "run's")}: those nodes "
-                + "have no script or assembly, or run an earlier release", "upgrade them, and check their model settings")
+            : silent is not null && run.IsKnownToSites
+            ? new($"The code of {silent} was not compared with the {(run.Code is null ? "other sites'" : "run's")}: each has no "
+                + "script or assembly, runs an earlier release, or is a region",
+                "upgrade those nodes, check their model settings, and name the script or assembly in the run file")
             : null;
     }
 

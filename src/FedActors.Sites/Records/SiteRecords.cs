@@ -40,11 +40,9 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         ApprovalMode usual = node.Choice("policy.approval", ApprovalMode.Automatic);
         IEnumerable<(string, ApprovalMode)> named = DataSetSettings.NamesIn(node)
             .Select(name => (name, node.Section("data-sets").Section(name).Choice("policy.approval", usual)));
-        string PlaceOf(string setting, string usually) =>
-            ConfigurationLoader.Resolved(node, setting, HostSettings.Place.Read(node, setting, usually));
-
-        string directory = PlaceOf("state", NodeSettings.Defaults.State);
-        FileOwner.RequireOwnState(directory, PlaceOf("kit", NodeSettings.Defaults.Kit));
+        string directory =
+            ConfigurationLoader.Resolved(node, "state", HostSettings.Place.Read(node, "state", NodeSettings.Defaults.State));
+        FileOwner.RequireOwnState(directory, HostSettings.Place.Read(node, "kit", NodeSettings.Defaults.Kit));
         return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named]);
     }
 

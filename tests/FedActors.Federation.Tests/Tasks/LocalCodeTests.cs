@@ -109,7 +109,8 @@ public sealed class LocalCodeTests : IDisposable
         Write("app/src/demo/client.py", "from .task import train");
 
         Assert.Equal(
-            "src/demo/__init__.py src/demo/client.py src/demo/server.py src/demo/task.py", ModulesOf($"kind = flower, script = {script}"));
+            "src/demo/__init__.py src/demo/client.py src/demo/server.py src/demo/task.py",
+            ModulesOf($"kind = flower, script = {script}"));
         Assert.Equal("pyproject.toml", Read($"kind = flower, script = {script}").Code.Name);
     }
 
@@ -171,7 +172,8 @@ public sealed class LocalCodeTests : IDisposable
         {
             0 when parent.Length > 0 => $"from {parent} import {module[^1]} as other",
             1 or 2 when shared > 0 =>
-                $"from {new string('.', package.Length - shared + 1)}{string.Join('.', module[shared..^1])} import ({module[^1]} as x,)",
+                $"from {new string('.', package.Length - shared + 1)}{string.Join('.', module[shared..^1])} "
+                + $"import ({module[^1]} as x,)",
             3 => $"text = 'import {whole}'  # import {whole}",
             4 => $"__import__(\"{whole}\")",
             _ => $"import sys, {whole} as x",

@@ -27,6 +27,21 @@ public sealed class ExpiryTests
     }
 
     [Fact]
+    public async Task A_short_certificate_of_a_renewed_key_neither_hides_its_renewals_nor_frees_its_root()
+    {
+        await using Consortium all = await StartUnpublished(signsAhead: true, "berlin");
+        CertificateAuthority authority = all.Federation.Authority;
+        all.Pass(1);
+        IssuedKit renewed = authority.Renew(new RenewOrder { Name = "berlin", Lifetime = TimeSpan.FromDays(7), SignsAhead = true });
+        Assert.NotNull(renewed.Carried);
+
+        all.Pass(15);
+        Assert.Equal("valid", authority.Read().Newest(all.Clock.Now).Single(each => each.Name == "berlin").StateAt(all.Clock.Now));
+        authority.Rotate(TimeSpan.FromDays(3650));
+        Assert.Contains("berlin", Assert.Throws<ArgumentException>(() => authority.RetireRoot(isForced: false)).Message);
+    }
+
+    [Fact]
     public async Task The_end_of_the_renewals_is_announced_and_a_publication_after_it_restores_everybody()
     {
         await using Consortium all = await StartUnpublished(signsAhead: true, "berlin");

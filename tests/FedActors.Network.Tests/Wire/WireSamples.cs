@@ -149,7 +149,8 @@ internal static class WireSamples
         ["train-task.paced"] = FromSeed(
             new ClientMessage.TrainTask(Key, Model, 7, new LocalTraining(), TimeSpan.FromSeconds(30)) { StepsExpected = 40 }),
         ["hello.metrics"] = FromNode(new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { MasksMetrics = true })),
-        ["hello.code"] = FromNode(new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["script"]) { Code = "0a0a9b20dc56" })),
+        ["hello.code"] = FromNode(
+            new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["script"]) { Code = "0a0a9b20dc56" })),
         ["train-task.metrics"] = FromSeed(new ClientMessage.TrainTask(
             new TaskKey(SecureSamples.Masked.Setting.Round, SecureSamples.Masked.Setting.Attempt, 1), SecureSamples.Masked.Setting.Model, 7,
             new LocalTraining { WantsMetrics = true }, TimeSpan.FromSeconds(30),

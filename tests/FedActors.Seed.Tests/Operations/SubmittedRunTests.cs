@@ -50,7 +50,8 @@ public sealed class SubmittedRunTests : IDisposable
         string[] settings = [.. ReferenceConfiguration.Run.Settings
             .Where(each => !each.Entry.Type.StartsWith("number", StringComparison.Ordinal)
                 && each.Entry.Type.Split(' ', ',').Intersect(["text", "texts", "file", "directory"]).Any())
-            .SelectMany(each => (string[])["/named.conf", ""], (each, file) => each.Entry.Type.Contains("list", StringComparison.Ordinal)
+            .SelectMany(each => (string[])["/named.conf", ""], (each, file) =>
+                each.Entry.Type.Contains("list", StringComparison.Ordinal)
                 ? $"{each.Path} = [\"PLACE{file}\"]" : $"{each.Path} = \"PLACE{file}\"")];
         Assert.Superset(
             new HashSet<string> { "strategy.assembly", "analysis-assembly", "model.from", "model.script", "data.csv.files" },
@@ -131,7 +132,8 @@ public sealed class SubmittedRunTests : IDisposable
         string answer;
         try
         {
-            string stored = EffectiveConfiguration.Json(Check(settings.Replace("PLACE", _directory[folder], StringComparison.Ordinal)));
+            string stored =
+                EffectiveConfiguration.Json(Check(settings.Replace("PLACE", _directory[folder], StringComparison.Ordinal)));
             answer = EffectiveConfiguration.Json(FederationReader.ReadStored(stored, "store"));
         }
         catch (MalformedInputException error)

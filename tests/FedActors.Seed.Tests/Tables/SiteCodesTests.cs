@@ -8,7 +8,7 @@ public sealed class SiteCodesTests
 {
     [Theory]
     [InlineData("Python", false, "a=1, b=1", null)]
-    [InlineData("Python", false, "a=, b=", null)]
+    [InlineData("Python", false, "a=, b=", "The code of a, b was not compared with the other sites'")]
     [InlineData("Cnn", false, "a=, b=", null)]
     [InlineData("Module", false, "a=1, b=1 Net", null)]
     [InlineData("Python", false, "a=1, b=2, c=1", "different code: 1 at a, c; 2 at b")]
@@ -22,7 +22,8 @@ public sealed class SiteCodesTests
         var codes = new SiteCodes([]);
         Assert.All(sites.Split(", ").Select(site => site.Split('=')), site => Assert.True(codes.Add(site[0], site[1])));
 
-        string? found = codes.WarningFor(new() { Kind = Enum.Parse<ModelKind>(kind), Code = isNamed ? new("train.py") : null })?.Finding;
+        string? found =
+            codes.WarningFor(new() { Kind = Enum.Parse<ModelKind>(kind), Code = isNamed ? new("train.py") : null })?.Finding;
         Assert.True(finding is null ? found is null : found?.Contains(finding, StringComparison.Ordinal), found);
     }
 

@@ -44,7 +44,8 @@ internal sealed class SettingTrials : IDisposable
     private static readonly string[] Unrun =
     [
         "data.source = idx", "data.source = pictures, model.kind = cnn", "data.source = text, partition.kind = natural", "model.kind = python",
-        "model { kind = module, assembly = a.dll }", "data.source = none, model.kind = flower", "data.source = none, model.kind = nvflare",
+        "model { kind = module, assembly = a.dll }",
+        "data.source = none, model.kind = flower", "data.source = none, model.kind = nvflare",
         "data { source = csv, csv { file = a.xlsx, label = y } }",
         "data { source = sql, sql { driver = sqlite, query = q, label = y } }",
         "analysis.kind = describe, data.source = declared", "model.kind = trees, data.source = declared",
