@@ -33,6 +33,12 @@ internal sealed record FederationOptions
     /// </summary>
     public IReadOnlyList<string> TableDefaults { get; init; } = [];
 
+    /// <summary>Whether the run chooses the training settings that its file leaves unset.</summary>
+    public bool IsAutomatic { get; init; }
+
+    /// <summary>The paths of the settings that an automatic run chooses. A stored run lists them, because it states every value.</summary>
+    public IReadOnlyList<string> Chosen { get; init; } = [];
+
     public TrainingDevice Device { get; init; }
 
     public ModelOptions Model { get; init; } = new();

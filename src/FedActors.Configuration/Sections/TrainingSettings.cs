@@ -123,6 +123,13 @@ internal static class TrainingSettings
             .In(TheRun);
 
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
+        .Set("automatic", Flag, o => o.IsAutomatic,
+            "Whether the run chooses its learning rates, its local work and its end, or its number of trees, from validation "
+            + "rows that the sites hold out. Settings that you state stay as they are. See docs/TRAINING.md.")
+        .In(TheRun)
+        .Set("chosen", Texts, o => o.Chosen,
+            "Recorded automatically in the store: the names of the settings that training.automatic chooses.")
+        .CountsNever().In(Stored)
         .With(Local, o => o.Run.Local, (o, v) => o with { Run = o.Run with { Local = v } })
         .Set("parameters", Texts, o => o.Model.Trained, (o, v) => o with { Model = o.Model with { Trained = v } },
             "The names of the tensors to train, such as [\"head.*\"] or [\"*.lora_a\", \"*.lora_b\"]; [] trains all tensors. "
