@@ -26,6 +26,8 @@ internal sealed record AddingRun(string Name, string Description, string Trainer
             Name = Name,
             Description = Description,
             Validation = null,
+            IsAutomatic = false,
+            Chosen = [],
             Strategy = new StrategyOptions { Name = StrategyOptions.FedSgdName, ServerLearningRate = 1, Reduction = FedSgdReduction.Sum },
             Model = new ModelOptions { Kind = ModelKind.None, Parameters = Length },
             Data = new DataOptions { Source = DataSource.None, Centres = main.Data.Centres },

@@ -97,6 +97,7 @@ internal static class FederationReader
         options = isNode ? options : WithCohort(root, StartedFrom(options));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
         options = options.Run.RoundsMax == 0 ? EvaluationRun.Of(root, options, isNode) : options;
+        options = AutomaticRun.Of(root, options, isNode);
         LocalTraining local = options.Run.Local with
         {
             GradientOnly = options.Strategy.IsFedSgd,

@@ -22,11 +22,7 @@ internal sealed class TrainedFolds
     public TrainedFolds(ModelSpec spec, ExampleSet examples, int[]? groups, FoldTerms terms, int heldOutMin = 1)
     {
         (_spec, _examples, _groups) = (spec, examples, groups ?? [.. Enumerable.Range(0, examples.Count)]);
-        double[] outcomes = OutcomesOf(examples);
-        ulong[] contents = [.. outcomes.Select((outcome, row) => RowFingerprints.Hash(
-            MemoryMarshal.Cast<float, char>(examples.Features.Slice(row * examples.FeatureCount, examples.FeatureCount)),
-            BitConverter.DoubleToUInt64Bits(outcome)))];
-        _folds = FoldDraw.Of(contents, _groups, examples.IsClassification ? outcomes : null, terms.Count, terms.Seed);
+        _folds = Draw(examples, _groups, terms);
         int[] sizes = [.. People.Of(_groups).CountBy(row => _folds[row]).Select(fold => fold.Value)];
         if (sizes.Length < 2 || sizes.Min() < heldOutMin)
         {
@@ -35,6 +31,16 @@ internal sealed class TrainedFolds
     }
 
     public PredictionTarget Target => TargetOf(_examples.ClassCount);
+
+    /// <summary>Returns each example's fold.</summary>
+    public static int[] Draw(ExampleSet examples, int[] groups, FoldTerms terms)
+    {
+        double[] outcomes = OutcomesOf(examples);
+        ulong[] contents = [.. outcomes.Select((outcome, row) => RowFingerprints.Hash(
+            MemoryMarshal.Cast<float, char>(examples.Features.Slice(row * examples.FeatureCount, examples.FeatureCount)),
+            BitConverter.DoubleToUInt64Bits(outcome)))];
+        return FoldDraw.Of(contents, groups, examples.IsClassification ? outcomes : null, terms.Count, terms.Seed);
+    }
 
     /// <param name="classes">The number of classes, or 0 for a numeric label.</param>
     public static PredictionTarget TargetOf(int classes) => classes switch
@@ -46,6 +52,9 @@ internal sealed class TrainedFolds
 
     /// <summary>Returns the training examples for a fold, that is, all examples outside it.</summary>
     public ExampleSet Without(int fold) => _examples.Subset(RowsOf(fold, isHeldOut: false));
+
+    /// <summary>Returns the groups of the examples of <see cref="Without"/>.</summary>
+    public int[] GroupsWithout(int fold) => [.. RowsOf(fold, isHeldOut: false).Select(row => _groups[row])];
 
     /// <summary>
     /// Predicts each fold's rows with that fold's model, and compares the predictions with those of models trained only on this

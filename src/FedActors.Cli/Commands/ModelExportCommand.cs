@@ -263,8 +263,11 @@ internal static class ModelExportCommand
         Console.Out.WriteLine(Screen.Printable($"{file}: {run}{new FileInfo(file).Length} bytes, model digest {place.Digest}"));
         if (place is { BestBy: { } by, LastRound: { } last })
         {
+            string basis = by == MetricGoal.Validation.Name ? " on the sites' validation rows"
+                : place.IsPooled == true ? " over the sites' test data"
+                : place.IsMedian == true ? ", the median of the sites' test scores" : " on the seed node's test rows";
             Console.Out.WriteLine($"This is the run's best model by {by} "
-                + $"({place.Value:0.####}{(place.IsPooled == true ? " over the sites' test data" : place.IsMedian == true ? ", the median of the sites' test scores" : " on the seed node's test rows")}) "
+                + $"({place.Value:0.####}{basis}) "
                 + $"in {Figures.Count(last, "round")}; --round {last} fetches the last model.");
         }
 

@@ -15,7 +15,7 @@ internal sealed class InitPlan
         ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
 
     private static readonly string[] Generated =
-        ["data.source=synthetic", "data.synthetic.examples-max=2000", "training.epochs=5", "training.learning-rate=0.01"];
+        ["data.source=synthetic", "data.synthetic.examples-max=2000"];
 
     private readonly string? _runFile;
     private readonly string[] _defaults, _runSettings;
@@ -34,6 +34,7 @@ internal sealed class InitPlan
         ConfigSection stated = Parse([]);
         UsesSiteData = NeedsSiteData(stated);
         _defaults = [.. Defaults(stated, name).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
+        _defaults = [.. _defaults, .. Training(stated).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
         ConfigSection root = Parse(_defaults);
         Run = FederationReader.ReadAlone(root);
         SettingWarnings.Print(IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run));
@@ -160,18 +161,30 @@ internal sealed class InitPlan
             yield return setting;
         }
 
-        if (_runFile is null && stated.String("model.kind", "") == "resnet18")
-        {
-            // At the general default of 0.1, the first steps overshoot and a short run does not recover.
-            yield return "training.learning-rate=0.003";
-        }
-
         yield return $"data.centres={Sites.Count}";
         foreach (string setting in UsesSiteData
             ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
         {
             yield return setting;
         }
+    }
+
+    /// <summary>Turns automatic training on where it takes effect. A user's own run file keeps its meaning.</summary>
+    private IEnumerable<string> Training(ConfigSection stated)
+    {
+        if (_runFile is not null)
+        {
+            return [];
+        }
+
+        const string Automatic = "training.automatic=true";
+        FederationOptions tried = FederationReader.ReadAlone(Parse([.. _defaults, Automatic]));
+
+        // At the general default rate of 0.1, the first steps of these overshoot, and a short run does not recover.
+        string[] manual = tried.Run.Automatic is { ChoosesOptimizer: true, Family: not ModelFamily.Own } ? []
+            : tried.Model.Kind == ModelKind.Resnet18 ? ["training.learning-rate=0.003"]
+            : !UsesSiteData && !stated.HasValue("data.source") ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
+        return tried.IsAutomatic ? [Automatic, .. manual] : manual;
     }
 
     /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>

@@ -71,6 +71,11 @@ internal sealed class LiveDisplay
             new Markup($"members {now.Members}   updates {now.Counted}/{now.Wanted}   stragglers [yellow]{now.Stragglers}[/]   dropouts [red]{now.Dropouts}[/]   failed attempts {now.Failed}"),
             new Markup($"{virtualTime}real [bold]{Figures.Seconds(wall)}[/]   ETA {left}   [grey]Ctrl-C stops[/]"),
         ];
+        if (now.Last?.ValidationLoss is { } validated)
+        {
+            lines.Insert(3, new Text($"validation loss {Figures.Loss(validated)}"));
+        }
+
         if (now.Last?.NamedMetrics is { } named)
         {
             lines.Insert(3, new Text(Screen.Printable(MetricText.Named(named, "   "))));

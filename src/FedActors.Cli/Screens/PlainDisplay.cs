@@ -26,9 +26,11 @@ internal sealed class PlainDisplay
         log.Noted = Write;
     }
 
+    private bool EndsItself => _job.Options.Run.Automatic is { ChoosesEnd: true };
+
     public TResult Show<TResult>(Func<TResult> work)
     {
-        string plan = _job.Options.Run.IsEvaluation ? "evaluation only" : $"{_job.Rounds} rounds";
+        string plan = _job.Options.Run.IsEvaluation ? "evaluation only" : $"{(EndsItself ? "up to " : "")}{_job.Rounds} rounds";
         Write($"{_job.Name}: {plan}{(_job.CommittedBefore > 0 ? $", {_job.CommittedBefore} of them already completed" : "")}. "
             + $"{_job.Description}");
         return work();
@@ -73,8 +75,10 @@ internal sealed class PlainDisplay
     {
         int width = $"{_job.Rounds}".Length;
         string time = _job.IsVirtualTime ? $"  virtual {Figures.Seconds(row.ClosedSeconds)}" : "";
-        string left = RunProgress.Remaining(row.Round, _job.CommittedBefore, _job.Rounds, row.WallSeconds) is { } rest && row.Round < _job.Rounds ? $"  ETA {Figures.Seconds(rest)}" : "";
+        string left = RunProgress.Remaining(row.Round, _job.CommittedBefore, _job.Rounds, row.WallSeconds) is { } rest
+            && row.Round < _job.Rounds && !EndsItself ? $"  ETA {Figures.Seconds(rest)}" : "";
         Write($"round {row.Round.ToString().PadLeft(width)} of {_job.Rounds}  {Figures.Quality(row.Accuracy, row.Loss)}" +
+            (row.ValidationLoss is { } validated ? $"  validation loss {Figures.Loss(validated)}" : "") +
             (row.Named is null ? "" : $"  {MetricText.Named(row.NamedMetrics, "  ")}") +
             $"  counted {row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}/{row.Asked}  late {row.Stragglers}  vanished {row.Dropouts}  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +
             $"{time}  real {Figures.Seconds(row.WallSeconds)}{left}");

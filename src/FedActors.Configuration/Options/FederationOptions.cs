@@ -39,6 +39,9 @@ internal sealed record FederationOptions
     /// <summary>The paths of the settings that an automatic run chooses. A stored run lists them, because it states every value.</summary>
     public IReadOnlyList<string> Chosen { get; init; } = [];
 
+    /// <summary>Whether the run chooses this setting, or the section that contains it.</summary>
+    public bool Chooses(string path) => Chosen.Any(chosen => $"{path}.".StartsWith($"{chosen}.", StringComparison.Ordinal));
+
     public TrainingDevice Device { get; init; }
 
     public ModelOptions Model { get; init; } = new();

@@ -13,7 +13,9 @@ internal static class PacedRun
             throw root.Error(path, problem);
         }
 
-        bool carries = run.IsAutoPaced && !root.HasValue("run.late") && CanCarry(options) && !HasSimulatedLimits(root);
+        // A linear model reaches the pooled fit only if every site's gradient counts in every round.
+        bool carries = run.IsAutoPaced && !root.HasValue("run.late") && CanCarry(options) && !HasSimulatedLimits(root)
+            && run is not { Automatic: { IsLinear: true, ChoosesSteps: true }, Local.BatchSize: 0 };
         return options with
         {
             Run = run with

@@ -21,6 +21,9 @@ public abstract record TrainingOutcome
 
         /// <summary>Whether a reported metric was omitted. The trainer has logged the reason.</summary>
         public bool HasMetricProblem { get; init; }
+
+        /// <summary>A fall-back that the trainer took, for the site's own log; null if it took none.</summary>
+        internal string? Notice { get; init; }
     }
 
     /// <summary>Training failed; the contents of the update are undefined.</summary>

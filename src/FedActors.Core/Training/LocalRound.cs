@@ -33,7 +33,8 @@ internal static class LocalRound
             ? new SiteScore(measure, value) : null;
         float[] update = LargeVectors.Allocate<float>(model.Dimension);
         TrainingOutcome outcome = new CentreWork(
-            strategy, centre.Trainer, task, model, update, centre.Memory, cancellation).Run(strategy);
+            strategy, centre.Trainer, task with { ValidationMin = centre.ValidationMin }, model, update, centre.Memory,
+            cancellation).Run(strategy);
         if (outcome is TrainingOutcome.Failed failed)
         {
             return new LocalUpdate.None(failed.Reason);
@@ -151,6 +152,9 @@ internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
 
     /// <summary>Evaluates models on the site's held-out examples; null if it has none.</summary>
     public IEvaluator? Tests { get; init; }
+
+    /// <inheritdoc cref="TrainingTask.ValidationMin"/>
+    public int? ValidationMin { get; init; }
 
     /// <summary>The reason why the site declines evaluation-only runs; null if it can evaluate.</summary>
     public string? EvaluationFlaw { get; init; }

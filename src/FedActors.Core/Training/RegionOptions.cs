@@ -10,6 +10,7 @@ internal static class RegionOptions
     public static RunOptions Of(RunOptions run) => run with
     {
         IsRegion = true,
+        Automatic = null,
         Rule = null,
         Versions = null,
         Late = LateUpdatePolicy.Refuse,

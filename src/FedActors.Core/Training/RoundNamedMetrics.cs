@@ -8,10 +8,15 @@ internal static class RoundNamedMetrics
     /// <param name="notes">The metadata of the counted updates that were trained for this round, in slot order.</param>
     public static RoundMetrics AddTo(RoundMetrics metrics, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result)
     {
+        // The validation loss travels as a named metric, but has its own place in the record.
+        static IReadOnlyList<NamedMetric>? OfScripts(IEnumerable<NamedMetric>? all) =>
+            all?.Where(metric => !ValidationPool.IsLoss(metric)).OrNull();
+        IReadOnlyList<NamedMetric>?[] sites = [.. notes.Select(note => OfScripts(note.Metrics))];
         string? problem = null;
         IReadOnlyList<NamedMetric>? named = plan.Privacy is not null ? null
-            : plan.Masked is null ? NamedMetrics.Pool(notes.Select(note => note.Metrics), out problem)
-            : result.MetricSums is { } sums ? MetricDigits.Read(sums, notes.Select(note => note.Metrics), out problem)
+            : plan.Masked is null ? NamedMetrics.Pool(sites, out problem)
+            : result.MetricSums is { } sums && sites.Any(site => site is not null)
+            ? OfScripts(MetricDigits.Read(sums, notes.Select(note => note.Metrics), out problem))
             : null;
         if (plan is { Local.WantsMetrics: true, Masked.Setting.MetricSlots: 0 } && result.Evaluation is null)
         {
@@ -25,7 +30,7 @@ internal static class RoundNamedMetrics
             problem = "A site could not compute all of its metrics; that node's own log has the reason.";
         }
 
-        problem = NamedMetrics.Join(problem, NamedMetrics.Partial(notes.Select(note => note.Metrics)));
+        problem = NamedMetrics.Join(problem, NamedMetrics.Partial(sites));
         if (result.Evaluation is { } evaluation)
         {
             named = evaluation.FurtherMetrics.Concat(named.Trained()).OrNull();
@@ -35,7 +40,7 @@ internal static class RoundNamedMetrics
         return metrics with
         {
             Named = named,
-            TestedSites = result.Evaluation is null && named.Tested().Any() ? notes.Count(note => note.Metrics.Tested().Any()) : null,
+            TestedSites = result.Evaluation is null && named.Tested().Any() ? sites.Count(site => site.Tested().Any()) : null,
             Problem = problem?.Length > ProblemLengthMax ? new string([.. problem.Take(ProblemLengthMax).Where(each => !char.IsSurrogate(each))]) : problem,
         };
     }

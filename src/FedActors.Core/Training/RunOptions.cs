@@ -9,6 +9,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>How long the run may wait for sites or people without progress; null for no limit.</summary>
     internal TimeSpan? WaitMax { get; init; }
 
+    /// <summary>What the run chooses by itself; null if its settings are manual.</summary>
+    internal AutomaticTraining? Automatic { get; init; }
+
     /// <summary>The options for giving slow sites less work.</summary>
     public TaskSizingOptions TaskSizing { get; init; } = new();
 

@@ -74,9 +74,7 @@ internal sealed class TrainingAggregation : IAggregation
         ModelVector next = _ports.ClosesInPlace ? model
             : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         _isModelOverwritten = _ports.ClosesInPlace;
-        double norm = RoundClose.Run(
-            _ports.Strategy, sum, model.Values, next.Values, plan.Denominator, _options.ServerRoundOf(plan.Round, sum.Count),
-            _memory.Begin(), plan.Local.SendsModel, model.Shape);
+        (double norm, double? gain) = Step(plan, sum, model, next);
         double rounded = norm;
         CodedUpdate? step = before is null ? null
             : ModelStep.Round(_options.Download, before, next, _options.Seed, plan.Round, out rounded);
@@ -92,7 +90,30 @@ internal sealed class TrainingAggregation : IAggregation
         return new CloseResult(stored, summed, step is null ? norm : rounded, evaluation, nextClip, kept, measure)
         {
             MetricSums = (sum as IOpenedSum)?.MetricSums,
+            Gain = gain,
+            Dimension = Dimension,
         };
+    }
+
+    /// <summary>Takes the server's step. Returns its norm and, if automatic training has chosen the optimiser, its gain.</summary>
+    private (double Norm, double? Gain) Step(RoundPlan plan, IClosedSum sum, ModelVector model, ModelVector next)
+    {
+        (Strategy strategy, ServerRound round) = (_ports.Strategy, _options.ServerRoundOf(plan.Round, sum.Count));
+        Span<float> own = _memory.Begin();
+        double? gain = null;
+        if (plan.Control is { } control)
+        {
+            var chosen = new AutomaticRound(_options, control, plan.Round.Value);
+            round = round with { RateFactor = round.RateFactor * chosen.ServerRate };
+            if (strategy is AveragedAdam adam)
+            {
+                gain = AveragedAdam.NextGain(control.Gain, sum, own, model.Shape);
+                strategy = adam.With(chosen.ServerTerms(model.Shape, gain.Value));
+            }
+        }
+
+        return (RoundClose.Run(
+            strategy, sum, model.Values, next.Values, plan.Denominator, round, own, plan.Local.SendsModel, model.Shape), gain);
     }
 
     public void Keep(RoundRecord committed)

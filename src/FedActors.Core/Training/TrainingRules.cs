@@ -6,6 +6,7 @@ namespace FedActors.Core.Training;
 internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 {
     private readonly TaskSizer _sizer = new(options);
+    private readonly TrainingController? _controller = options.Automatic is null ? null : new(options);
 
     public override bool LearnsTimes => _sizer.IsOn;
 
@@ -26,6 +27,8 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         return slot with { Local = sized, Budget = budget };
     }
 
+    public override RoundPlan Adapt(RoundPlan plan, RoundSetting setting) => _controller?.Plan(plan, setting.Control) ?? plan;
+
     public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times) => _sizer.Learn(plan, times);
 
     public override void Recall(RoundRecord last) => _sizer.Recall(last);
@@ -44,18 +47,22 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         BestModel? found = BestModels.Found(options, plan, result, measured.Select(note => note.Score), metrics);
         metrics = metrics with { Measure = found?.Value };
         string? missingGoal = RoundNamedMetrics.MissingGoal(options.Goal, plan, metrics, result);
-        return record with
+        record = record with
         {
             Strategy = options.Rule is { } rule ? $"{record.Strategy}, {rule.Name}" : record.Strategy,
             Sized = [.. SizedSlots(plan)],
             Metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, missingGoal) },
             Best = BestModels.After(setting.Best, options.Goal, found),
         };
+        return _controller?.Decide(
+            record, plan, setting.Best, ValidationPool.PartsOf(record, plan, notes, result, options.Rule is not null), result)
+            ?? record;
     }
 
     /// <remarks>A region's run ends when its parent run does.</remarks>
     public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) =>
-        options.IsRegion ? null : StoppingCriteria.TargetMet(options, record) ?? base.EndAfter(record);
+        options.IsRegion ? null
+        : StoppingCriteria.TargetMet(options, record) ?? _controller?.EndAfter(record) ?? base.EndAfter(record);
 
     private static IEnumerable<SizedSlot> SizedSlots(RoundPlan plan)
     {

@@ -183,7 +183,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         long rows = metrics.MeasuredOn == "train" ? record.Accepted.Sum(update => update.Examples) : 0;
         string on = MetricText.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
         string spent = record.Privacy is { } privacy ? $"  epsilon {Figures.Epsilon(privacy.Epsilon)}" : "";
-        string named = (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricText.Named(trained)}" : "")
+        string named = (metrics.ValidationLoss is { } validated ? $"; validation loss {Figures.Loss(validated)}" : "")
+            + (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricText.Named(trained)}" : "")
             + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricText.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Information, "round",
@@ -192,7 +193,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             + $" nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
             ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),
-            ("members", _members), ("seconds", seconds), ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("epsilon", record.Privacy?.Epsilon));
+            ("members", _members), ("seconds", seconds), ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("epsilon", record.Privacy?.Epsilon),
+            ("validationLoss", metrics.ValidationLoss));
         _roundsUnsaid = 0;
     }
 

@@ -20,6 +20,11 @@ internal static class RoundFigures
             Add($"best_{(best.Metric is { } metric ? NamedFigures.NameOf(metric.Name) : best.By.Name().Replace('-', '_'))}", best.Value);
         }
 
+        if (record.Metrics.ValidationLoss is { } validated)
+        {
+            figures.Add(new Figure("validation_loss", validated) { RoundsBack = 1 });
+        }
+
         int back = record.Metrics.TestedSites is null ? 0 : 1;
         figures.AddRange(NamedFigures.Of(record.Metrics.Named.Tested().ByLabel()).Select(figure => figure with { RoundsBack = back }));
         figures.AddRange(NamedFigures.Of(record.Metrics.Named.Trained().ByLabel()));

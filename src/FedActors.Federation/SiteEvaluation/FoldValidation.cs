@@ -23,10 +23,8 @@ internal static class FoldValidation
         for (int fold = 0; fold < count; fold++)
         {
             report($"validation: training without fold {fold + 1} of {count}");
-            var sites = new TrainedSites(
-                table.Spec, [.. folds.Select(site => site.Without(fold))], table.Examples.LocalTest, secrets: null, part: null);
             var log = new RunLog(() => 0);
-            (RunEnd end, ModelVector? model) = train(task with { Sites = sites }, log);
+            (RunEnd end, ModelVector? model) = train(task with { Sites = table.Without(fold, folds) }, log);
             stop.ThrowIfCancellationRequested();
             models[fold] = ModelOf(fold, end, model, log.Best?.Round.Value, notes);
         }

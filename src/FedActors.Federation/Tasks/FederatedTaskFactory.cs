@@ -64,7 +64,10 @@ internal static class FederatedTaskFactory
         ModelVector first = FirstModel(options, spec);
         ModelPart? part = PartOf(options.Model, first);
         first = part?.First() ?? first;
-        ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part);
+        ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part)
+        {
+            Groups = examples.Groups, IsInTimeOrder = false/*TIME*/,
+        };
 
         // Create one trainer now, so that a mismatch between the data and the model fails at start-up instead of in every
         // round.
@@ -82,7 +85,7 @@ internal static class FederatedTaskFactory
             ClassNames = examples.ClassNames,
             Card = CardOf(options) with { Schema = examples.Schema },
             Picture = examples.Picture(),
-            DataLines = examples.Notes,
+            DataLines = [.. examples.Notes, .. ValidationSplit.NotesOn(options, examples)],
             Table = options.Data.IsTable ? new TableExamples(spec, examples) : null,
         };
     }
@@ -167,7 +170,8 @@ internal static class FederatedTaskFactory
 
     public static Strategy StrategyFor(FederationOptions options, ModelShape model)
     {
-        Strategy strategy = options.Strategy.Create(options.Run.Local);
+        Strategy strategy = options.Run.Automatic is { ChoosesOptimizer: true, Family: var family }
+            ? new AveragedAdam(isAdaptive: family != ModelFamily.Own) : options.Strategy.Create(options.Run.Local);
         return (strategy.Flaw(model) ?? SharedLayout.SizeFlaw(model, strategy)) is { } flaw
             ? throw new MalformedInputException($"strategy.name = {options.Strategy.Name}", $"{flaw}. Choose another strategy, or another model.")
             : strategy;

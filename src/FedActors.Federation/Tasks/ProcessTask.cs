@@ -68,7 +68,7 @@ internal static class ProcessTask
                     + $"this model: {flaw}. Use privacy.mechanism instead of this setting, or use another model.");
             }
 
-            var centres = new ProcessSites(processes, examples, secrets);
+            var centres = new ProcessSites(processes, examples, secrets) { IsInTimeOrder = false/*TIME*/ };
             return FederatedTask.Of(options, centres, first) with
             {
                 Evaluator = centres.Pooled(first.Dimension),
@@ -77,7 +77,10 @@ internal static class ProcessTask
                     FederatedTaskFactory.CardOf(options) with { Schema = examples?.Schema ?? ImageSchemaOf(options, examples) },
                 Picture = examples?.Picture(),
                 DataLines =
-                    [.. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains"],
+                [
+                    .. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains",
+                    .. ValidationSplit.NotesOn(options, examples),
+                ],
                 Processes = processes,
                 Part = part,
                 Rest = rest,
@@ -233,6 +236,10 @@ internal static class ProcessTask
 /// <param name="examples">Each site's examples; null if the trainer processes load the data themselves.</param>
 internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? examples, TrainingSecrets secrets) : ISiteTrainers
 {
+    private readonly ConcurrentDictionary<int, ITrainer> _trainers = new();
+
+    public bool IsInTimeOrder { get; init; }
+
     /// <summary>Returns an evaluator for the pooled test examples, or null if there are none.</summary>
     public IEvaluator? Pooled(int length) => On(-1, examples?.Test, isTraining: false) is { } evaluator ? new ModelPartEvaluator(evaluator, length) : null;
 
@@ -244,7 +251,10 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
         ? [.. Enumerable.Range(0, own.ClassCount).Select(label => (long)own.Labels.Count(label))]
         : null;
 
-    public ITrainer TrainerOf(ClientId client) => new ProcessTrainer(processes, client.Value, examples?.Train[client.Value], secrets);
+    public ITrainer TrainerOf(ClientId client) => examples is null ? new ProcessTrainer(processes, client.Value, null, secrets)
+        : _trainers.GetOrAdd(client.Value, site => new AutomaticTrainer(
+            examples.Train[site], examples.Groups?[site], IsInTimeOrder, set => new ProcessTrainer(processes, site, set, secrets),
+            set => new ProcessEvaluator(processes, site, set)));
 
     public IEvaluator? EvaluatorOf(ClientId client) => Part(client, examples?.LocalTest[client.Value], isTraining: false);
 

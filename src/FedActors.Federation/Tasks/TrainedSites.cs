@@ -30,6 +30,11 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
 {
     private readonly ITrainer?[] _trainers = new ITrainer?[examples.Count];
 
+    /// <inheritdoc cref="SiteExamples.Groups"/>
+    public IReadOnlyList<int[]>? Groups { get; init; }
+
+    public bool IsInTimeOrder { get; init; }
+
     public long ExamplesOf(ClientId client) => examples[IndexOf(client)].Count;
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client)
@@ -58,7 +63,8 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
         }
 
         // Two threads may each create a trainer. Both then use whichever trainer was stored first.
-        Interlocked.CompareExchange(ref trainer, TrainerOn(examples[client.Value]), null);
+        var created = new AutomaticTrainer(examples[client.Value], Groups?[client.Value], IsInTimeOrder, TrainerOn, set => On(set)!);
+        Interlocked.CompareExchange(ref trainer, created, null);
         return trainer!;
     }
 

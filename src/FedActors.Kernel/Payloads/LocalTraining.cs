@@ -103,6 +103,9 @@ public sealed record LocalTraining
     [DefaultValue(false)]
     public bool WantsMetrics { get; init; }
 
+    /// <summary>What automatic training asks of the site; null in a run with manual settings.</summary>
+    public AutomaticTask? Automatic { get; init; }
+
     /// <summary>Returns the number of optimiser steps for a site with the given number of examples; at least 1.</summary>
     public int StepsOn(long examples)
     {

@@ -8,6 +8,9 @@ namespace FedActors.Core.Metrics;
 /// <param name="IsMoreBetter">Whether a greater value is better.</param>
 public sealed record MetricGoal(string Name, bool IsMoreBetter)
 {
+    /// <summary>The goal of automatic training.</summary>
+    internal static MetricGoal Validation { get; } = new("validation-loss", IsMoreBetter: false);
+
     internal static MetricGoal Of(ModelMeasure measure) => new(measure.Name(), measure.IsMoreBetter());
 
     /// <summary>

@@ -40,6 +40,13 @@ public sealed record RoundMetrics(
     /// </summary>
     public double? Measure { get; init; }
 
+    /// <summary>
+    /// The pooled loss of the round's starting model on the sites' validation rows; null if it was not measured. A squared
+    /// error is that of the standardised label.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ValidationLoss { get; init; }
+
     /// <summary>The scripts' training and evaluation metrics, pooled over all sites; null if there are none.</summary>
     public IReadOnlyList<NamedMetric>? Named { get; init; }
 

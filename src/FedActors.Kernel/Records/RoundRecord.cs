@@ -91,6 +91,9 @@ public sealed record RoundRecord
     [JsonInclude]
     internal RoundPacing? Pacing { get; init; }
 
+    [JsonInclude]
+    internal TrainingControl? Control { get; init; }
+
     /// <summary>The round's privacy cost; null if the run has no client-level privacy.</summary>
     public PrivacyCharge? Privacy { get; init; }
 

@@ -25,6 +25,12 @@ public sealed record CloseResult(
     /// </summary>
     internal long[]? MetricSums { get; init; }
 
+    /// <summary>The <see cref="TrainingControl.Gain"/> of this round's server step; null for other strategies.</summary>
+    internal double? Gain { get; init; }
+
+    /// <summary>The number of values in the model.</summary>
+    internal int Dimension { get; init; }
+
     /// <summary>The query for the next round of a computation; null for training and after the last round.</summary>
     internal QueryTask? NextQuery { get; init; }
 }

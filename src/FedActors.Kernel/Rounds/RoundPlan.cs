@@ -60,6 +60,9 @@ public sealed record RoundPlan
     /// <summary>The duration that automatic pacing aims at; null with a fixed deadline, and until speeds are known.</summary>
     internal TimeSpan? Pace { get; init; }
 
+    /// <summary>The decisions of automatic training for this round; null with manual settings.</summary>
+    internal TrainingControl? Control { get; init; }
+
     /// <summary>Whether a further site would have been selected too.</summary>
     internal bool HasRoom { get; init; }
 

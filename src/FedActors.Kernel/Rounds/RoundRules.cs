@@ -30,6 +30,9 @@ internal class RoundRules(RoundOptions options)
     public virtual PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline) =>
         slot;
 
+    /// <summary>Adapts the tasks of a synchronous round to what earlier rounds have shown.</summary>
+    public virtual RoundPlan Adapt(RoundPlan plan, RoundSetting setting) => plan;
+
     /// <summary>Records the task duration of each slot in an attempt that has ended.</summary>
     public virtual void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)
     {

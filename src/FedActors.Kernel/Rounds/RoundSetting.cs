@@ -23,6 +23,9 @@ public sealed record RoundSetting(
     /// <summary>The best committed model; null if there is none yet or the run does not track one.</summary>
     public BestModel? Best { get; init; }
 
+    /// <summary>The last committed decisions of automatic training.</summary>
+    internal TrainingControl? Control { get; init; }
+
     /// <summary>The bound on an update's norm in this round; the sum protocol may adapt it.</summary>
     public double ClipNorm { get; init; } = Options.ClipNorm;
 
@@ -38,6 +41,7 @@ public sealed record RoundSetting(
         Previous = committed.Hash,
         Link = committed.Link,
         Best = committed.Best,
+        Control = committed.Control,
         ClipNorm = committed.Privacy?.NextClipNorm ?? ClipNorm,
     };
 

@@ -45,7 +45,7 @@ internal static class RoundPlanner
             Scale = scale.WithNumbers(setting.Strategy.SharedNumbers.Count, setting.Strategy.SharedNumberMax),
             Local = options.Local,
         };
-        return options.Sum.Plan(plain, setting.ClipNorm, capabilitiesOf);
+        return options.Sum.Plan(setting.Rules.Adapt(plain, setting), setting.ClipNorm, capabilitiesOf);
     }
 
     /// <summary>Creates a member's slot with the default training settings.</summary>

@@ -79,6 +79,10 @@ internal sealed record RoundRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RoundPacing? Pacing { get; init; }
 
+    /// <inheritdoc cref="Core.Rounds.RoundMetrics.ValidationLoss"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ValidationLoss { get; init; }
+
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
         record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt),
         record.Cohort.Count, record.Accepted.Count,
@@ -87,6 +91,7 @@ internal sealed record RoundRow(
     {
         Problem = record.Metrics.Problem,
         Pacing = record.Pacing,
+        ValidationLoss = record.Metrics.ValidationLoss,
     };
 }
 

@@ -34,7 +34,7 @@ internal static class ProtocolVersion
     /// <summary>The first version with <see cref="RoundFrames"/>.</summary>
     public const int Binary = 6;
 
-    /// <summary>The first version in which nodes compare their code with the run's. Older nodes ignore the run's.</summary>
+    /// <summary>The first version in which nodes compare their code with the run's, and hold out validation rows.</summary>
     public const int Code = 7;
 
     /// <summary>

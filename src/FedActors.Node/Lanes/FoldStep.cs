@@ -28,7 +28,7 @@ internal static class FoldStep
             LogLevel.Information, "validation", $"run {part.Run}: training without fold {heldOut + 1}", ("run", part.Run));
         task = task with
         {
-            Trainer = new ManagedTrainer(task.Table.Spec, folds.Without(heldOut)), ExamplesPerClass = null, DataLines = [],
+            Trainer = task.Table.Without(heldOut, folds).TrainerOf(new ClientId(0)), ExamplesPerClass = null, DataLines = [],
         };
         var run = new HostedRun(brief.Run) { Over = over, IsOfFolds = true };
         HostExit? exit = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), run).Exit;

@@ -9,6 +9,7 @@ namespace FedActors.Node.Training;
 /// <param name="metrics">The metrics that may be sent to a telemetry collector.</param>
 internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider time, MetricsPolicy metrics) : ITrainer
 {
+    private readonly ConcurrentDictionary<string, bool> _noticed = new();
     private volatile LastTraining? _last;
 
     public long Examples => trainer.Examples;
@@ -30,8 +31,13 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
         TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
         if (outcome is TrainingOutcome.Trained trained)
         {
-            bool isShortened = (task.Enough.IsCancellationRequested || task.Local.StepsMax > 0) && trained.Steps > 0
-                && trained.Steps < (task.Local with { StepsMax = 0 }).StepsOn(trained.Examples);
+            if (trained.Notice is { } notice && _noticed.TryAdd(notice, true))
+            {
+                log.Event(LogLevel.Warning, "validation", notice);
+            }
+
+            bool isShortened = (task.Enough.IsCancellationRequested || task.Local is { StepsMax: > 0, Automatic: null })
+                && trained.Steps > 0 && trained.Steps < (task.Local with { StepsMax = 0 }).StepsOn(trained.Examples);
             _last = new LastTraining(
                 round, trained.Examples, trained.TrainLoss, time.GetElapsedTime(began), isShortened ? trained.Steps : null);
             activity?.SetTag("fedactors.examples", metrics.Release(trained.Examples));

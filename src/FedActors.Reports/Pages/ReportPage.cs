@@ -24,7 +24,12 @@ internal sealed class ReportPage(ReportContents contents)
             DrawCurves(label, row => row.Named?.FirstOrDefault(metric => metric.Label == label)?.Value, value => Figures.Metric(value), isShare: false, "");
         }
 
-        if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by))
+        if (contents.Rows.Any(row => row.ValidationLoss is not null))
+        {
+            DrawCurves("Validation loss", row => row.ValidationLoss, value => Figures.Loss(value), isShare: false, "");
+        }
+
+        if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by) && by != MetricGoal.Validation.Name)
         {
             DrawCurves(MetricText.Title(by), row => row.Measure, value => MetricText.Score(value), isShare: false,
                 "This metric was not recorded for individual rounds.",

@@ -45,6 +45,7 @@ internal static class ChangedSettings
 
     /// <summary>Returns the settings that must be equal in a region and its parent run.</summary>
     public static IReadOnlyDictionary<string, string> ForRegions(FederationOptions options) => Flat(EffectiveConfiguration.Json(options))
+        .Where(setting => setting.Key == "strategy.name" || !options.Chooses(setting.Key))
         .Where(setting => setting.Key != "strategy.assembly" && Array.Exists(OfRegions, name => setting.Key.StartsWith(name, StringComparison.Ordinal))).ToDictionary();
 
     /// <summary>
@@ -83,7 +84,8 @@ internal static class ChangedSettings
         try
         {
             // Some defaults depend on other settings, so keep adding lines until parsing the text reproduces every value.
-            while (wanted.Keys.Where(name => !said.Contains(name) && read.GetValueOrDefault(name, "null") != wanted[name]).ToArray() is [_, ..] missing)
+            while (wanted.Keys.Where(name => !said.Contains(name) && !options.Chooses(name)
+                && read.GetValueOrDefault(name, "null") != wanted[name]).ToArray() is [_, ..] missing)
             {
                 said.UnionWith(missing);
                 read = Read(Text());
@@ -122,8 +124,8 @@ internal static class ChangedSettings
 
         static Dictionary<string, string> Read(string text) => Flat(Json(FederationReader.ReadText(text, "the changed settings")));
 
-        // Exclude TableDefaults, which is not a setting: the configuration reader derives it from which settings are omitted.
-        static string Json(FederationOptions run) => EffectiveConfiguration.Json(run with { TableDefaults = [] });
+        // These lists are not settings: the configuration reader derives them from which settings are omitted.
+        static string Json(FederationOptions run) => EffectiveConfiguration.Json(run with { TableDefaults = [], Chosen = [] });
 
         // Omit the outer braces so that lines can be appended.
         string Whole() => JsonNode.Parse(json)!.ToJsonString(new JsonSerializerOptions(Legible) { WriteIndented = true })[1..^1].TrimStart('\r', '\n');

@@ -55,6 +55,10 @@ internal sealed record ReportedRound
     /// <summary>The value of the metric that selects the best model, or null if not measured.</summary>
     public double? Measure { get; init; }
 
+    /// <inheritdoc cref="RoundMetrics.ValidationLoss"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ValidationLoss { get; init; }
+
     /// <summary>
     /// The metrics that the training scripts reported for this round's training and for the resulting model, or null if there
     /// are none.

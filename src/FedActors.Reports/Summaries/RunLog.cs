@@ -276,6 +276,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             EvaluatedLoss = record.Metrics.EvaluatedLoss,
             EvaluatedAccuracy = record.Metrics.EvaluatedAccuracy,
             Measure = record.Metrics.Measure,
+            ValidationLoss = record.Metrics.ValidationLoss,
             Named = record.Metrics.TestedSites is null ? record.Metrics.Named : record.Metrics.Named.Trained().OrNull(),
             Problem = record.Metrics.Problem,
             UpdateNorm = record.Metrics.UpdateNorm,

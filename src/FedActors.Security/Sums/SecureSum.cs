@@ -28,7 +28,7 @@ internal sealed record SecureSum(
             return plan;
         }
 
-        bool hasMetrics = plan.Local.WantsMetrics && capabilitiesOf is not null;
+        bool hasMetrics = plan.Local is { WantsMetrics: true } or { Automatic.Validates: true } && capabilitiesOf is not null;
         return plan with { Masked = hasMetrics ? WithMetrics(masked, plan, capabilitiesOf!) : masked };
     }
 

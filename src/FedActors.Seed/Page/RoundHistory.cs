@@ -122,6 +122,10 @@ internal sealed class RoundHistory
 
         public static Round Of(RoundRecord record) => new(
             record.Round.Value, (record.ClosedAt - record.StartedAt).TotalSeconds, record.Cohort.Count, record.Accepted.Count, record.Metrics.Loss, record.Metrics.Accuracy, record.Best?.By, record.Metrics.Measure,
-            record.Metrics.EvaluatedLoss is not null) { Named = record.Metrics.Named };
+            record.Metrics.EvaluatedLoss is not null)
+        {
+            Named = record.Metrics.ValidationLoss is not { } loss ? record.Metrics.Named
+                : [.. record.Metrics.Named ?? [], new(MetricGoal.Validation.Name, MetricKind.Mean, loss, 1)],
+        };
     }
 }

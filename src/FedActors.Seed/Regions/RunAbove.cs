@@ -240,7 +240,14 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         return own with
         {
             Name = brief.Run,
-            Run = RegionOptions.Of(own.Run) with { RunId = brief.Run, RoundsMax = brief.Rounds ?? own.Run.RoundsMax },
+            Run = RegionOptions.Of(own.Run) with
+            {
+                RunId = brief.Run,
+                RoundsMax = brief.Rounds ?? own.Run.RoundsMax,
+                // The region's sites approve the tasks that the parent will choose.
+                Local = brief.Description?.Method is not { Automatic: not null } method ? own.Run.Local
+                    : own.Run.Local with { Automatic = method.Automatic, Epochs = method.Epochs, BatchSize = method.BatchSize },
+            },
             Model = (brief.Model?.Over(own.Model) ?? own.Model) with { Code = brief.Description?.Method.Code },
             Data = own.Data with { AgreedSchema = brief.Schema, Request = brief.Description?.Data ?? own.Data.Request },
         };

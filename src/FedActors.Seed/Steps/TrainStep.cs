@@ -35,6 +35,11 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             run.Log.Event(LogLevel.Information, "approximate", notice);
         }
 
+        if (options.Run.Automatic is { } automatic)
+        {
+            run.Log.Event(LogLevel.Information, "validation", $"{automatic}", ("run", run.Name));
+        }
+
         (var warnings, var code) = (new ParticipationLog(run), new CodeLog(run));
         SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
             : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll) { Saved = warnings.Check };

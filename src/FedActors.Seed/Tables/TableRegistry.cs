@@ -63,8 +63,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     /// <summary>Returns the digest that a node of the given protocol version computes from the description.</summary>
     public Sha256Digest? DescriptionDigestFor(int version) =>
-        version < ProtocolVersion.Code && _gate.Read(() => _described?.Description) is { Method.Code: not null } whole
-            ? (whole with { Method = whole.Method with { Code = null } }).Digest() : DescriptionDigest;
+        version < ProtocolVersion.Code && _gate.Read(() => _described?.Description) is { } whole
+            ? (whole with { Method = whole.Method with { Code = null, Automatic = null } }).Digest() : DescriptionDigest;
 
     /// <summary>Whether the node polls for the run's steps. Other nodes train according to their own configuration.</summary>
     public bool IsAsking(ClientId node) => _gate.Read(() => _askers.Contains(node));

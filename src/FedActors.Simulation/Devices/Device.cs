@@ -26,6 +26,8 @@ internal readonly record struct Device(double ExamplesPerSecond, double UploadBy
             seen = Math.Min(seen, (double)local.StepsMax * local.BatchSize);
         }
 
+        // Validation is a forward pass, which costs a third of a training step.
+        seen += local.Automatic is { Validates: true } ? examples / (3.0 * AutomaticTask.FoldsFor(examples)) : 0;
         double seconds = (Profile?.Overhead ?? options.Overhead).TotalSeconds
             + (seen / ExamplesPerSecond * (Profile?.SlowdownAt(now) ?? 1));
         return Bounded(seconds * (options.DurationSigma == 0 ? 1 : Math.Exp(options.DurationSigma * random.NextGaussian())));

@@ -94,7 +94,9 @@ internal static class RequestSummary
     {
         bool hasOwnLoop = method.Model.Kind is ModelKind.Flower or ModelKind.Nvflare;
         string work = hasOwnLoop ? "training by the site's own client"
-            : method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
+            : method.SendsGradients ? "one gradient"
+            : $"{(method.Automatic is null ? "" : "between one gradient step and ")}"
+                + $"{Figures.Count(method.Epochs, "epoch")} of local training";
         string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
             ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
         if (method.IsEvaluation)
@@ -162,6 +164,11 @@ internal static class RequestSummary
         if (!isPrivate && Allows(SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores))
         {
             yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}";
+        }
+
+        if (run.Method.Automatic is { Validates: true } && Allows(SiteMetrics.TestLoss))
+        {
+            yield return $"the mean loss of each round's model on validation rows, about a seventh of the training rows{masked}";
         }
 
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))

@@ -49,6 +49,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             Code = options.Model.Code,
             BestBy = run.Local.Measure?.Name(),
             WantsMetrics = run.Local.WantsMetrics,
+            Automatic = run.Local.Automatic,
         };
         return new RunDescription(options.Name, options.Data.RequestForSites, method, RunProtection.Of(options))
         {
@@ -135,6 +136,9 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     /// <summary>The script or assembly that the sites must train with; null if each may use its own.</summary>
     public RunCode? Code { get; init; }
 
+    /// <summary>What automatic training may ask for. The epochs are then a bound. Null with manual settings.</summary>
+    public AutomaticTask? Automatic { get; init; }
+
     /// <inheritdoc cref="RunDescription.Violation"/>
     public string? Violation(ClientMessage.TrainTask task)
     {
@@ -145,6 +149,7 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
             : local.GradientOnly != SendsGradients ? $"it asks for {(local.GradientOnly ? "a gradient" : "local training")}"
             : local.Epochs > Epochs || local.BatchSize != BatchSize ? $"it asks for {local.Epochs} epochs in batches of {local.BatchSize}"
             : local.Measure is { } measure && measure.Name() != BestBy ? $"it asks for the {measure.Name()} on the test rows"
+            : local.Automatic?.Validates == true && Automatic?.Validates != true ? "it asks for the loss on validation rows"
             : local.WantsMetrics && !WantsMetrics ? "it asks the script to evaluate each round's model"
             : null;
     }

@@ -1,0 +1,94 @@
+namespace FedActors.Configuration.Validation;
+
+/// <summary>The configuration rules of <c>training.automatic</c> for models that are trained in rounds.</summary>
+internal static class AutomaticRun
+{
+    private const string Rounds = "run.rounds", Schedule = "strategy.schedule";
+    private const string Optimizer = "strategy.name", ServerRate = "strategy.server-learning-rate", Epochs = "training.epochs";
+    private const string Batch = "training.batch-size", Rate = "training.learning-rate", Decay = "training.weight-decay";
+
+    // These are bounds, which the sites approve. A run usually needs far less.
+    private const int RoundsMax = 1000, EpochsMax = 20;
+
+    /// <summary>Decides what the run chooses, and gives those settings their starting values.</summary>
+    public static FederationOptions Of(ConfigSection root, FederationOptions options, bool isNode)
+    {
+        if (isNode || options is not { IsAutomatic: true, DrawsUpdates: false, Run: { Versions: null, IsEvaluation: false } })
+        {
+            return options with { IsAutomatic = false, Chosen = [] };
+        }
+
+        options = options.Chosen.Count > 0 ? options : Started(options with { Chosen = [.. ChosenIn(root, options)] });
+        var may = new AutomaticTraining(FamilyOf(options.Model), WhyNotValidated(options))
+        {
+            ChoosesOptimizer = options.Chosen.Contains(Optimizer),
+            ChoosesServerRate = options.Chosen.Contains(Schedule),
+            ChoosesLocalRate = options.Chosen.Contains(Rate),
+            ChoosesSteps = options.Chosen.Contains(Epochs),
+            ChoosesDecay = options.Chosen.Contains(Decay),
+            ChoosesEnd = options.Chosen.Contains(Rounds),
+        };
+        LocalTraining local = options.Run.Local with { Automatic = new(may.WhyNotValidated is null, may.ChoosesLocalRate) };
+        return options with { Run = options.Run with { Automatic = may, Local = local } };
+    }
+
+    private static IEnumerable<string> ChosenIn(ConfigSection root, FederationOptions options)
+    {
+        bool Unset(params string[] paths) => !paths.Any(root.HasValue);
+
+        // Another server step expects the usual local training, so the local settings are chosen only with the optimiser.
+        bool server = Unset(Optimizer, ServerRate) && !IsPrivate(options) && options is { Run.Rule: null, Model.IsAdapted: false };
+        bool local = server && !options.Model.IsKnownToSites;
+        (string Path, bool IsChosen)[] settings =
+        [
+            (Rounds, Unset(Rounds, "run.patience") && WhyNotValidated(options) is null),
+            (Optimizer, server),
+            (Schedule, Unset(Schedule, ServerRate)),
+            (Epochs, local && Unset(Epochs, "training.steps-max")),
+            (Batch, local && Unset(Batch)),
+            (Rate, local && Unset(Rate)),
+            (Decay, local && Unset(Decay) && options is { Model.From: null, Run.Local.Optimizer: LocalOptimizer.Sgd }),
+        ];
+        return settings.Where(setting => setting.IsChosen).Select(setting => setting.Path);
+    }
+
+    private static FederationOptions Started(FederationOptions options)
+    {
+        T Either<T>(string path, T chosen, T stated) => options.Chosen.Contains(path) ? chosen : stated;
+
+        LocalTraining local = options.Run.Local;
+        bool isLinear = FamilyOf(options.Model) is not (ModelFamily.Network or ModelFamily.Own);
+        bool isAdam = local.Optimizer == LocalOptimizer.Adam;
+        int batch = Either(Batch, isLinear && !isAdam && options.Chosen.Contains(Epochs) ? 0 : 32, local.BatchSize);
+        double rate = isAdam || options.Model.Kind == ModelKind.Resnet18 ? 0.001 : isLinear && batch == 0 ? 0.1 : Knob.Of("E", 0.01);
+        return options with
+        {
+            TableDefaults = [.. options.TableDefaults.Where(path => !options.Chooses(path))],
+            Strategy = options.Strategy with { Schedule = Either(Schedule, new StrategyOptions().Schedule, options.Strategy.Schedule) },
+            Run = options.Run with
+            {
+                RoundsMax = Either(Rounds, RoundsMax, options.Run.RoundsMax),
+                Local = local with
+                {
+                    Epochs = Either(Epochs, EpochsMax, local.Epochs), BatchSize = batch,
+                    LearningRate = Either(Rate, rate, local.LearningRate),
+                },
+            },
+        };
+    }
+
+    private static ModelFamily FamilyOf(ModelOptions model) => model.Kind switch
+    {
+        ModelKind.Linear => ModelFamily.LinearRegression,
+        ModelKind.Logistic or ModelKind.Softmax => ModelFamily.LinearClassifier,
+        _ => model.IsKnownToSites ? ModelFamily.Own : ModelFamily.Network,
+    };
+
+    private static bool IsPrivate(FederationOptions options) => options.Run is not { Privacy: null, Local.ExamplePrivacy: null };
+
+    private static string? WhyNotValidated(FederationOptions options) =>
+        IsPrivate(options) ? "the privacy budget does not pay for validation losses"
+        : options.Data.Source == DataSource.None || options.Model.IsAdapted ? "your code loads its own data"
+        : options.Strategy.Create(options.Run.Local) is { HasGlobalModel: false } or { HasPersonalModels: true }
+        ? $"with {options.Strategy.Name} each site has its own model" : null;
+}

@@ -1,0 +1,104 @@
+namespace FedActors.Core.Strategies;
+
+/// <summary>
+/// The server step of automatic training. A hidden model takes large Adam steps, and the global model stays close to that
+/// model's running average. The sites therefore train and validate an averaged model, and only one model travels.
+/// </summary>
+/// <remarks>
+/// A. Defazio et al., "The road less scheduled", NeurIPS 2024, with the mean update as the gradient. The server keeps the
+/// hidden model's lead over the average. Decision record 41 gives the reasons for the constants.
+/// </remarks>
+/// <param name="isAdaptive">False to scale all parameters alike, which needs no second moment.</param>
+/// <param name="terms">The values of one round; null for the instance that only describes the strategy.</param>
+internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = null) : Strategy
+{
+    private const double Epsilon = 1e-6, NormalisedMax = 4, GainMin = 0.5, GainMax = 3;
+
+    public override string Name => "automatic";
+
+    public override IReadOnlyList<(string Name, float Initial)> ServerVectors { get; } =
+        isAdaptive ? [("lead", 0), ("second-moment", 0)] : [("lead", 0)];
+
+    /// <summary>Raises the gain while the updates continue the server's course, and lowers it when they turn back.</summary>
+    /// <param name="own">The server's vectors.</param>
+    public static double NextGain(double gain, IClosedSum sum, ReadOnlySpan<float> own, ModelShape shape)
+    {
+        double along = 0, updates = 0, leads = 0;
+        Span<double> mean = stackalloc double[1024];
+        foreach (TensorShape tensor in shape.Tensors.Where(tensor => !tensor.IsBuffer))
+        {
+            for (int done = 0; done < tensor.Length; done += mean.Length)
+            {
+                ReadOnlySpan<float> lead = own.Slice(tensor.Offset + done, Math.Min(mean.Length, tensor.Length - done));
+                sum.MeanInto(mean[..lead.Length], tensor.Offset + done, sum.TotalWeight);
+                for (int i = 0; i < lead.Length; i++)
+                {
+                    along += mean[i] * lead[i];
+                    updates += mean[i] * mean[i];
+                    leads += (double)lead[i] * lead[i];
+                }
+            }
+        }
+
+        double cosine = along == 0 ? 0 : along / Math.Sqrt(updates * leads);
+        return Math.Clamp(cosine < 0 ? gain / (1 - cosine) : gain * (1 + cosine), GainMin, GainMax);
+    }
+
+    public AveragedAdam With(Terms round) => new(isAdaptive, round);
+
+    public override void Step(in ServerSlice slice)
+    {
+        Invariant.Require(terms is not null);
+        int inputs = 1;
+        foreach (TensorShape tensor in terms.Shape.Tensors)
+        {
+            // A bias or a normalisation's scale takes the rate of the weights before it, and does not decay.
+            bool isWeight = tensor.Dimensions.Count > 1 && tensor.Length > 0;
+            inputs = isWeight ? tensor.Length / tensor.Dimensions[0] : inputs;
+            int start = tensor.Offset - slice.Place.Offset;
+            (int from, int to) = (Math.Max(0, start), Math.Min(slice.Next.Length, start + tensor.Length));
+            if (from < to && !tensor.IsBuffer)
+            {
+                Step(slice, from..to, terms, terms.RateOf(inputs), isWeight ? terms.Decay : 0);
+            }
+        }
+    }
+
+    private void Step(in ServerSlice slice, Range range, Terms round, double rate, double decay)
+    {
+        ReadOnlySpan<double> mean = slice.Aggregate[range];
+        ReadOnlySpan<float> current = slice.Current[range];
+        Span<float> next = slice.Next[range], lead = slice.OwnVector(0)[range];
+        Span<float> square = isAdaptive ? slice.OwnVector(1)[range] : default;
+
+        // The average gives most weight to the last quarter of the rounds.
+        double recency = Math.Max(0.02, 4.0 / (round.Number + 4)), forgetting = Math.Max(round.Forgetting, 1.0 / round.Number);
+        double direct = 1 - round.Averaging, delayed = round.Averaging * recency, least = round.Gain / (direct + delayed);
+        (double factor, double perWork) = (slice.Round.RateFactor, 1 / round.Work);
+        decay = Math.Min(0.1, decay * round.Work);
+        for (int i = 0; i < next.Length; i++)
+        {
+            double change = mean[i] - (decay * current[i]), step = least * change;
+            if (isAdaptive)
+            {
+                double gradient = change * perWork, moment = square[i] + (forgetting * ((gradient * gradient) - square[i]));
+                double adam = rate * Math.Clamp(gradient / (Math.Sqrt(moment) + Epsilon), -NormalisedMax, NormalisedMax);
+                (square[i], step) = ((float)moment, Math.Abs(adam) > Math.Abs(step) ? adam : step);
+            }
+
+            double ahead = lead[i] + step;
+            lead[i] = (float)((1 - recency) * ahead);
+            next[i] = (float)(current[i] + (factor * ((direct * step) + (delayed * ahead))));
+        }
+    }
+
+    /// <param name="Work">The local rate times the local steps, which turns an update into a gradient.</param>
+    /// <param name="Averaging">The average's share of the global model.</param>
+    /// <param name="Forgetting">The least weight of a round in the second moment.</param>
+    /// <param name="RateOf">Returns Adam's rate for a layer with the given number of inputs.</param>
+    /// <param name="Gain">The shortest step, as a multiple of the mean update.</param>
+    /// <param name="Decay">The L2 penalty on the weights.</param>
+    internal sealed record Terms(
+        ModelShape Shape, int Number, double Work, double Averaging, double Forgetting, Func<int, double> RateOf, double Gain,
+        double Decay);
+}

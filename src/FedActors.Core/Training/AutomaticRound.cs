@@ -1,0 +1,79 @@
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Turns the decisions of automatic training into one round's settings: the sites' tasks and the server's step. Decision
+/// record 41 gives the reasons for the constants.
+/// </summary>
+internal sealed class AutomaticRound(RunOptions options, TrainingControl control, int round)
+{
+    // A run has enough local work to pass this often over its rows.
+    private const double Passes = 20;
+
+    // With fewer rounds than these, local training must do more of the work.
+    private const int GradientRoundsMin = 30, NetworkRoundsMin = 100;
+
+    private const int AnnealRoundsMin = 100;
+
+    private readonly AutomaticTraining _may = options.Automatic!;
+
+    /// <summary>The round at which annealing ends.</summary>
+    public int LastRound => control.AnnealsAfter is not { } from || !_may.ChoosesEnd ? options.RoundsMax
+        : (int)Math.Min(options.RoundsMax, from + Math.Max(AnnealRoundsMin, _may.IsLinear ? from : Passes * Pass / Steps));
+
+    /// <summary>The factor on the server's step. It falls to zero in the second half of annealing.</summary>
+    public double ServerRate => !_may.ChoosesServerRate ? 1 : control.Rate
+        * (control.AnnealsAfter is { } from ? Math.Min(1, 2.0 * Math.Max(1, LastRound + 1 - round) / Math.Max(1, LastRound - from)) : 1);
+
+    public LocalTraining Local => options.Local with
+    {
+        Epochs = _may.ChoosesSteps ? Math.Min(Steps, options.Local.Epochs) : options.Local.Epochs,
+        StepsMax = _may.ChoosesSteps ? Steps : options.Local.StepsMax,
+        LearningRate = options.Local.LearningRate * (_may.ChoosesLocalRate && !IsExact ? control.Rate * Haste : 1),
+        Automatic = new AutomaticTask(control.AnnealsAfter is null, _may.ChoosesLocalRate),
+    };
+
+    private int Pass => options.Local.StepsPerPass(control.SiteRows);
+
+    private int Steps => !_may.ChoosesSteps ? options.Local.StepsOn(control.SiteRows)
+        : _may.IsLinear && options.Local.BatchSize == 0
+        ? options.RoundsMax >= GradientRoundsMin ? 1 : Math.Min(options.Local.Epochs, 5 * GradientRoundsMin / options.RoundsMax)
+        : (int)Math.Max(Math.Max(2, Knob.Of("K", 1) * Math.Sqrt(Pass)), Pass * Math.Min(5, Passes / options.RoundsMax));
+
+    /// <summary>Whether the sum is the gradient of a convex loss over all rows, however they are divided.</summary>
+    private bool IsExact => _may.IsLinear && options.Local.BatchSize == 0 && Steps == 1;
+
+    private double Haste => Math.Clamp((double)NetworkRoundsMin / options.RoundsMax, 1, _may.IsLinear ? 3 : 5);
+
+    public AveragedAdam.Terms ServerTerms(ModelShape shape, double gain)
+    {
+        double work = Local.LearningRate * LocalWork.Of(Steps, options.Local);
+        double decay = _may.ChoosesDecay ? control.Decay * PriorOf(shape) / control.Rows : 0;
+        return IsExact
+            ? new(shape, round, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
+            : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : Knob.Of("B", 0.9), 0.01, NetworkRate, gain, decay);
+    }
+
+    /// <summary>A step changes a unit's input more if the unit has more weights, so wide layers get lower rates.</summary>
+    private double NetworkRate(int inputs)
+    {
+        double root = Math.Sqrt(Math.Max(16, inputs));
+        return WarmUp((int)Knob.Of("W", 3)) * (_may.IsLinear ? 2 : Knob.Of("R", 0.5)) / (root * Math.Sqrt(root));
+    }
+
+    private double WarmUp(int rounds) => Math.Min(1, (double)round / rounds);
+
+    /// <summary>
+    /// The precision of the Gaussian prior on the weights. A linear model's coefficients have unit variance; two softmax
+    /// outputs share one coefficient. A network's prior weakens as the data explain more of the label.
+    /// </summary>
+    private double PriorOf(ModelShape shape)
+    {
+        double unexplained = control.History is { First: > 0 } losses ? Math.Min(1, losses.Best / losses.First) : 1;
+        return _may.Family switch
+        {
+            ModelFamily.LinearRegression => 2 * unexplained,
+            ModelFamily.LinearClassifier => shape.Tensors[0].Dimensions[0] == 2 ? 2 : 1,
+            _ => control.AnnealsAfter is null ? Knob.Of("D", 7) * Math.Sqrt(unexplained) : 20,
+        };
+    }
+}

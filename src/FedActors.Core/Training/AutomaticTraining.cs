@@ -1,0 +1,53 @@
+namespace FedActors.Core.Training;
+
+/// <summary>The kinds of model that automatic training treats differently.</summary>
+internal enum ModelFamily
+{
+    LinearRegression,
+    LinearClassifier,
+    Network,
+
+    /// <summary>A user's network or script, whose parameters have no known scale.</summary>
+    Own,
+}
+
+/// <summary>What an automatic run may choose. Everything else stays as the run file has it.</summary>
+/// <param name="WhyNotValidated">Why the sites hold out no validation rows, as a clause; null if they do.</param>
+internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValidated)
+{
+    /// <summary>Whether <see cref="AveragedAdam"/> takes the server's step.</summary>
+    public bool ChoosesOptimizer { get; init; }
+
+    public bool ChoosesServerRate { get; init; }
+
+    public bool ChoosesLocalRate { get; init; }
+
+    public bool ChoosesSteps { get; init; }
+
+    public bool ChoosesDecay { get; init; }
+
+    public bool ChoosesEnd { get; init; }
+
+    public bool IsLinear => Family is ModelFamily.LinearRegression or ModelFamily.LinearClassifier;
+
+    /// <summary>Says what the run chooses, and from what.</summary>
+    public override string ToString()
+    {
+        (bool Is, string Name)[] choices =
+        [
+            (ChoosesOptimizer, Family == ModelFamily.Own ? "the server's momentum" : "the server's optimiser"),
+            (ChoosesServerRate, "the server's rate"), (ChoosesLocalRate, "the local rate"), (ChoosesSteps, "the local steps"),
+            (ChoosesDecay, "the weight decay"), (ChoosesEnd, "the number of rounds"),
+        ];
+        string chosen = choices.Where(choice => choice.Is).Select(choice => choice.Name).ToArray() switch
+        {
+            [] => "no setting",
+            [var one] => one,
+            [.. var others, var last] => $"{string.Join(", ", others)} and {last}",
+        };
+        return $"automatic training chooses {chosen}"
+            + (Family == ModelFamily.Own ? ", and leaves your model's local training as it is" : "")
+            + (WhyNotValidated is null ? "; the sites hold out validation rows"
+                : $"; it cannot stop early or choose the best model, because {WhyNotValidated}");
+    }
+}

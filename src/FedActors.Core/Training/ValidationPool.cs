@@ -1,0 +1,71 @@
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Pools the sites' validation losses. Sites differ, so a mean over those that happened to deliver in one round says more
+/// about who delivered than about the model. A pooled loss therefore waits some rounds for the sites of the previous one.
+/// </summary>
+internal static class ValidationPool
+{
+    /// <summary>A mean over this many sites hardly depends on which they are.</summary>
+    public const int ManySites = 30;
+
+    /// <summary>A site counts as absent after it has had this many chances to deliver.</summary>
+    public const int Chances = 8;
+
+    /// <summary>Returns the losses that a round has disclosed: one for each site, or one for all of them.</summary>
+    /// <param name="isRobust">Whether to take the sites' median, so that a minority cannot steer the run.</param>
+    public static ValidationSum[] PartsOf(
+        RoundRecord record, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result, bool isRobust)
+    {
+        (int Site, NamedMetric Loss)[] told =
+        [
+            .. from pair in record.Accepted.Zip(notes)
+               let loss = LossIn(pair.Second.Metrics)
+               where loss is not null && (plan.Masked is not null || loss is { Total: >= 0, Count: >= 1 })
+               select (pair.First.Client.Value, loss),
+        ];
+        int[] sites = [.. told.Select(each => each.Site).Distinct().Order()];
+        if (plan.Masked is not null)
+        {
+            return result.MetricSums is { } sums
+                && LossIn(MetricDigits.Read(sums, notes.Select(note => note.Metrics), out _)) is { Total: >= 0, Count: >= 1 } all
+                ? [new(sites, all.Total, all.Count, 0)] : [];
+        }
+
+        return isRobust && told.Length > 0
+            ? [new(sites, told.Select(each => each.Loss.Value).Order().ElementAt(told.Length / 2), 1, 0)]
+            : [.. told.DistinctBy(each => each.Site)
+                .Select(each => new ValidationSum([each.Site], each.Loss.Total, each.Loss.Count, 0))];
+    }
+
+    /// <summary>Adds a round's parts to those that are pending.</summary>
+    /// <param name="asked">The number of sites in the round's cohort.</param>
+    /// <param name="isComplete">Whether the sum is final. It has no sites if none has reported.</param>
+    public static ValidationSum Add(TrainingControl control, ValidationSum[] parts, int asked, out bool isComplete)
+    {
+        IReadOnlyList<int> awaited = control.History?.Sites ?? [];
+        bool Covers(ValidationSum sum) => sum.Sites.Count >= ManySites || (sum.Sites.Count > 0 && !awaited.Except(sum.Sites).Any());
+
+        ValidationSum alone = Sum(parts, 1), pending = control.Pending ?? Sum([], 0);
+        if (isComplete = Covers(alone))
+        {
+            return alone;
+        }
+
+        // A sum over several sites cannot be taken apart, so the weights even out only over the whole wait.
+        bool isBySite = parts.Length > 0 && parts.All(part => part.Sites.Count == 1);
+        ValidationSum total =
+            Sum([pending, .. parts.Where(part => !isBySite || !pending.Sites.Contains(part.Sites[0]))], pending.Rounds + 1);
+        isComplete = (isBySite && Covers(total)) || total.Rounds >= Chances * Math.Max(1, awaited.Count / Math.Max(1, asked));
+        return total;
+    }
+
+    public static bool IsLoss(NamedMetric metric) =>
+        metric is { Name: AutomaticTask.LossName, Kind: MetricKind.Mean, IsOfTraining: false };
+
+    private static NamedMetric? LossIn(IEnumerable<NamedMetric>? metrics) => metrics?.FirstOrDefault(IsLoss);
+
+    private static ValidationSum Sum(ValidationSum[] parts, int rounds) => new(
+        [.. parts.SelectMany(part => part.Sites).Distinct().Order()], parts.Sum(part => part.Total),
+        parts.Sum(part => part.Weight), rounds);
+}

@@ -1,0 +1,82 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Federation.Tasks;
+
+/// <summary>
+/// The site's side of automatic training, around any trainer whose examples FedActors holds. Manual tasks pass through.
+/// </summary>
+/// <param name="groups">Each example's person; null if each example is a person.</param>
+internal sealed class AutomaticTrainer(
+    ExampleSet examples, int[]? groups, bool isInTimeOrder, Func<ExampleSet, ITrainer> trainerOn,
+    Func<ExampleSet, IEvaluator> evaluatorOn) : ITrainer
+{
+    private const int RetriesMax = 6;
+
+    // No healthy task moves a weight this far, and no usable model has this loss.
+    private const double ChangeMax = 100, LossMax = 1e12;
+
+    private readonly ITrainer _whole = trainerOn(examples);
+    private Divided? _divided;
+
+    public long Examples => _whole.Examples;
+
+    /// <remarks>A single step cannot diverge, and a rate of the site's own would distort its weight in the gradient.</remarks>
+    public double LearningRateMax(LocalTraining local) =>
+        local is { Automatic.MayLowerRate: true, StepsMax: 1, BatchSize: 0 } ? double.PositiveInfinity : _whole.LearningRateMax(local);
+
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        if (task.Local is not { Automatic: { } asked, ExamplePrivacy: null })
+        {
+            return _whole.Train(task, model, update, cancellation);
+        }
+
+        Divided? divided = asked.Validates ? DividedFor(task) : null;
+        double? loss = divided?.Validation?.Evaluate(model.ToArray()).MeasuredLoss;
+        (ITrainer trainer, string? notice) = (divided?.Trainer ?? _whole, divided?.Notice);
+        TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
+        for (int retry = 0; retry < RetriesMax && asked.MayLowerRate && HasDiverged(outcome, update); retry++)
+        {
+            task = task with { Local = task.Local with { LearningRate = task.Local.LearningRate / 10 } };
+            notice = "a task diverged, and was repeated at a lower learning rate; check the data for extreme values";
+            outcome = trainer.Train(task, model, update, cancellation);
+        }
+
+        if (outcome is not TrainingOutcome.Trained trained)
+        {
+            return outcome;
+        }
+
+        // The site keeps its weight, whatever share it holds out.
+        long weight = trained.Examples == trainer.Examples ? Examples : trained.Examples;
+        IEnumerable<NamedMetric> metrics = trained.Metrics ?? [];
+        if (loss / (examples.TargetDeviation * examples.TargetDeviation) is { } scaled)
+        {
+            double total = (scaled < LossMax ? scaled : LossMax) * examples.Count;
+            metrics = metrics.Append(new(AutomaticTask.LossName, MetricKind.Mean, Math.Min(total, 1e18), examples.Count));
+        }
+
+        return trained with { Examples = weight, Metrics = metrics.OrNull(), Notice = notice };
+    }
+
+    private static bool HasDiverged(TrainingOutcome outcome, ReadOnlySpan<float> update) => outcome is TrainingOutcome.Failed failed
+        ? failed.HasDiverged : Math.Abs(TensorPrimitives.MaxMagnitude(update)) > ChangeMax;
+
+    /// <summary>
+    /// The split does not depend on the run's random seed. Otherwise a seed node could compare the losses of many splits,
+    /// and solve for single rows.
+    /// </summary>
+    private Divided DividedFor(TrainingTask task)
+    {
+        if (_divided is null)
+        {
+            var split = ValidationSplit.Of(examples, groups, isInTimeOrder, task.ValidationMin ?? DataSetRules.CellMinDefault);
+            _divided = split.HeldOut.Length == 0 ? new(_whole, null, split.Notice)
+                : new(trainerOn(examples.Subset(split.Train)), evaluatorOn(examples.Subset(split.HeldOut)), split.Notice);
+        }
+
+        return _divided;
+    }
+
+    private sealed record Divided(ITrainer Trainer, IEvaluator? Validation, string? Notice);
+}

@@ -1,0 +1,18 @@
+namespace FedActors.Core.Payloads;
+
+/// <summary>What automatic training asks of a site besides its training settings.</summary>
+/// <param name="Validates">
+/// Whether the site trains without its validation rows, and reports the received model's loss on them.
+/// </param>
+/// <param name="MayLowerRate">Whether the site repeats a diverging task at a lower learning rate.</param>
+public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
+{
+    /// <summary>The named metric that carries the loss. Its count is the site's weight.</summary>
+    internal const string LossName = "fedactors.validation-loss";
+
+    /// <summary>A site holds out one in this many rows.</summary>
+    internal const int Folds = 7;
+
+    /// <summary>Large sites hold out a smaller share, so that validating costs no more than a round's training.</summary>
+    internal static int FoldsFor(long rows) => Math.Max(Folds, (int)(Math.Sqrt(rows) / 15));
+}

@@ -1,0 +1,48 @@
+namespace FedActors.Core.Payloads;
+
+/// <summary>
+/// The decisions of automatic training for the next round, and all that later decisions depend on. Each round's record has
+/// it, so that a new leader decides as the old one would have.
+/// </summary>
+/// <param name="Rows">The training rows of all sites, as far as they are known.</param>
+/// <param name="SiteRows">The size of the site that holds a typical row.</param>
+/// <param name="Seen">The sites that have been asked to train.</param>
+internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<int> Seen)
+{
+    /// <summary>The factor on the learning rates.</summary>
+    public double Rate { get; init; } = 1;
+
+    /// <summary>The factor on the weight decay.</summary>
+    public double Decay { get; init; } = 1;
+
+    /// <summary>The server's shortest step, as a multiple of the sites' mean update.</summary>
+    public double Gain { get; init; } = 1;
+
+    /// <summary>The round since which sites train on all rows and the rate falls to zero; null while the run validates.</summary>
+    public int? AnnealsAfter { get; init; }
+
+    /// <summary>Whether the run asked for validation losses in vain.</summary>
+    public bool LacksValidation { get; init; }
+
+    /// <summary>The validation losses that are being collected; null if there are none.</summary>
+    public ValidationSum? Pending { get; init; }
+
+    /// <summary>Null until the first validation loss is complete.</summary>
+    public ValidationHistory? History { get; init; }
+
+    /// <summary>The last round in which the loss fell noticeably, the rates changed, or a site joined.</summary>
+    public int WaitsSince { get; init; }
+
+    /// <summary>How often the rates were lowered since the loss last fell noticeably.</summary>
+    public int Plateaus { get; init; }
+}
+
+/// <summary>The weighted validation losses of some sites, added up over some rounds.</summary>
+internal sealed record ValidationSum(IReadOnlyList<int> Sites, double Total, double Weight, int Rounds);
+
+/// <summary>What a run remembers of its pooled validation losses.</summary>
+/// <param name="Sites">The sites behind the last loss.</param>
+/// <param name="Absent">The sites behind an earlier loss, but not the last.</param>
+/// <param name="Mark">The loss at the last noticeable fall.</param>
+internal sealed record ValidationHistory(
+    IReadOnlyList<int> Sites, IReadOnlyList<int> Absent, double First, double Last, double Best, double Mark);
