@@ -38,7 +38,7 @@ internal static class AnalysisClusterBench
         report.Ours(
             "round trips beyond the method's", ((distant - Seconds(later)) / RoundTrip.TotalSeconds) - first.RoundCount, "",
             atMost: 4, note: $"the method has {first.RoundCount} rounds; the added time is divided by 50 ms");
-        Programs.OtherClone = Environment.GetEnvironmentVariable("FEDACTORS_BASELINE");
+        Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
         double? earlier = Programs.OtherClone is null ? null : Seconds(Series(report)[1..]);
         Programs.OtherClone = null;
         report.Peer("later runs of an earlier release", earlier, "s", "FEDACTORS_BASELINE names its built clone");

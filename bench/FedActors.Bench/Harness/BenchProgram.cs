@@ -28,7 +28,11 @@ internal static class BenchProgram
             return 0;
         }
 
-        if (arguments.Beside is { } checkout)
+        if (arguments.Beside is { } clone && arguments.Benchmarks.All(benchmark => benchmark.StartsOtherClone))
+        {
+            Environment.SetEnvironmentVariable(Benchmark.BaselineVariable, Path.GetFullPath(clone));
+        }
+        else if (arguments.Beside is { } checkout)
         {
             Console.Out.WriteLine(Heading(Machine.Here()));
             return Comparison.Run(arguments, checkout) ? 0 : Failed;

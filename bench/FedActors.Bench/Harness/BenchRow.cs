@@ -42,11 +42,12 @@ internal sealed record BenchRow
         }
     }
 
-    /// <summary>Formats a value with three significant digits, or with all integer digits if it has more.</summary>
-    private static string Number(double value) => Math.Abs(value) switch
+    /// <summary>Formats a value with three significant digits or all integer digits. A ratio near 1 gets four.</summary>
+    private string Number(double value) => Math.Abs(value) switch
     {
         0 => "0",
         < 1 => value.ToString("0.000", CultureInfo.InvariantCulture),
+        < 2 when Unit == "times" => value.ToString("0.000", CultureInfo.InvariantCulture),
         < 10 => value.ToString("0.00", CultureInfo.InvariantCulture),
         < 100 => value.ToString("0.0", CultureInfo.InvariantCulture),
         _ => value.ToString("#,0", CultureInfo.InvariantCulture),

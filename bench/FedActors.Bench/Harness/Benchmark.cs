@@ -7,6 +7,12 @@ namespace FedActors.Bench.Harness;
 /// </param>
 internal sealed record Benchmark(string Name, string Description, params Action<BenchReport>[] Parts)
 {
+    /// <summary>The environment variable that names a built clone whose programs a benchmark also measures.</summary>
+    public const string BaselineVariable = "FEDACTORS_BASELINE";
+
+    /// <summary>Whether --beside sets <see cref="BaselineVariable"/>, so that the other clone may lack the benchmark.</summary>
+    public bool StartsOtherClone { get; init; }
+
     /// <summary>The number of leading parts that --quick runs. A quick benchmark should end within a minute on two cores.</summary>
     public int QuickParts { get; init; } = Parts.Length;
 }

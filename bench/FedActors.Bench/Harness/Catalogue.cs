@@ -8,6 +8,7 @@ using FedActors.Bench.Learning;
 using FedActors.Bench.Privacy;
 using FedActors.Bench.Protocol;
 using FedActors.Bench.Python;
+using FedActors.Bench.Quality;
 using FedActors.Bench.Rounds;
 using FedActors.Bench.SecureAggregation;
 using FedActors.Bench.Service;
@@ -44,6 +45,11 @@ internal static class Catalogue
             StrategyBench.Centres) { QuickParts = 4 },
         new("heart", "heart disease in four hospitals: accuracy compared with published "
             + "results", HeartBench.Published, HeartBench.AsFound),
+        new("quality-linear", "default linear and softmax models on fresh rows, compared with scikit-learn", QualityBench.Linear),
+        new("quality-mlp", "default dense networks on fresh rows, compared with PyTorch", QualityBench.Dense),
+        new("quality-trees", "default boosted trees on fresh rows, compared with XGBoost", QualityBench.Trees),
+        new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
+        new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
         new("actors", "messages between actors of one process", ActorsBench.Throughput),
         new("simulator", "protocol-only events per second with a million sites", SimulatorBench.Million, SimulatorBench.BareHeap),
         new("regions", "ten regions of 100 sites against 1,000 sites on one seed node: an identical model with a tenth of the "

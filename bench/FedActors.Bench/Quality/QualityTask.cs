@@ -1,0 +1,44 @@
+using FedActors.Data.Published;
+
+namespace FedActors.Bench.Quality;
+
+/// <summary>A data set of the quality benchmarks, which <c>tasks.py</c> writes.</summary>
+/// <param name="Rows">The rows of all sites, test rows included.</param>
+/// <param name="Published">The path under FEDACTORS_DATA, or null for made-up rows.</param>
+internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string? Published = null)
+{
+    public static IReadOnlyList<QualityTask> Tables { get; } =
+    [
+        new("patients", 1500),
+        new("houses", 1500) { IsRegression = true },
+        new("clinics", 240, Sites: 6),
+        new("fraud", 6000),
+        new("heart", 736, Sites: 4, "analyses/heart.csv"),
+        new("adult", 4000, Published: "tables/adult.data"),
+        new("spam", 3681, Published: "analyses/spam.csv"),
+        new("satellite", 5148, Published: "analyses/satellite.csv"),
+        new("diamonds", 4000, Published: "analyses/diamonds.csv") { IsRegression = true },
+    ];
+
+    public static QualityTask Images { get; } = new("fashion", 2100, Published: "fashion-mnist/") { HasImages = true };
+
+    public bool IsRegression { get; init; }
+
+    public bool HasImages { get; init; }
+
+    public string? Source =>
+        Published?.Split('/') is [var name, var file] && DatasetLocation.Find(name) is { } folder
+            ? Path.Combine(folder, file) : null;
+
+    /// <summary>Why the task cannot run, or null.</summary>
+    public string? Obstacle =>
+        Published is null || Path.Exists(Source) ? null : $"skipped: there is no {Published} under FEDACTORS_DATA";
+
+    /// <summary>Returns the arguments of <c>init</c> for the files that were written to a folder.</summary>
+    public string[] InitArguments(string folder, string family, string to) =>
+    [
+        "init", "--to", to, "--model", family == "linear" && !IsRegression ? "softmax" : family,
+        .. Enumerable.Range(0, Sites).Select(site => $"s{site}={Path.Combine(folder, HasImages ? "images" : $"s{site}.csv")}"),
+        .. HasImages ? [] : IsRegression ? ["--label", "outcome", "--regression"] : (string[])["--label", "outcome"],
+    ];
+}

@@ -1,0 +1,83 @@
+"""Writes the tasks of `fedactors bench quality` and scores predictions. Answers each line of JSON with one line."""
+
+import json
+import sys
+from pathlib import Path
+from typing import Any
+
+import numpy
+import pandas
+import references
+import tasks
+
+Array = Any
+Scores = dict[str, float]
+
+
+class Table:
+    def __init__(self, folder: Path, task: dict[str, Any], seed: int) -> None:
+        table, fresh = tasks.write_table(folder, task["name"], task["source"], task["rows"], task["sites"], seed)
+        every = pandas.concat([table, fresh])
+        self.rows, self.seed = len(table), seed
+        self.classes = [] if task["isRegression"] else sorted(set(every.outcome))
+        self.labels = (every.outcome.map(self.classes.index) if self.classes else every.outcome).to_numpy()
+        self.features = pandas.get_dummies(every.drop(columns=tasks.LABEL))
+        # The splits of a task have the same test rows, so they share a fit.
+        self.fits: dict[tuple[str, bytes], Array] = {}
+
+    def score(self, predictions: pandas.DataFrame, family: str, test_rows: list[int]) -> Scores:
+        train = numpy.setdiff1d(numpy.arange(self.rows), test_rows)
+        if (key := (family, train.tobytes())) not in self.fits:
+            self.fits[key] = self.fit(family, train)
+        known, count = self.labels[train], len(predictions)
+        mean = numpy.tile(numpy.bincount(known) / len(known), (count, 1)) if self.classes else known.mean()
+        ours = predictions[[f"P({name})" for name in self.classes] or "prediction"].to_numpy(float)
+        losses = {"ours": self.losses(ours), "pooled": self.losses(self.fits[key]), "constant": self.losses(mean)}
+        excess = losses["ours"] - losses["constant"]
+        scores = {name: float(loss.mean() ** (1 if self.classes else 0.5)) for name, loss in losses.items()}
+        return scores | {"errorsAboveConstant": float(excess.mean() / max(excess.std(ddof=1), 1e-12) * count ** 0.5)}
+
+    def losses(self, predicted: Array) -> Array:
+        truth = self.labels[self.rows:]
+        return -numpy.log(predicted[numpy.arange(len(truth)), truth].clip(1e-15)) if self.classes else (predicted - truth) ** 2
+
+    def fit(self, family: str, train: Array) -> Array:
+        x, y = self.features, self.labels[train]
+        if family != "trees":
+            numbers = x.select_dtypes("number")
+            known = numbers.iloc[train]
+            scaled = ((numbers - known.mean()) / known.std().replace(0, 1)).fillna(0)
+            x = pandas.concat([scaled, x.select_dtypes("bool"), numbers.isna().loc[:, known.isna().any()]], axis=1)
+        values = x.to_numpy(float)
+        method = {"linear": references.linear, "mlp": references.network, "trees": references.trees}[family]
+        if self.classes:
+            return method(values[train], y, values[self.rows:], len(self.classes), self.seed)
+        return y.mean() + y.std() * method(values[train], (y - y.mean()) / y.std(), values[self.rows:], 0, self.seed)
+
+
+class Images:
+    def __init__(self, folder: Path, task: dict[str, Any], seed: int) -> None:
+        self.train, self.fresh = tasks.write_images(folder, task["source"], task["rows"], seed)
+        self.seed = seed
+
+    def score(self, predictions: pandas.DataFrame) -> Scores:
+        pixels, classes = self.fresh
+        pooled = references.network(*self.train, pixels, 10, self.seed).argmax(1)
+        is_right = predictions.prediction == [Path(file).parent.name for file in predictions.iloc[:, 0]]
+        return {"ours": 100 * is_right.sum() / len(classes), "pooled": 100 * (pooled == classes).mean()}
+
+
+def main() -> None:
+    task: Table | Images
+    for request in map(json.loads, sys.stdin):
+        scores: Scores = {}
+        if "task" in request:
+            task = (Images if request["task"]["hasImages"] else Table)(Path(request["folder"]), request["task"], request["seed"])
+        else:
+            predictions = pandas.read_csv(request.pop("predictions"))
+            scores = task.score(predictions, **request["reference"])
+        print(json.dumps(scores, allow_nan=False), flush=True)
+
+
+if __name__ == "__main__":
+    main()
