@@ -62,6 +62,24 @@ public sealed class InitImagesTests : IDisposable
             node => Assert.Equal([height, width], node.Federation.Data.Pictures.Size));
     }
 
+    [Theory]
+    [InlineData("a=a c=c --model softmax", "c/blue/0.png")]
+    [InlineData("a=a.csv c=c.csv --label y", "c.csv")]
+    public void Sites_without_a_common_class_train_once_the_classes_are_confirmed(string sites, string blue)
+    {
+        Draw("c", 8, 8, "blue");
+        File.WriteAllLines(_directory["a.csv"], ["x,y", .. Enumerable.Range(0, 40).Select(row => row < 20 ? "-9,red" : "0,green")]);
+        File.WriteAllLines(_directory["c.csv"], ["x,y", .. Enumerable.Repeat("9,blue", 20)]);
+
+        CliOutcome refused = CliProcess.Run(_directory.Path, ["init", "--to", "study", .. sites.Split(' ')]);
+        Assert.NotEqual(0, refused.Code);
+        Assert.Contains("--distinct-classes", refused.Errors);
+
+        Run($"init --to study {sites} --distinct-classes --set run.rounds=20 --port {FreePorts.Take()}");
+        Run("up study --exit-when-run-ends");
+        Assert.Contains(",blue,", Run($"predict --model study/results/study/model.safetensors --data {blue}").Output);
+    }
+
     [Fact]
     public void A_residual_network_gets_a_lower_learning_rate()
     {

@@ -30,7 +30,7 @@ internal static class InitCommand
             "fedactors init --to photos north=photos-north south=photos-south --model cnn",
             "fedactors init --to trial north south east")
         {
-            sites, to, RunChoice.Chosen, noRun, set, port, KitCommands.Days,
+            sites, to, RunChoice.Chosen, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
@@ -46,7 +46,7 @@ internal static class InitCommand
             {
                 HasRun = !parsed.GetValue(noRun),
             };
-            (long?[] rows, Schema? schema) = Check(plan);
+            (long?[] rows, Schema? schema) = Check(plan, parsed.GetValue(InitClasses.Distinct));
             TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
@@ -55,9 +55,13 @@ internal static class InitCommand
         }));
     }
 
-    private static (long?[] Rows, Schema? Schema) Check(InitPlan plan) => plan.HasImages && InitSchema.Of(plan) is { } schema
-        ? ([.. plan.Sites.Select(site => InitImages.Check(plan, site, schema))], schema)
-        : ([.. plan.Sites.Select(site => InitTables.Check(plan, site))], InitSchema.Of(plan));
+    private static (long?[] Rows, Schema? Schema) Check(InitPlan plan, bool hasDistinctClasses)
+    {
+        long?[] rows = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
+        InitClasses.Agree(plan, hasDistinctClasses);
+        Schema? schema = InitSchema.Of(plan);
+        return (plan.HasImages ? [.. plan.Sites.Select(site => InitImages.Check(plan, site, schema!))] : rows, schema);
+    }
 
     private static void RequireEmpty(string directory)
     {

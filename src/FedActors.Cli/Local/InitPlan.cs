@@ -18,7 +18,8 @@ internal sealed class InitPlan
         ["data.source=synthetic", "data.synthetic.examples-max=2000", "training.epochs=5", "training.learning-rate=0.01"];
 
     private readonly string? _runFile;
-    private readonly string[] _defaults, _runSettings;
+    private readonly string[] _defaults;
+    private string[] _runSettings;
 
     /// <param name="name">The run's name, used unless the run file or a setting specifies another name.</param>
     /// <param name="runFile">The user's own run file, or null.</param>
@@ -59,7 +60,7 @@ internal sealed class InitPlan
     /// </summary>
     public bool UsesSiteData { get; }
 
-    public FederationOptions Run { get; }
+    public FederationOptions Run { get; private set; }
 
     /// <summary>Whether the seed node starts the run. If not, the run file is only an example.</summary>
     public bool HasRun { get; init; } = true;
@@ -68,6 +69,13 @@ internal sealed class InitPlan
     /// Whether the nodes need the run file, which is the case if it describes their data or names their script or network.
     /// </summary>
     public bool NodesIncludeRun => !UsesSiteData || (Run.Model.IsKnownToSites && Network is null);
+
+    /// <summary>Adds a setting of the run that follows from the sites' data, as <c>path=value</c>.</summary>
+    public void Add(string setting)
+    {
+        _runSettings = [.. _runSettings, setting];
+        Run = FederationReader.ReadAlone(Parse(_defaults));
+    }
 
     /// <summary>Returns the text of run.conf for the given directory.</summary>
     public string RunText(string directory) =>

@@ -21,11 +21,9 @@ internal static class InitSchema
                 + $"tables of all sites. Write {absent.Name}=FILE.");
         }
 
-        Func<InitPlan, InitSite, SiteTable> describe = plan.HasImages ? InitImages.Describe : InitTables.Describe;
         try
         {
-            var merge = new SchemaMerge([.. plan.Sites.Select(site => (site.Name, describe(plan, site)))], run.Data.Schema);
-            Schema schema = merge.Run().Schema.InOrder(run.Data.ColumnOrder);
+            Schema schema = Merge(plan).InOrder(run.Data.ColumnOrder);
             ModelFit.Require(run, schema);
             if (run.Model.IsBuiltInNetwork)
             {
@@ -39,5 +37,13 @@ internal static class InitSchema
         {
             throw new MalformedInputException($"run {run.Name}", $"{error.Message} With init, use --set 'SETTING=VALUE'.");
         }
+    }
+
+    /// <exception cref="AgreementException">The sites' data are incompatible.</exception>
+    public static Schema Merge(InitPlan plan)
+    {
+        Func<InitPlan, InitSite, SiteTable> describe = plan.HasImages ? InitImages.Describe : InitTables.Describe;
+        (string, SiteTable)[] sites = [.. plan.Sites.Select(site => (site.Name, describe(plan, site)))];
+        return new SchemaMerge(sites, plan.Run.Data.Schema).Run().Schema;
     }
 }

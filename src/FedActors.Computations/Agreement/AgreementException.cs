@@ -13,4 +13,7 @@ internal sealed class AgreementException(string message) : Exception(message)
     /// Whether the error is in the run file, in which case waiting for a site to correct its table would not help.
     /// </summary>
     public bool IsOfSettings => Setting is not null;
+
+    /// <summary>The label to declare if classes that seem misspelt are in fact distinct; null for other errors.</summary>
+    public SchemaLabel? DistinctLabel { get; init; }
 }

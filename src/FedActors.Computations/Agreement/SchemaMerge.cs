@@ -133,7 +133,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         }
 
         IReadOnlyList<string> classes = United(sites.Select(each => each.Table.Classes!), out bool isYesNo);
-        RefuseStrangers(name, isYesNo);
+        RefuseStrangers(name, classes, isYesNo);
         NoteMissing(name, classes);
         return classes.Count >= 2
             ? new SchemaLabel(name) { Classes = classes, IsYesNo = isYesNo }
@@ -167,12 +167,13 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// Rejects classes that are probably the same under different names: groups of sites with no class in common, or one class
     /// name that appears to replace another.
     /// </summary>
-    private void RefuseStrangers(string name, bool isYesNo)
+    private void RefuseStrangers(string name, IReadOnlyList<string> classes, bool isYesNo)
     {
+        AgreementException Refusal(string message) => new(message) { DistinctLabel = new(name) { Classes = classes } };
         IReadOnlyList<CategoryClusters> clusters = isYesNo ? [] : CategoryClusters.Of(sites.Select(each => (each.Site, each.Table.Classes!)));
         if (clusters.Count > 1)
         {
-            throw new AgreementException(
+            throw Refusal(
                 $"the sites have no class of \"{name}\" in common: {Listed(clusters)}. If these are different names for the "
                 + $"same classes, {HowToMap(clusters)}. If they are all distinct classes, {HowToDeclare(name)}.");
         }
@@ -185,7 +186,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             // have other meanings in other columns.
             string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
                 : HowToMap([most, few], sites.First(each => each.Site == few.Sites[0]).Table.Label);
-            throw new AgreementException(
+            throw Refusal(
                 $"no site has both \"{usual}\" and \"{other}\" in \"{name}\": {Listed([most, few])}. If they are the same "
                 + $"class, {howToMap}. If they are different classes, {HowToDeclare(name)}.");
         }

@@ -119,8 +119,11 @@ public sealed class ReaderDecisionTests : IDisposable
     [InlineData("customer", "tier1,tier2,tier3", false)]
     [InlineData("mobile", "freely,with aid,bedbound", false)]
     [InlineData("patient", "Anna Huber,Bo Lee", true)]
-    [InlineData("patient", "P001,P002", true)]
-    [InlineData("customer_id", "abc1,abc2", true)]
+    [InlineData("patient", "P001,P002", false)]
+    [InlineData("customer_id", "abc1,abc2", false)]
+    [InlineData("client_id", "C01,C02,C03,C04,C05,C06,C07,C08,C09,C10,C11,C12", true)]
+    [InlineData("user_id", "a1@abc.org,b2@abc.org", true)]
+    [InlineData("mrn", "M001,M002", true)]
     [InlineData("email", "a@abc.org,b@abc.org", true)]
     public void Frequent_levels_are_skipped_only_if_they_are_written_like_identities(string name, string levels, bool isSkipped)
     {

@@ -63,7 +63,7 @@ internal static partial class Identifiers
                 : values.Any(value => Wording.YesOrNo(value.Value) is null);
         }
 
-        return whose.Success
+        return whose.Success && !AreFrequentCodes(values)
             && (values.Count > ValuesMax || values.All(value => value.Value.Length > 2 && value.Value.Any(char.IsAsciiDigit))
             || (whose.Groups["patient"].Success && values.Any(value => value.Value.ContainsAny(' ', ','))));
     }
@@ -80,10 +80,20 @@ internal static partial class Identifiers
     /// rows each, so levels that are written like serial numbers, addresses or full names do not count.
     /// </summary>
     private static bool AreGroups(string noun, IReadOnlyCollection<CategoryCount> values) =>
-        values.Count <= GroupsMax && values.Sum(value => value.Count) >= values.Count * RowsOfOneMax
+        AreFewAndFrequent(values)
         && !values.Any(value => SerialOrAddress().IsMatch(value.Value))
         && (!values.Any(value => FullName().IsMatch(value.Value))
             || values.Any(value => value.Value.Contains(noun, StringComparison.OrdinalIgnoreCase)));
+
+    /// <summary>
+    /// Whether a few codes, such as C01 to C05 under client_id, each cover many rows. Names and addresses are not codes.
+    /// </summary>
+    private static bool AreFrequentCodes(IReadOnlyCollection<CategoryCount> values) => values.Count > 0 && AreFewAndFrequent(values)
+        && values.All(value => value.Count >= RowsOfEachMax && !value.Value.Contains('@') && !FullName().IsMatch(value.Value)
+            && value.Value.Any(char.IsAsciiDigit));
+
+    private static bool AreFewAndFrequent(IReadOnlyCollection<CategoryCount> values) =>
+        values.Count <= GroupsMax && values.Sum(value => value.Count) >= values.Count * RowsOfOneMax;
 
     [GeneratedRegex("@|[0-9]{3}|0[0-9]")]
     private static partial Regex SerialOrAddress();
