@@ -161,10 +161,11 @@ internal sealed class RunExports : IDisposable
         lock (_gate)
         {
             CatchUp();
-            if (_run is { } run && report.Metrics.Count > 0)
+            if (_run is { } run && report is { Metrics.Count: > 0 } or { ValidationLosses: not null })
             {
-                Figure[] figures = [.. report.Metrics.Where(metric => metric.Key is "loss" or "accuracy")
-                    .Select(metric => new Figure(metric.Key, metric.Value))];
+                Figure[] figures = report.ValidationLosses is [.., var loss] ? [new Figure("validation_loss", loss)]
+                    : [.. report.Metrics.Where(metric => metric.Key is "loss" or "accuracy")
+                        .Select(metric => new Figure(metric.Key, metric.Value))];
                 Put(new News.Measured(run, report.Iteration, null, TimeProvider.System.GetUtcNow(), figures));
             }
         }

@@ -52,6 +52,24 @@ public sealed class TreeRunTests : IDisposable
         Assert.True(crashed.GetProperty("virtualSeconds").GetDouble() > calm.GetProperty("virtualSeconds").GetDouble() + 1);
     }
 
+    [Theory]
+    [InlineData("faults.script = [{ at = 8 s, duration = 9 s, kind = centre-crash, centre = 1 }]")]
+    [InlineData("faults.script = [{ at = 8 s, duration = 9 s, kind = aggregator-crash }]")]
+    [InlineData("validation.folds = 2")]
+    public void Automatic_trees_report_their_validation_curve_and_neither_crashes_nor_folds_change_them(string settings)
+    {
+        const string Automatic = "training.automatic = true, model.trees.count = null, data.csv.key = bank";
+
+        JsonElement calm = Json("run", Automatic, "--progress", "progress.jsonl");
+
+        Assert.Contains("the loss no longer fell", $"{calm}");
+        Assert.Contains("\"validation\"", File.ReadLines(_directory["progress.jsonl"]).First());
+        Assert.Contains("Validation loss", File.ReadAllText(_directory["runs/trees/report/index.html"]));
+        Assert.Equal(
+            calm.GetProperty("modelDigest").GetString(),
+            Json("simulate", $"{Automatic}, {settings}").GetProperty("modelDigest").GetString());
+    }
+
     [Fact]
     public void A_run_writes_its_model_progress_and_a_report_without_the_encoded_trees()
     {

@@ -8,7 +8,11 @@ namespace FedActors.Analyses.Boosting;
 /// <param name="Trained">The number of iterations that this run completed.</param>
 /// <param name="Kept">The number of completed iterations that the model retains. Early stopping can reduce this number.</param>
 /// <param name="History">The values of <paramref name="Metrics"/> after 0, 1, 2, ... iterations; empty without test rows.</param>
-internal sealed record BoostOutcome(TreeModel Model, LabelCensus Labels, int Trained, int Kept, string[] Metrics, double[][] History);
+internal sealed record BoostOutcome(TreeModel Model, LabelCensus Labels, int Trained, int Kept, string[] Metrics, double[][] History)
+{
+    /// <summary>How an automatic run chose <see cref="Kept"/>; otherwise null.</summary>
+    public TreeChoice? Choice { get; init; }
+}
 
 /// <summary>
 /// Trains gradient-boosted trees from summed histograms. The model is identical to one trained on the pooled rows.
@@ -19,9 +23,13 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 {
     private const string Sums = "histograms", Behind = "behind", Counts = "bin counts", LabelSum = "label sum";
 
+    // The prefix of the trial model's fields.
+    private const string Trial = "trial ";
+
     private readonly TestMetrics _metrics = new(problem);
     private readonly PageStore _pages = problem.Study.Pages ?? new PageStore();
-    private SeedBooster? _booster;
+    private readonly TreeCountSearch _search = new(problem);
+    private SeedBooster? _booster, _trial;
 
     private TreeModel? Earlier => problem.Options.From is not { } key ? null
         : field ??= EarlierModel.Translate(TreeModel.Read(JsonElement.Parse(_pages.Get(key))), problem);
@@ -36,8 +44,11 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public BoostQuery? Ask(BoostState state) => state switch
     {
-        { Training: { } training } =>
-            SeedBooster.IsFinished(training) ? null : new(null, BoosterOf(state).Ask(training, state.Step)),
+        { Training: { } training } => SeedBooster.IsFinished(training) ? null
+            : new(null, WaitsForTrial(state) ? null : BoosterOf(state).Ask(training, state.Step))
+            {
+                Trial = IsSearching(state) ? TrialOf(state).Ask(state.Trial!, state.Step) : null,
+            },
         { Labels: { } labels } => new(new BinningQuery(
             NextSearches(state), problem.Classes == 0 && labels.Mean is null ? labels.LabelBound : null), null),
         _ => new(null, null),
@@ -45,13 +56,18 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public string? Progress(BoostState state) => state.Training is not { } training ? "finding the bin edges"
         : SeedBooster.IsFinished(training) ? null
-        : training.Growth is null ? "scoring the test rows" : $"tree {training.Iteration + 1} of {problem.Options.Count}";
+        : IsSearching(state) ? $"tree {Math.Min(state.Trial!.Iteration + 1, problem.Options.Count)} of {problem.Options.Count}"
+        : training.Growth is null ? "scoring the test rows" : $"tree {training.Iteration + 1} of {CountOf(state)}";
+
+    /// <summary>Returns the most iterations that the final model can get.</summary>
+    public int CountOf(BoostState state) => state.Choice is { Stop: not null } choice ? choice.Trees : problem.Options.Count;
 
     public SumLayout Layout(BoostQuery query) => query switch
     {
-        { Level: { } level } => new SumLayout { HasHistograms = true }.Fixed(Behind).Fixed(Sums, level.Length),
+        { Level: not null } or { Trial: not null } =>
+            WithLevel(WithLevel(new SumLayout { HasHistograms = true }, "", query.Level), Trial, query.Trial),
         { Binning: { } binning } => new SumLayout().Fixed(LabelSum).Fixed(Counts, binning.Columns.Sum(column => column.Length)),
-        _ => LabelCensus.Layout(problem),
+        _ => _search.AddCensus(LabelCensus.Layout(problem)),
     };
 
     public void Answer(BoostQuery query, ISiteData data, SumWriter sum)
@@ -61,10 +77,15 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             throw new DisclosureException("the site's policy does not allow histograms without secure aggregation");
         }
 
-        if (query.Level is { } level)
+        if (query.Trial is not null && !_search.HasTrial)
         {
-            SiteBooster booster = data.Cached(this, () => new SiteBooster(problem, _metrics, data));
-            sum.Integers(Behind)[0] = booster.TryAnswer(level, sum.Memory(Sums)) ? 0 : 1;
+            throw new DisclosureException("the query asks for validation scores, which the run's description does not include");
+        }
+
+        if (query is not { Level: null, Trial: null })
+        {
+            AnswerLevel("", query.Level, data, sum);
+            AnswerLevel(Trial, query.Trial, data, sum);
         }
         else if (query.Binning is { } binning)
         {
@@ -73,25 +94,15 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         else
         {
             LabelCensus.Answer(problem, data, TrainingRows.Of(problem, data), sum);
+            _search.AnswerCensus(data, sum);
         }
     }
 
     public BoostState Update(BoostState state, SumReader total) => (state switch
     {
-        { Training: { } training } when total.Span(Behind)[0] != 0 => state with
-        {
-            Training = !training.Resends ? training with { Resends = true }
-                : throw new AnalysisException("a site rejected the trees even after they were resent. Start the run again."),
-        },
-        { Training: { } training } => state with { Training = BoosterOf(state).Update(training, total.Span(Sums)) },
+        { Training: not null } => Grow(state, total),
         { Labels: not null } => RefineEdges(state, total),
-        _ => state with
-        {
-            Labels = LabelCensus.Read(problem, total),
-            Searches = [.. problem.Features.Index()
-                .Where(each => each.Item.Levels is null && problem.StatedEdges[each.Index] is null)
-                .Select(each => EdgeSearch.Start(each.Index))],
-        },
+        _ => Begin(state, LabelCensus.Read(problem, total), total),
     }) with { Step = state.Step + 1 };
 
     public AnalysisResult Finish(BoostState state) => describe(Outcome(state));
@@ -107,13 +118,71 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         Tree[] trees = [.. booster.Ensemble(training, kept).Select((tree, index) =>
             Earlier is { } earlier && index >= earlier.Trees.Count ? EarlierModel.Extend(tree, earlier, problem) : tree)];
         var model = new TreeModel(problem.Objective, problem.Label, Earlier?.Features ?? problem.Features, booster.Setup.BaseMargins, trees);
-        return new BoostOutcome(model, state.Labels!, trained, kept, _metrics.Names, history);
+        return new BoostOutcome(model, state.Labels!, trained, kept, _metrics.Names, history)
+        {
+            Choice = state.Choice is { } choice ? choice with { Losses = ValidationLosses(state) } : null,
+        };
     }
+
+    /// <inheritdoc cref="TreeChoice.Losses"/>
+    public double[]? ValidationLosses(BoostState state) => state is { Choice.ValidationRows: > 0, Trial: { History: not null } trial }
+        ? Array.ConvertAll(TrialOf(state).History(trial), metrics => metrics[0]) : null;
 
     /// <summary>Returns the test metrics of the most recent iteration that was evaluated.</summary>
     public Dictionary<string, double> NewestMetrics(BoostState state) =>
         _metrics.Names.Zip(MemoryMarshal.Cast<byte, double>(_pages.NewestFirst(state.Training!.History).First()).ToArray())
             .ToDictionary();
+
+    private static bool IsSearching(BoostState state) => state.Choice is { Stop: null };
+
+    private static bool WaitsForTrial(BoostState state) => IsSearching(state) && state.Training!.Iteration >= state.Choice!.Trees;
+
+    private static SumLayout WithLevel(SumLayout layout, string model, LevelQuery? level) =>
+        level is null ? layout : layout.Fixed(model + Behind).Fixed(model + Sums, level.Length);
+
+    private static TrainingState Advance(string model, SeedBooster booster, TrainingState training, SumReader total) =>
+        total.Span(model + Behind)[0] == 0 ? booster.Update(training, total.Span(model + Sums))
+        : !training.Resends ? training with { Resends = true }
+        : throw new AnalysisException("a site rejected the trees even after they were resent. Start the run again.");
+
+    private void AnswerLevel(string model, LevelQuery? level, ISiteData data, SumWriter sum)
+    {
+        if (level is not null)
+        {
+            SiteBooster booster = data.Cached((this, model), () => new SiteBooster(
+                problem, _metrics, data, model == Trial ? TrainingRows.ForTrial(problem, data) : TrainingRows.Of(problem, data)));
+            sum.Integers(model + Behind)[0] = booster.TryAnswer(level, sum.Memory(model + Sums)) ? 0 : 1;
+        }
+    }
+
+    private BoostState Begin(BoostState state, LabelCensus labels, SumReader total) => state with
+    {
+        Labels = labels,
+        Choice = _search.Start(labels, total),
+        Searches = [.. problem.Features.Index()
+            .Where(each => each.Item.Levels is null && problem.StatedEdges[each.Index] is null)
+            .Select(each => EdgeSearch.Start(each.Index))],
+    };
+
+    private BoostState Grow(BoostState state, SumReader total)
+    {
+        BoostState next = state with
+        {
+            Training = WaitsForTrial(state) ? state.Training : Advance("", BoosterOf(state), state.Training!, total),
+            Trial = IsSearching(state) ? Advance(Trial, TrialOf(state), state.Trial!, total) : state.Trial,
+        };
+        if (next.Trial?.History != state.Trial?.History)
+        {
+            bool[] hasClasses = _metrics.HasClasses(total.Span(Trial + Sums)[^_metrics.Length..].ToArray());
+            next = next with { Choice = _search.Update(state.Choice!, state.Labels!, ValidationLosses(next)!, hasClasses) };
+        }
+
+        return next is { Choice: { Stop: not null } choice, Training: { Growth: not null } training }
+            && training.Iteration >= choice.Trees ? next with { Training = BoosterOf(state).Stop(training) } : next;
+    }
+
+    private SeedBooster TrialOf(BoostState state) =>
+        _trial ??= new(problem, _metrics, _pages, BoosterOf(state).Setup, Earlier?.Trees ?? [], hasTestRows: true);
 
     private SeedBooster BoosterOf(BoostState state) => _booster ??= BoosterWith(
         JsonSerializer.Deserialize(_pages.Get(state.Training!.Setup), BoostJson.Default.BoostSetup)!, state.Labels!);
@@ -164,6 +233,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             problem, [.. problem.StatedEdges.Select((stated, feature) => stated ?? searches.GetValueOrDefault(feature)?.Edges() ?? [])]);
         setup = setup with { BaseMargins = Earlier?.BaseMargins ?? setup.BaseMargins };
         string key = _pages.Put(JsonSerializer.SerializeToUtf8Bytes(setup, BoostJson.Default.BoostSetup));
-        return state with { Labels = labels, Searches = null, Training = BoosterWith(setup, labels).Start(key) };
+        TrainingState first = BoosterWith(setup, labels).Start(key);
+        return state with { Labels = labels, Searches = null, Training = first, Trial = IsSearching(state) ? first : null };
     }
 }

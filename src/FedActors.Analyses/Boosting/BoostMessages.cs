@@ -12,7 +12,14 @@ namespace FedActors.Analyses.Boosting;
 /// One search for each numeric feature that has no configured edges; null except during the edge search.
 /// </param>
 /// <param name="Training">The progress of training, or null until the bin edges are known.</param>
-internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? Searches, TrainingState? Training);
+internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? Searches, TrainingState? Training)
+{
+    /// <summary>The choice of the number of trees so far; null unless the run is automatic.</summary>
+    public TreeChoice? Choice { get; init; }
+
+    /// <summary>The progress of the trial model; null if there is none.</summary>
+    public TrainingState? Trial { get; init; }
+}
 
 /// <summary>The progress of training. The string properties are keys in the study's <see cref="PageStore"/>.</summary>
 /// <param name="Setup">The key of the <see cref="BoostSetup"/>.</param>
@@ -49,7 +56,11 @@ internal sealed record TrainingState(string Setup)
 }
 
 /// <summary>A query to the sites during training. If all properties are null, the query requests label counts.</summary>
-internal sealed record BoostQuery(BinningQuery? Binning, LevelQuery? Level);
+internal sealed record BoostQuery(BinningQuery? Binning, LevelQuery? Level)
+{
+    /// <summary>The query for the trial model, which may come with or without <see cref="Level"/>.</summary>
+    public LevelQuery? Trial { get; init; }
+}
 
 /// <param name="LabelBound">
 /// The bound on label magnitudes that is used to sum the labels in fixed point, or null if the sum is not needed.

@@ -26,6 +26,9 @@ internal sealed class SeedBooster(
     public TrainingState Start(string setupKey) =>
         new(setupKey) { Growth = new TreeGrowth(problem.Outputs).Save(), StartsIteration = true, Resends = true };
 
+    /// <summary>Ends growth between two iterations. The last one is still scored.</summary>
+    public TrainingState Stop(TrainingState state) => state with { Growth = null, StartsIteration = hasTestRows };
+
     public LevelQuery Ask(TrainingState state, int step)
     {
         var layout = new HistogramLayout(problem, setup, state.Iteration);
@@ -78,7 +81,7 @@ internal sealed class SeedBooster(
     private OpenSiblings[] BatchOf(TreeGrowth growth, HistogramLayout layout) => growth.Batch(HistogramsMax(layout));
 
     private int HistogramsMax(HistogramLayout layout) =>
-        Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / 2) / layout.Length);
+        Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / (problem.Options.IsAutomatic ? 4 : 2)) / layout.Length);
 
     /// <summary>
     /// Returns the number of histograms in an answer. If the histograms are large, the number is rounded up to a power of two,

@@ -8,7 +8,7 @@ namespace FedActors.Analyses.Boosting;
 /// The site's side of boosted-tree training. The site keeps each row's margin between queries, so that a query carries only the
 /// newest trees.
 /// </summary>
-internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISiteData data)
+internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISiteData data, TrainingRows rows)
 {
     // The minimum number of rows per shard. For a smaller shard, keeping separate histograms costs more time than the extra
     // thread saves.
@@ -91,7 +91,6 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
             throw new DisclosureException("the query does not match the approved label and features");
         }
 
-        var rows = TrainingRows.Of(problem, data);
         int count = Math.Clamp(rows.Training.Length / ShardRowsMin, 1, _threads.Width);
         int Start(int shard) => (int)((long)rows.Training.Length * shard / count);
         var shards = new Shard[count + 1];

@@ -5,10 +5,12 @@ namespace FedActors.Analyses.Boosting;
 /// <summary>
 /// Divides a site's rows into training and test rows. A hash of a row's values and the random seed decides whether the row is
 /// held out, so the choice does not depend on the row's site or position. Identical rows, and the rows of one
-/// <c>data.csv.group</c>, stay together.
+/// <c>data.csv.group</c>, stay together. With <c>data.time-column</c>, the site holds out its latest rows instead.
 /// </summary>
 internal sealed class TrainingRows
 {
+    private static readonly double[] ValidationShares = [0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
+
     private TrainingRows(TreeProblem problem, ISiteData data)
     {
         TreeOptions options = problem.Options;
@@ -18,15 +20,30 @@ internal sealed class TrainingRows
             return;
         }
 
-        ulong[] contents = FoldDraw.ContentsOf(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
+        ulong[] contents = ContentsOf(problem, data);
         ulong[] keys = NumberRepeats(contents, out int repeated);
         SamplingKeys = options.RowShare < 1 ? keys : null;
         if (options.TestShare > 0)
         {
-            bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), options.TestShare, problem.Study.Seed);
-            HeldOut = Array.FindAll(Training, row => isHeldOut[row]);
-            Training = Array.FindAll(Training, row => !isHeldOut[row]);
+            (Training, HeldOut) = Divide(Training, options.TestShare, data, contents, problem.Study.Seed + 2);
             (Scored, Repeated) = (MayScore(problem, data, HeldOut) ? HeldOut : [], repeated);
+        }
+    }
+
+    private TrainingRows(TreeProblem problem, ISiteData data, TrainingRows all)
+    {
+        (Training, SamplingKeys) = (all.Training, all.SamplingKeys);
+        ulong[] contents = ContentsOf(problem, data);
+
+        // A small site holds out more to reach its threshold. That costs little, because the final model uses these rows too.
+        foreach (double share in ValidationShares)
+        {
+            (int[] rest, int[] held) = Divide(Training, share, data, contents, problem.Study.Seed + 5);
+            if (MayScore(problem, data, held) && (data.IsMasked || MayScore(problem, data, rest)))
+            {
+                (Training, HeldOut, Scored) = (rest, held, held);
+                break;
+            }
         }
     }
 
@@ -47,6 +64,13 @@ internal sealed class TrainingRows
         data.Cached((typeof(TrainingRows), problem.Label.Name, problem.Options.TestShare, problem.Options.RowShare),
             () => new TrainingRows(problem, data));
 
+    /// <summary>Divides the training rows again, for a trial model. A site that may not score validation rows holds out none.</summary>
+    public static TrainingRows ForTrial(TreeProblem problem, ISiteData data)
+    {
+        TrainingRows all = Of(problem, data);
+        return data.Cached(all, () => new TrainingRows(problem, data, all));
+    }
+
     /// <summary>
     /// Whether the site may score its test rows. The final scores must use the same rule as the learning curve, because
     /// otherwise the difference between the two would reveal a site's contribution.
@@ -56,6 +80,22 @@ internal sealed class TrainingRows
         && (data.IsMasked || problem.Classes == 0 || data.CellMin == 1
             || people.CountBy(at => data[problem.Label.Name][rows[at]]).All(level => level.Value >= data.CellMin));
 
+    private static ulong[] ContentsOf(TreeProblem problem, ISiteData data) =>
+        FoldDraw.ContentsOf(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
+
+    /// <summary>Holds out a share of the rows. Both parts are in ascending order.</summary>
+    private static (int[] Kept, int[] Held) Divide(int[] rows, double share, ISiteData data, ulong[] contents, ulong seed)
+    {
+        if (data.Times is { } times)
+        {
+            (int[] earlier, int[] latest) = new TimeSplit(times, data.People).Divide(rows, share);
+            return ([.. earlier.Order()], [.. latest.Order()]);
+        }
+
+        bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), share, seed);
+        return (Array.FindAll(rows, row => !isHeldOut[row]), Array.FindAll(rows, row => isHeldOut[row]));
+    }
+
     private static bool[] Draw(ulong[] contents, int[] groups, double share, ulong seed)
     {
         var units = new ulong[groups.Length == 0 ? 0 : groups.Max() + 1];
@@ -64,7 +104,7 @@ internal sealed class TrainingRows
             units[groups[row]] += contents[row];
         }
 
-        ulong salt = RowFingerprints.Mix(seed + 2), limit = (ulong)Math.ScaleB(share, 53);
+        ulong salt = RowFingerprints.Mix(seed), limit = (ulong)Math.ScaleB(share, 53);
         return Array.ConvertAll(groups, group => RowFingerprints.Mix(units[group] + salt) >> 11 < limit);
     }
 

@@ -17,6 +17,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
 
+    /// <summary>Whether validation rows choose the number of trees.</summary>
+    [JsonIgnore]
+    public bool ChoosesTrees => TrainsTrees && Analyses[0].Settings.ContainsKey("automatic");
+
     /// <summary>The run's <c>person-privacy</c>; null if results are exact.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PersonPrivacy? Privacy { get; init; }

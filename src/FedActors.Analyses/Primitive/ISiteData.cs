@@ -30,6 +30,9 @@ public interface ISiteData
     /// <summary>The people behind the rows, whom the threshold counts.</summary>
     internal People People => People.OnePerRow(Rows);
 
+    /// <summary>Each row's value in <c>data.time-column</c>; null if held-out rows are chosen at random.</summary>
+    internal double[]? Times => null;
+
     /// <summary>The threads that may be used to compute an answer.</summary>
     internal IRangeRunner Threads => InlineRangeRunner.Instance;
 

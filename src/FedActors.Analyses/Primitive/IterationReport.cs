@@ -9,5 +9,8 @@ namespace FedActors.Analyses.Primitive;
 /// </param>
 internal sealed record IterationReport(int Iteration, int IterationsMax, IReadOnlyDictionary<string, double> Metrics)
 {
+    /// <summary>In an automatic run, the trial model's validation loss after 0, 1, 2, ... iterations; otherwise null.</summary>
+    public IReadOnlyList<double>? ValidationLosses { get; init; }
+
     public double? Find(string metric) => Metrics.TryGetValue(metric, out double value) ? value : null;
 }

@@ -10,6 +10,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
     public People People =>
         field ??= columns.TryGetValue(Study.GroupColumn, out double[]? groups) ? People.Of(groups) : People.OnePerRow(rows);
 
+    public double[]? Times { get; init; }
+
     public int Site { get; init; }
 
     public int CellMin { get; init; } = 1;
@@ -38,7 +40,7 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
         return new SiteData(chosen.Length, subset)
         {
             Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep, Threads = Threads,
-            CountsOverAllSites = CountsOverAllSites,
+            CountsOverAllSites = CountsOverAllSites, Times = Times is { } times ? Array.ConvertAll(chosen, row => times[row]) : null,
         };
     }
 

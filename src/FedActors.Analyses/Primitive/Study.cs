@@ -47,6 +47,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal int RowsPerPerson { get; init; }
 
+    /// <summary>Whether a node of an earlier release keeps automatic trees from growing their trial model.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool LacksTrial { get; init; }
+
     /// <summary>Whether people have several rows, so that answers have a <see cref="PeopleField"/>.</summary>
     internal bool CountsPeople => RowsPerPerson > 0;
 

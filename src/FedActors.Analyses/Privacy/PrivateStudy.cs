@@ -80,6 +80,8 @@ internal sealed class PrivateStudy
         _ when !Privacy.IsValid() || Plan.Analyses is [] => "a setting is out of range.",
         _ when Plan.Analyses.Any(analysis => analysis.Kind == "cox") => PrivateCatalogue.NoSensitivity("cox"),
         { Validation: not null } => "cross-validation would spend the budget once for each fold. Remove the validation section.",
+        _ when data.TimeColumn is not null =>
+            "one person's rows could move others among the latest rows, which the noise does not cover. Remove data.time-column.",
         _ when data.HasExpressions || needs.Expressions.Count > 0 =>
             "expressions are not supported. Use plain columns and comparisons, or ask the sites to derive the column.",
         _ when data.Ignored.Count > 0 || (data.Columns is not [] && !AreDeclared(data.Columns.Concat(needs.Columns))) =>

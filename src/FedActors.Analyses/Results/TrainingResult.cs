@@ -20,6 +20,9 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
     /// </summary>
     public IReadOnlyDictionary<string, double[]>? Curves { get; init; }
 
+    /// <summary>How an automatic run chose its number of trees; otherwise null.</summary>
+    public TreeChoice? Choice { get; init; }
+
     /// <summary>How far the run got, or null if it finished.</summary>
     public PartialTrees? Partial { get; init; }
 }

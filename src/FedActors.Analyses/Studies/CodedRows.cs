@@ -45,6 +45,7 @@ internal sealed class CodedRows
         {
             Site = position, CellMin = site.CellMin, IsMasked = site.IsMasked, Permissions = site.Permissions, Keep = site.Keep,
             Threads = site.Threads, CountsOverAllSites = site.CountsOverAllSites,
+            Times = table.Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         };
     }
 

@@ -70,6 +70,12 @@ internal sealed class StudyTable
     /// </summary>
     public double TestShare { get; private init; }
 
+    /// <summary>Each row's value in <c>data.time-column</c>; null if held-out rows are chosen at random.</summary>
+    public double[]? Times { get; private init; }
+
+    /// <inheritdoc cref="SiteRows.SeriesColumn"/>
+    public string? SeriesColumn { get; private init; }
+
     /// <exception cref="DataRequestException">A column is unavailable or cannot be read.</exception>
     public static StudyTable Read(SiteRows rows, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key = null)
     {
@@ -96,6 +102,7 @@ internal sealed class StudyTable
             new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {
             Options = table.Options, Skipped = choice.Skipped, TestShare = rows.Data.TestShare,
+            Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn,
             RowsPerPerson = plan.CountsPeople ? 1 : rows.RowsPerPerson,
         };
 
@@ -149,7 +156,8 @@ internal sealed class StudyTable
         new(() => Array.ConvertAll(rows, row => _fingerprints.Value[row])),
         [.. Terms.Select(values => Array.ConvertAll(rows, row => values[row]))])
     {
-        Options = Options, Skipped = Skipped, TestShare = TestShare, RowsPerPerson = RowsPerPerson,
+        Options = Options, Skipped = Skipped, TestShare = TestShare, RowsPerPerson = RowsPerPerson, SeriesColumn = SeriesColumn,
+        Times = Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
     };
 
     private static double[][] TermsOf(Table table, AnalysisNeeds needs)

@@ -11,6 +11,9 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     /// <summary>The number of boosting iterations. With three or more classes, each iteration grows one tree per class.</summary>
     public int Count { get; init; } = 100;
 
+    /// <summary>Whether validation rows choose the number of iterations, up to <see cref="Count"/>.</summary>
+    public bool IsAutomatic { get; init; }
+
     public int Depth { get; init; } = 6;
 
     public double LearningRate { get; init; } = 0.1;
@@ -76,6 +79,7 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
         return options with
         {
             Count = settings.WholeNumber("count", 1, CountMax, options.Count),
+            IsAutomatic = settings.Flag("automatic"),
             Depth = settings.WholeNumber("depth", 1, DepthMax, options.Depth),
             LearningRate = Number("learning-rate", options.LearningRate, 1e-6, 1),
             L2 = Number("l2", options.L2, 0, 1e9),

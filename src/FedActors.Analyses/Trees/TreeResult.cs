@@ -1,5 +1,6 @@
 using FedActors.Analyses.Boosting;
 using FedActors.Analyses.TreeModels;
+using static FedActors.Analyses.Trees.TreeCountText;
 
 namespace FedActors.Analyses.Trees;
 
@@ -13,9 +14,6 @@ internal static class TreeResult
     // Thresholds for suspecting label leakage: a near-perfect score that depends almost entirely on one feature.
     private const double LeakScoreMin = 0.995, LeakShareMin = 0.9;
 
-    // The model is reported as overfitted if the last test loss exceeds the lowest test loss by more than this factor.
-    private const double OverfitRatio = 1.1;
-
     /// <param name="test">The scores of the final model, or null without test rows.</param>
     /// <param name="partial">How far the run got, or null if it finished.</param>
     public static AnalysisResult Of(
@@ -24,7 +22,7 @@ internal static class TreeResult
         TreeModel model = outcome.Model;
         var training = new TrainingResult(outcome.Trained, outcome.Kept, ImportanceOf(model))
         {
-            BestBy = problem.Options.BestBy, TestRows = outcome.Labels.TestRows, Partial = partial,
+            BestBy = problem.Options.BestBy, TestRows = outcome.Labels.TestRows, Partial = partial, Choice = outcome.Choice,
             Curves = outcome.History.Length == 0 ? null : outcome.Metrics.Index()
                 .ToDictionary(metric => metric.Item, metric => Array.ConvertAll(outcome.History, values => values[metric.Index])),
         };
@@ -73,9 +71,9 @@ internal static class TreeResult
                 [_, var positive] => $"the probability of {problem.Label.Name} = {positive} with the logistic loss.",
                 var classes => $"the {classes.Count} classes of {problem.Label.Name} with the softmax loss.",
             },
-            $"{Trees(outcome.Kept)}{(problem.Outputs > 1 ? " per class" : "")} of depth at most {options.Depth} "
+            $"{Counted(outcome.Kept)}{(problem.Outputs > 1 ? " per class" : "")} of depth at most {options.Depth} "
             + $"{(outcome.Kept == 1 ? "was" : "were")} "
-            + $"{(earlier > 0 ? $"added to the {Trees(earlier)} of an earlier model" : "grown")}, with a learning rate of "
+            + $"{(earlier > 0 ? $"added to the {Counted(earlier)} of an earlier model" : "grown")}, with a learning rate of "
             + $"{options.LearningRate}, an L2 penalty of {options.L2} and up to {options.Bins} bins per numeric feature.",
             options is { RowShare: 1, ColumnShare: 1 } ? null
                 : $"Each tree used {options.RowShare:0.#%} of the rows and {options.ColumnShare:0.#%} of the features.",
@@ -86,14 +84,13 @@ internal static class TreeResult
                 : $"The prediction never falls as one of these features rises: {string.Join(", ", options.Increasing)}.",
             options.Decreasing.Count == 0 ? null
                 : $"The prediction never rises as one of these features rises: {string.Join(", ", options.Decreasing)}.",
+            Explain(outcome.Choice),
             options.BestBy is not { } metric ? null
-                : $"Training stopped after {Trees(outcome.Trained)}; the model keeps the number of trees that gave the best "
+                : $"Training stopped after {Counted(outcome.Trained)}; the model keeps the number of trees that gave the best "
                     + $"{metric} on the test rows, so its test scores are slightly optimistic.",
         ];
         return string.Join(' ', sentences.OfType<string>());
     }
-
-    private static string Trees(int count) => count == 1 ? "1 tree" : $"{count} trees";
 
     private static IEnumerable<string> Warnings(TreeProblem problem, BoostOutcome outcome, TrainingResult training,
         HeldOutScores? test)
@@ -104,12 +101,9 @@ internal static class TreeResult
                 + "min-child-weight or min-rows in model.trees.";
         }
 
-        if (problem.Options.BestBy is null && training.Curves?["loss"] is [_, .. var losses]
-            && losses.Length > 0 && losses[^1] > losses.Min() * OverfitRatio)
+        foreach (string warning in CountWarnings(problem, training))
         {
-            yield return $"The model overfits: the test loss was lowest after {Trees(Array.IndexOf(losses, losses.Min()) + 1)} "
-                + $"and has risen by {(losses[^1] / losses.Min()) - 1:0%} since. To keep the best number of trees, set "
-                + "run.best-by = loss.";
+            yield return warning;
         }
 
         if (problem.LeafRowsMin > problem.Options.MinRows)

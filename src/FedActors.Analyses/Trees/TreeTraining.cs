@@ -57,7 +57,7 @@ internal sealed class TreeTraining(TreeProblem problem)
         }
 
         BoostState next = _boost.Update(state.Boost, total);
-        Report(state.Boost.Training, next);
+        Report(state.Boost, next);
         bool scoresNext = next is { Training: { } training, Labels.TestRows: > 0 } && SeedBooster.IsFinished(training);
         return new(next, scoresNext ? Scorer().Start() : null);
     }
@@ -67,23 +67,30 @@ internal sealed class TreeTraining(TreeProblem problem)
 
     public AnalysisResult? FinishEarly(TreeTrainingState state) =>
         state.Boost.Training is not null && _boost.Outcome(state.Boost) is { Trained: > 0 } outcome
-            ? TreeResult.Of(problem, outcome, test: null, new PartialTrees(outcome.Trained, problem.Options.Count)) : null;
+            ? TreeResult.Of(problem, outcome, test: null, new PartialTrees(outcome.Trained, _boost.CountOf(state.Boost))) : null;
 
     /// <summary>Reports an iteration once its test metrics are known, which is one round after its last split.</summary>
-    private void Report(TrainingState? before, BoostState next)
+    private void Report(BoostState last, BoostState next)
     {
-        if (problem.Study.Observe is not { } observe || before is null || next.Training is not { } after)
+        if (problem.Study.Observe is not { } observe || last.Training is not { } before || next.Training is not { } after)
         {
             return;
         }
 
-        if (after.History != before.History && before.Iteration > 0)
+        if (next.Choice is { ValidationRows: > 0 })
         {
-            observe(new IterationReport(before.Iteration, problem.Options.Count, _boost.NewestMetrics(next)));
+            if (next.Trial!.History != last.Trial!.History && _boost.ValidationLosses(next) is { Length: > 1 } losses)
+            {
+                observe(new(losses.Length - 1, problem.Options.Count, new Dictionary<string, double>()) { ValidationLosses = losses });
+            }
+        }
+        else if (after.History != before.History && before.Iteration > 0)
+        {
+            observe(new IterationReport(before.Iteration, _boost.CountOf(next), _boost.NewestMetrics(next)));
         }
         else if (after.History is null && after.Iteration > before.Iteration)
         {
-            observe(new IterationReport(after.Iteration, problem.Options.Count, new Dictionary<string, double>()));
+            observe(new IterationReport(after.Iteration, _boost.CountOf(next), new Dictionary<string, double>()));
         }
     }
 

@@ -10,6 +10,8 @@ internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteDat
 
     public People People => rows.People;
 
+    public double[]? Times => rows.Times;
+
     public int Site => rows.Site;
 
     public int CellMin => 1;

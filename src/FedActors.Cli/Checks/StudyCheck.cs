@@ -54,6 +54,7 @@ internal static class StudyCheck
             : [.. RequestSummary.Of(part.Request).Where(line => line.Heading is not ("Asked by" or "Caution"))];
         string[] problems = part.Refusal is { } refusal ? [$"the node would decline the run: {refusal.ForSite}."] : [];
         bool waits = node.WithDataSet(description.Data.Set)?.Rules.Approval == ApprovalMode.Manual;
+        warnings.AddRange(part.Data?.Study?.Table.SeriesColumn is { } series ? [TimeSeries.Warning(series)] : []);
         IReadOnlyList<string> notes = part.Data?.StudyNotes ?? [];
         JsonAnswer.Print(
             parsed,

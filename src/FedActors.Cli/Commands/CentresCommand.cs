@@ -56,7 +56,7 @@ internal static class CentresCommand
             Console.Out.WriteLine(Screen.Printable(pooled));
         }
 
-        foreach (object warning in new object?[] { centres.Leak, centres.CodeWarning }.OfType<object>())
+        foreach (object warning in new object?[] { centres.Leak, centres.CodeWarning, centres.SeriesWarning }.OfType<object>())
         {
             Console.Out.WriteLine(Screen.Printable($"warning: {warning}"));
         }

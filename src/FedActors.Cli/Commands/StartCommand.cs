@@ -86,6 +86,7 @@ internal static class StartCommand
         }
 
         CentresSummary sites = connection.Ask(client => client.CentresAsync(started.RunId));
+        ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
         PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning }, sites.Participation);
         if (directory is not null)
         {

@@ -111,6 +111,7 @@ internal static class StatusCommand
         string model = SiteScoreText.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
         string done = !run.IsStudy ? $"{run.Committed} of {run.RoundsMax} rounds committed{model}"
             : run.TreesMax is { } count ? $"{run.Trees} of {count} trees in {Figures.Count(run.Committed, "round")}"
+                + (run is { Phase: not "ended", TrialLosses: [.., var last] } ? $", validation loss {Figures.Loss(last)}" : "")
                 + (run.Loss is null ? "" : $", test loss {Figures.Loss(run.Loss)}")
                 + (run.Accuracy is null ? "" : $", test accuracy {Figures.Percent(run.Accuracy)}")
             : $"{Figures.Count(run.Committed, "round")} of analyses "
@@ -150,6 +151,11 @@ internal static class StatusCommand
         if (centres?.Leak is { } leak)
         {
             yield return $"warning: {leak}";
+        }
+
+        if (centres?.SeriesWarning is { } series)
+        {
+            yield return $"warning: {series}.";
         }
 
         if ((centres?.CodeWarning ?? run.CodeWarning) is { } code)

@@ -91,6 +91,7 @@ internal static class InitTables
                 + "predict a number, or --set data.regression=false to treat each value as a class.");
         }
 
+        ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
         return needs is null ? rows.Table.Lines.Length : StudyTable.Read(rows, run.Study!, needs).AllRows;
     }
 }

@@ -31,8 +31,9 @@ internal sealed class ProgressFile : IDisposable
     {
         Guarded(() => Write(new JsonObject
         {
-            ["round"] = report.Iteration, ["accuracy"] = report.Find("accuracy"), ["loss"] = report.Find("loss"),
-            ["measuredOn"] = report.Metrics.Count > 0 ? "test" : null,
+            ["round"] = report.Iteration, ["accuracy"] = report.Find("accuracy"),
+            ["loss"] = report.ValidationLosses?[^1] ?? report.Find("loss"),
+            ["measuredOn"] = report.ValidationLosses is not null ? "validation" : report.Metrics.Count > 0 ? "test" : null,
         }, report.IterationsMax));
     }
 

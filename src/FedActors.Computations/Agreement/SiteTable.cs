@@ -39,6 +39,14 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RowsPerPerson { get; init; }
 
+    /// <inheritdoc cref="SiteRows.SeriesColumn"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SeriesColumn { get; init; }
+
+    /// <summary>Whether the node can grow the trial model of automatic trees. Nodes of earlier releases cannot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool GrowsTrial { get; init; }
+
     /// <summary>
     /// Whether the site has fewer rows than its disclosure threshold. Such a site discloses only its column names and whether
     /// each column is numeric.
@@ -90,7 +98,16 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
 
     /// <summary>Describes the rows that a training run selects, counting people for the threshold.</summary>
     public static SiteTable Of(SiteRows rows, int cellMin) => Of(PeopleProfile.Of(rows, cellMin), rows.Table.Options, cellMin)
-        with { RowsPerPerson = cellMin > 1 && rows.People.Repeat ? rows.RowsPerPerson : null };
+        with
+    {
+        RowsPerPerson = cellMin > 1 && rows.People.Repeat ? rows.RowsPerPerson : null,
+        SeriesColumn = rows.People.All >= cellMin ? rows.SeriesColumn : null,
+    };
+
+    /// <summary>Returns the warning for tables of which one looks like a time series, or null.</summary>
+    public static string? SeriesWarning(IEnumerable<SiteTable?> sites) =>
+        sites.Select(site => site?.SeriesColumn).FirstOrDefault(name => name is not null) is { } column
+            ? TimeSeries.Warning(ShownText.OneLine(column, 100, '?').Replace('`', '\'')) : null;
 
     /// <summary>Returns the threshold in rows for totals over these sites whose people are not counted.</summary>
     public static int RowsMin(int cellMin, IEnumerable<SiteTable?> sites) =>

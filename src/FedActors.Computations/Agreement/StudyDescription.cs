@@ -25,6 +25,8 @@ internal static class StudyDescription
         RowsPerPerson = cellMin > 1 && (table.AllPeople.Repeat || table.People.All < cellMin) ? table.RowsPerPerson : 1,
         GivesSums = false,
         MissingWords = table.Options.MissingWords,
+        SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
+        GrowsTrial = table.Options.Label is not null,
     };
 
     /// <summary>

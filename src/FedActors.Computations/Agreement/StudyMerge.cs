@@ -91,11 +91,17 @@ internal sealed class StudyMerge
                 + "a node of an earlier release cannot count them. Upgrade all nodes");
         }
 
+        if (SiteTable.SeriesWarning(_sites.Select(each => each.Table)) is { } series)
+        {
+            _notes.Add(series);
+        }
+
         return new Study(columns, names)
         {
             CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0,
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
+            LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
         };
     }
 

@@ -39,6 +39,10 @@ internal static class RequestSettings
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },
             "The fraction of rows held out for testing; null uses the test-share configured for the data source, such as "
             + "data.csv.test-share.").In((Split | SentToSites).Strictly)
+        .Set("time-column", TextOrNull, o => o.Request.TimeColumn, (o, v) => o with { Request = o.Request with { TimeColumn = v } },
+            "A column of dates or numbers by which each site holds out its latest rows for testing and validation; null chooses "
+            + "those rows at random. See docs/TABLES.md.")
+        .OmittedIfUsual().In(Tables)
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
             "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. See docs/DATA-SETS.md for the "
             + "grammar.")
@@ -102,6 +106,11 @@ internal static class RequestSettings
             throw section.Error(section.HasValue(setting) ? setting : $"csv.{setting}", problem);
         }
 
+        if (data is { Request.TimeColumn: not null, Split: SplitKind.Shuffled })
+        {
+            throw section.Error("split", "found shuffled, but data.time-column holds out the latest rows. Remove one of the two.");
+        }
+
         if (!data.IsTable && data.Source != DataSource.Declared && FirstOfTables(data) is { } name)
         {
             throw section.Error(name,
@@ -118,6 +127,7 @@ internal static class RequestSettings
         { Columns.Count: > 0 } => "columns",
         { Ignored.Count: > 0 } => "ignored",
         { Where: not null } => "where",
+        { TimeColumn: not null } => "time-column",
         { Derive: not null } => "derive",
         { TestShare: not null } when data.Source is not (DataSource.Pictures or DataSource.Text) => "test-share",
         _ => null,

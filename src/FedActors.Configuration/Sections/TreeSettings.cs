@@ -11,14 +11,15 @@ namespace FedActors.Configuration.Sections;
 /// </summary>
 internal static class TreeSettings
 {
-    public const string Name = "trees", Levels = "levels";
+    public const string Name = "trees", Levels = "levels", CountPath = "model.trees.count";
 
     private static readonly ModelOptions Usual = new();
 
     private static readonly SettingSection<TreeOptions> Growth = new SettingSection<TreeOptions>()
         .Set("count", Whole(1, TreeOptions.CountMax), o => o.Count,
             "The number of trees to grow (per class, if there are three or more classes). With model.from, the new trees are "
-            + "added to the earlier model. run.patience can stop training sooner.")
+            + "added to the earlier model. run.patience can stop training sooner. If this is unset, training.automatic "
+            + "chooses up to 1,000.")
         .Set("depth", Whole(1, TreeOptions.DepthMax), o => o.Depth,
             "The maximum number of splits between a tree's root and a leaf. Each level takes one query.")
         .Set("learning-rate", Number(1e-6, 1), o => o.LearningRate,

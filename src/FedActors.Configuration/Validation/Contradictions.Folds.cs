@@ -15,6 +15,7 @@ internal static partial class Contradictions
             $"training runs support only random folds. {Instead}");
         Refuse(root, plan.LeaveOneSiteOut, "validation.leave-one-site-out",
             $"training runs support only folds within sites. {Instead}");
+        RefuseFoldsInTime(root, options);
         string? obstacle = options switch
         {
             { Run.Privacy: not null } or { Run.Local.ExamplePrivacy: not null } =>
@@ -35,4 +36,8 @@ internal static partial class Contradictions
         Refuse(root, obstacle is not null, Name,
             $"found {plan.Folds}, but {obstacle}. Remove this setting; use data.test-share to hold out test rows.");
     }
+
+    private static void RefuseFoldsInTime(ConfigSection root, FederationOptions options) => Refuse(
+        root, options is { Data.TimeColumn: not null, Validation: { Folds: > 0, FoldColumn: null } }, "validation.folds",
+        "random folds mix earlier and later rows, which data.time-column is meant to prevent. Remove one of the two settings.");
 }

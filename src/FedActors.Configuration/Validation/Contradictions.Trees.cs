@@ -14,6 +14,7 @@ internal static partial class Contradictions
         Refuse(root, options is { Validation: not null, Model.From: not null }, "validation",
             "the trees in model.from may have been grown on the held-out rows, which would inflate the scores. Remove one of "
             + "the two settings.");
+        RefuseFoldsInTime(root, options);
         RefuseBestWithoutMetric(root, run);
         if (run.BestBy is { } by)
         {

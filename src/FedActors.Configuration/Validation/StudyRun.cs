@@ -10,6 +10,7 @@ internal static class StudyRun
     [
         "model", "trainer", "training", "strategy", "compression", "selection", "privacy", "export", "aggregation", "run",
         "partition.test-share", "data.label", "data.regression", "data.test-share", "data.split", "data.declared",
+        "data.time-column",
         .. new[] { "label", "regression", "test-share", "standardise", "missing-values" }.SelectMany(
             name => new[] { $"data.csv.{name}", $"data.sql.{name}" }),
     ];
@@ -72,12 +73,14 @@ internal static class StudyRun
             Model = usual.Model,
             Strategy = usual.Strategy,
             SyntheticTraining = false,
+            IsAutomatic = false,
+            Chosen = [],
             Partition = options.Partition with { TestShare = 0 },
             Data = data with
             {
                 SentDefaults = [],
                 Split = default,
-                Request = data.Request with { Label = null, Regression = null, TestShare = null },
+                Request = data.Request with { Label = null, Regression = null, TestShare = null, TimeColumn = null },
                 Csv = csv with
                 {
                     TestShare = usual.Data.Csv.TestShare, Table = csv.Table with { Label = null, IsRegression = false },
@@ -121,7 +124,7 @@ internal static class StudyRun
     public static string? WhyIgnored(string path, StudyPlan plan)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
-        return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : plan.TrainsTrees ? TreeRun.WhyIgnored(path)
+        return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : plan.TrainsTrees ? TreeRun.WhyIgnored(path, plan)
             : "has no effect in an analysis run, which " + (
             path.EndsWith("test-share", StringComparison.Ordinal) ? "uses all rows. To hold out rows, set validation.folds."
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."

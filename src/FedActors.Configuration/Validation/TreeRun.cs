@@ -9,11 +9,12 @@ namespace FedActors.Configuration.Validation;
 internal static class TreeRun
 {
     private const string Label = "label", From = "from", Weights = "class-weights";
+    private const int ChosenCountMax = 1000;
 
     private static readonly string[] Used =
     [
         "model.kind", "model.trees", "model.from", "training.class-weights", "run.best-by", "run.best-direction", "run.patience",
-        "run.target", "export",
+        "run.target", "export", "data.time-column", "training.chosen",
         .. new[] { Label, "regression", "test-share" }
             .SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];
@@ -24,8 +25,12 @@ internal static class TreeRun
     public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
     {
         Contradictions.RefuseForTrees(root, stated);
+        bool choosesCount = stated is { IsAutomatic: true, Run.BestBy: null, PersonPrivacy: null }
+            && (stated.Chosen.Contains(TreeSettings.CountPath) || !root.HasValue(TreeSettings.CountPath));
         FederationOptions options = study with
         {
+            IsAutomatic = choosesCount,
+            Chosen = choosesCount ? [TreeSettings.CountPath] : [],
             Model = study.Model with
             {
                 Kind = ModelKind.Trees, Trees = stated.Model.Trees, TreeLevels = stated.Model.TreeLevels,
@@ -62,8 +67,15 @@ internal static class TreeRun
     /// <summary>
     /// Given a setting that analyses ignore, explains why trees ignore it too. Returns null if the setting does affect trees.
     /// </summary>
-    public static string? WhyIgnored(string path)
+    public static string? WhyIgnored(string path, StudyPlan plan)
     {
+        if (path == "training.automatic")
+        {
+            return plan.ChoosesTrees ? null : "has no effect, because " + (plan.Privacy is null
+                ? "model.trees.count or run.best-by already decides the number of trees."
+                : "the privacy budget does not pay for validation scores. The run grows model.trees.count trees.");
+        }
+
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
         return Used.Any(IsUnder) ? null : "has no effect with model.kind = trees. " + path.Split('.') switch
         {
@@ -89,7 +101,8 @@ internal static class TreeRun
             value is null ? [] : [value is bool flag ? (flag ? "true" : "false") : $"{value}"];
         (string Name, IReadOnlyList<string> Values)[] settings =
         [
-            .. TreeSettings.ValuesOf(options.Model.Trees),
+            .. TreeSettings.ValuesOf(options.IsAutomatic ? options.Model.Trees with { Count = ChosenCountMax } : options.Model.Trees),
+            ("automatic", options.IsAutomatic ? ["true"] : []),
             (Label, One(request.Label)), ("regression", One(request.Regression)), ("test-share", One(request.TestShare)),
             ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)),
             ("target", One(run.Target)),

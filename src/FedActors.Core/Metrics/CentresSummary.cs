@@ -85,6 +85,10 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CodeWarning? CodeWarning { get; init; }
 
+    /// <summary>A warning that the test rows were chosen at random from a time series; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SeriesWarning { get; init; }
+
     /// <summary>
     /// A note explaining that the result differs from a fit on the pooled data, and how to obtain that fit. Null unless the
     /// model is a regression trained on tabular data in a cluster.

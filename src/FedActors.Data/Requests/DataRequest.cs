@@ -23,6 +23,10 @@ internal sealed record DataRequest
 
     public double? TestShare { get; init; }
 
+    /// <summary>The column by which the latest rows are held out; null to choose them at random.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TimeColumn { get; init; }
+
     /// <summary>The text of a <see cref="RowFilter"/>; null for all rows.</summary>
     public string? Where { get; init; }
 
@@ -100,7 +104,7 @@ internal sealed record DataRequest
 
     public bool Equals(DataRequest? other) => other is not null
         && (Set, Label, Regression, TestShare, Where, Shuffled) == (other.Set, other.Label, other.Regression, other.TestShare, other.Where, other.Shuffled)
-        && Columns.SequenceEqual(other.Columns) && Ignored.SequenceEqual(other.Ignored)
+        && TimeColumn == other.TimeColumn && Columns.SequenceEqual(other.Columns) && Ignored.SequenceEqual(other.Ignored)
         && (Derive?.ToArray() ?? []).SequenceEqual(other.Derive?.ToArray() ?? []);
 
     public override int GetHashCode() => (Set, Label, Regression, TestShare, Where).GetHashCode();

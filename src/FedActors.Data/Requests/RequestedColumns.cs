@@ -50,6 +50,21 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         };
     }
 
+    /// <exception cref="DataRequestException">The column cannot put the rows in order.</exception>
+    public void RequireTimes(string name, string? label)
+    {
+        ColumnProfile column = Offered(name, "time-column");
+        string? flaw = DataRequest.Names([label ?? ""], name) ? "is the column to predict"
+            : column.Doubt is not null ? "has a value that cannot be read"
+            : column.Kind is not (ColumnKind.Date or ColumnKind.Number) ? "holds text"
+            : column.IsConstant ? "has fewer than two different values" : null;
+        if (flaw is not null)
+        {
+            string problem = $"data.time-column names \"{name}\", which {flaw}; expected dates or numbers that order the rows.";
+            throw new DataRequestException(table.Profile.Source, $"{problem} {column.Doubt}".TrimEnd(), problem);
+        }
+    }
+
     /// <summary>Computes the request's derived columns, if any. Only the table's owner may replace a column.</summary>
     public Derivation? Derive()
     {

@@ -55,6 +55,11 @@ internal sealed record DataOptions
     /// </summary>
     public string? Label => Request.Label ?? Csv.Table.Label;
 
+    /// <summary>
+    /// The column by which the latest rows are held out, or null. If it is set, each site's training examples are in time order.
+    /// </summary>
+    public string? TimeColumn => Rows?.TimeColumn ?? Request.TimeColumn;
+
     public bool IsRegression => Request.Regression ?? (Csv.Table.IsRegression && (Csv.Table.Label is not { } own || DataRequest.Names([own], Label!)));
 
     /// <summary>The fraction of rows, images or text examples that is held out for testing.</summary>

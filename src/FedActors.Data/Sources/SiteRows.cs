@@ -11,6 +11,10 @@ internal sealed class SiteRows : IDisposable
     private readonly SourceRows _source;
     private readonly bool _ownsSource;
 
+    // The source with its owner's derived columns. It still has the columns that the run does not use as features.
+    private Table? _whole;
+    private Lazy<string?>? _series;
+
     private SiteRows(SourceRows source, bool ownsSource, Table table, DataOptions data, IReadOnlyList<string> notes)
     {
         (_source, _ownsSource, Table, Notes) = (source, ownsSource, table, notes);
@@ -34,6 +38,12 @@ internal sealed class SiteRows : IDisposable
 
     /// <summary>A hash of each selected row's content, in the order of the source; see <see cref="RowFingerprints"/>.</summary>
     public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
+
+    /// <inheritdoc cref="DataOptions.TimeColumn"/>
+    public string? TimeColumn { get; private init; }
+
+    /// <summary>The column that suggests a time series although test rows are random; otherwise null.</summary>
+    public string? SeriesColumn => _series?.Value;
 
     /// <summary>The people behind the selected rows.</summary>
     public People People => field ??= PeopleOf(Table.Lines);
@@ -114,13 +124,28 @@ internal sealed class SiteRows : IDisposable
         const string Problem = "the table no longer contains any of the rows that it had when the run started.";
         Table table = lines.Length == 0 ? throw new DataRequestException(Table.Profile.Source, Problem, Problem)
             : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
-        return new SiteRows(_source, ownsSource: false, table, Data, Notes);
+        return new SiteRows(_source, ownsSource: false, table, Data, Notes)
+        {
+            TimeColumn = TimeColumn, _whole = _whole, _series = _series,
+        };
     }
 
     /// <summary>
     /// Returns whether each line is a test row. The split depends only on the source, not on the filter or the label.
     /// </summary>
     public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed) => _source.AreTestRows(lines, share, seed);
+
+    /// <summary>Returns each line's value in <see cref="TimeColumn"/>, or null if there is no such column.</summary>
+    public double[]? TimesOf(IEnumerable<long> lines)
+    {
+        if (TimeColumn is null)
+        {
+            return null;
+        }
+
+        double[] times = new ValueReader(_whole!, [(_whole!.Profile.Find(TimeColumn)!, null)]).Run()[0].Values;
+        return [.. lines.Select(line => times[Array.BinarySearch(_whole.Lines, line)])];
+    }
 
     /// <summary>Returns the people behind the rows with these ascending line numbers.</summary>
     public People PeopleOf(long[] lines) => _source.PeopleOf(lines);
@@ -207,7 +232,7 @@ internal sealed class SiteRows : IDisposable
         try
         {
             List<string> notes = [];
-            Table offered = Narrow(source.Table, data.Request, isOfRun: false, isForTraining, notes).Narrowed;
+            (Table offered, Table whole) = Narrow(source.Table, data.Request, isOfRun: false, isForTraining, notes);
             (Table table, Table derived) = ReferenceEquals(request, data.Request) ? (offered, offered)
                 : Narrow(offered, request.Beyond(data.Request), isOfRun: true, isForTraining, notes);
             if (needsLabel && table.Options.Label is null)
@@ -220,9 +245,23 @@ internal sealed class SiteRows : IDisposable
             // A wrong group column is reported here, with the other faults of the table.
             _ = source.People;
             CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
+            string? time = needsLabel ? request.TimeColumn ?? data.Request.TimeColumn : null;
+            if (time is not null)
+            {
+                // A run cannot order rows by its own expressions, which could single out a person.
+                new RequestedColumns(time == data.Request.TimeColumn ? whole : offered, request, isOfRun: true)
+                    .RequireTimes(time, table.Options.Label);
+                notes.Add(NoteOnTimes(whole.Profile.Find(time)!, source.People));
+            }
+
+            IReadOnlyList<string> named = (ReferenceEquals(request, DataRequest.None) ? data.Request : request).Ignored;
+            bool MayRead(string name) => !DataRequest.Names([.. table.Options.Owners(), table.Options.Label!], name)
+                && (!DataRequest.Names(table.Options.Ignored, name)
+                    || (DataRequest.Names(named, name) && DataRequest.Names(table.Options.Unused, name)));
             return new SiteRows(source, ownsSource: true, table, data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes)
             {
-                Offered = offered, Derived = derived,
+                Offered = offered, Derived = derived, TimeColumn = time, _whole = whole,
+                _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,
             };
         }
         catch
@@ -231,6 +270,10 @@ internal sealed class SiteRows : IDisposable
             throw;
         }
     }
+
+    private static string NoteOnTimes(ColumnProfile times, People people) => $"the latest rows by \"{times.Name}\" are held out"
+        + (people.Repeat ? ", together with the earlier rows of the same groups" : "")
+        + (times.Missing > 0 ? $"; rows without a time ({times.Missing}) count as the earliest" : "");
 
     private static (Table Narrowed, Table Derived) Narrow(
         Table table, DataRequest request, bool isOfRun, bool isReadNext, List<string> notes)

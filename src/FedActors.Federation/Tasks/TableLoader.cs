@@ -28,10 +28,16 @@ internal static class TableLoader
                 .InOrder(options.Data.ColumnOrder)
             : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
-        (int[] test, int[] train) = options.Data.Split == SplitKind.Shuffled
-            ? Shuffled(rows, csv.TestShare, options.Seed)
+        TimeSplit? time = selected.TimesOf(rows.Lines) is { } times ? new(times, selected.PeopleOf([.. rows.Lines])) : null;
+        (int[] test, int[] train) = time is not null ? Latest(rows, time, csv.TestShare, options.Partition.Kind)
+            : options.Data.Split == SplitKind.Shuffled ? Shuffled(rows, csv.TestShare, options.Seed)
             : TestSplit.Sides(selected.AreTestRows(rows.Lines, csv.TestShare, options.Seed));
         (int[][] trained, int[][] kept) = Divide(rows, train, divide);
+        for (int site = 0; time is not null && site < trained.Length; site++)
+        {
+            (trained[site], kept[site]) = time.Divide([.. trained[site], .. kept[site]], options.Partition.TestShare);
+        }
+
         if (isFitted)
         {
             (schema, rows) = TableScale.Fit(schema, rows, [.. trained.SelectMany(held => held).Order()], csv.Standardise);
@@ -45,8 +51,24 @@ internal static class TableLoader
             Groups = rows.Groups is { } groups ? [.. trained.Select(held => Array.ConvertAll(held, row => groups[row]))] : null,
             Names = rows.Keys is { } keys && trained.Select(held => held.Select(row => keys[row]).Distinct().ToArray()).ToArray() is var own
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,
-            Notes = [.. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [], .. isTested ? OfGroups(table, rows, test) : []],
+            Notes =
+            [
+                .. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [],
+                .. isTested ? OfGroups(table, rows, test) : [],
+                .. selected.SeriesColumn is { } series ? [$"warning: {TimeSeries.Warning(series)}"] : (string[])[],
+            ],
         };
+    }
+
+    /// <summary>Holds out the latest rows. If a key column names the sites, each holds out its own, as on a cluster.</summary>
+    private static (int[] Test, int[] Train) Latest(TableRows rows, TimeSplit time, double share, PartitionKind partition)
+    {
+        int[] all = [.. Enumerable.Range(0, rows.Examples.Count)];
+        HashSet<int> latest = [.. all.GroupBy(row => partition == PartitionKind.Natural ? rows.Keys?[row] : null)
+            .SelectMany(site => time.Divide(site, share).Latest).Select(UnitOf)];
+        return TestSplit.Sides(Array.ConvertAll(all, row => latest.Contains(UnitOf(row))));
+
+        int UnitOf(int row) => rows.Groups?[row] ?? row;
     }
 
     private static (int[] Test, int[] Train) Shuffled(TableRows rows, double testShare, ulong seed)

@@ -98,6 +98,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? TreesMax { get; init; }
 
+    /// <summary>For automatic trees, the trial model's validation loss after 0, 1, 2, ... iterations; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<double>? TrialLosses { get; init; }
+
     /// <summary>A description of what the current analysis round computes, such as "glm: iteration 3".</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Purpose { get; init; }

@@ -121,9 +121,9 @@ internal interface ITableRegistry
     Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation);
 
     /// <summary>
-    /// Returns the refusal for a node whose release is too old to answer queries, or null if the run has no queries.
+    /// Returns the refusal for a node whose release is too old for the run, or null.
     /// </summary>
-    Refusal? RefusalOfOlder(PeerIdentity node);
+    Refusal? RefusalOfOlder(PeerIdentity node, int version);
 
     /// <summary>Returns the refusal for a site that is not in the run's project; null for other sites.</summary>
     Refusal? RefusalOfOutsider(PeerIdentity node);

@@ -122,7 +122,7 @@ internal sealed class RunData : IDisposable
     /// </summary>
     private static void RequireNoChoice(DataOptions data, DataRequest request)
     {
-        bool choosesRows = request.Where is not null || request.Derive is not null || request.Columns.Count > 0;
+        bool choosesRows = request is not { Where: null, Derive: null, TimeColumn: null, Columns: [] };
         bool choosesColumns = data.IsTable && (request.Label is not null || request.Ignored.Count > 0);
         if ((choosesRows || choosesColumns)
             && request with { Set = null, Shuffled = null } != data.RequestForSites with { Set = null, Shuffled = null })

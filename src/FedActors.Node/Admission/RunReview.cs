@@ -132,6 +132,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             _ when !options.Rules.AnswersPrivately => null,
             { Data: not { Where: null, Derive: null } } when options.Rules.Approval != ApprovalMode.Manual =>
                 "in training, data.where and data.derive disclose exact counts, so they need node.policy.approval = manual",
+            { Data.TimeColumn: not null } when options.Rules.Approval != ApprovalMode.Manual =>
+                "in training, data.time-column discloses exact counts, so it needs node.policy.approval = manual",
             { Schema: null or { IsPart: true } } when RunData.FollowsSchema(options) && options.Federation.Data.IsTable =>
                 RunRefusal.NeedsSchema,
             _ => null,

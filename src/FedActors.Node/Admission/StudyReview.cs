@@ -99,7 +99,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
         return new RunData
         {
-            Study = new SiteStudy(table, entry), StudyNotes = [.. rows.Table.Profile.Notes, .. skipped], Owners = rows.Owners,
+            Study = new SiteStudy(table, entry), Owners = rows.Owners,
+            StudyNotes = [.. rows.Table.Profile.Notes, .. skipped, .. rows.TimeColumn is null ? [] : rows.Notes],
             Opened = description.Data is { Where: null, Derive: null } && Needs.Expressions.Count == 0 ? null : rows,
         };
     }

@@ -29,6 +29,8 @@ internal static class ResultCsv
         ("learning-curve.csv", "measure,iteration,value",
             result => result.Training?.Curves?.SelectMany(
                 curve => curve.Value.Select((value, at) => (object?[])[curve.Key, at, value]))),
+        ("validation-curve.csv", "iteration,loss",
+            result => result.Training?.Choice?.Losses?.Select((loss, at) => (object?[])[at, loss])),
         ("validation.csv", "scheme,site,rows,events,measure,estimate,lower,upper,note",
             result => result.Validation?.SelectMany(Scores)),
         ("roc.csv", "scheme,false_positive_rate,true_positive_rate",

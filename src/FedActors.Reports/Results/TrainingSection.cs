@@ -33,10 +33,18 @@ internal static class TrainingSection
                 Row(row[0], row.Skip(1).Select(Text), Bar(shown[at].Share / shown[0].Share))), table.Note);
         }
 
+        if (training.Choice is { Losses: { } losses } choice)
+        {
+            page.Figure(
+                $"Loss of the trial model on {Figures.Count(choice.ValidationRows, "validation row")}. The vertical line marks "
+                + "the chosen number of iterations.",
+                $"<div class=\"panels\">\n{Curve("Validation loss", losses, choice.Trees)}</div>\n");
+        }
+
         if (training.Curves is { } curves)
         {
             IEnumerable<string> panels = new[] { "loss", training.BestBy ?? "loss" }.Distinct()
-                .Select(name => Curve(name, curves[name], training));
+                .Select(name => Curve($"Test {name}", curves[name], training.BestBy is null ? null : training.Kept));
             page.Figure(
                 $"Learning curve on {Figures.Count(training.TestRows, "test row")}."
                     + (training.BestBy is null ? ""
@@ -55,21 +63,21 @@ internal static class TrainingSection
         return plot.Finish();
     }
 
-    private static string Curve(string metric, double[] values, TrainingResult training)
+    private static string Curve(string title, double[] values, int? marked)
     {
         Axis along = new(0, 100, 0, Math.Max(1, values.Length - 1), 5, isWhole: true, isTight: true);
         Axis across = new(100, 0, values.Min(), values.Max(), 5);
         var plot = new FluidPlot("wide",
-            $"Test {metric} by iteration, from {StudyNumbers.Value(values[0])} to {StudyNumbers.Value(values[^1])}");
+            $"{title} by iteration, from {StudyNumbers.Value(values[0])} to {StudyNumbers.Value(values[^1])}");
         plot.Axes(FluidPlot.TicksOf(along), FluidPlot.TicksOf(across), "Iteration");
         int step = 1 + (values.Length / PointsMax);
         plot.Path(values.Index().Where(point => point.Index % step == 0 || point.Index == values.Length - 1)
             .Select(point => (along[point.Index], across[point.Item])), "trace c0");
-        if (training.BestBy is not null)
+        if (marked is { } kept)
         {
-            plot.Line(along[training.Kept], 0, along[training.Kept], 100, "null");
+            plot.Line(along[kept], 0, along[kept], 100, "null");
         }
 
-        return plot.Framed($"Test {metric}");
+        return plot.Framed(title);
     }
 }

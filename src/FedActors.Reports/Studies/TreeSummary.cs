@@ -28,8 +28,11 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
 
     /// <summary>Returns the report of the last boosting iteration that is included in the final model.</summary>
     public IterationReport Final(int iterationsMax) =>
-        new(Training.Kept, iterationsMax,
-            Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? []);
+        new(Training.Kept, Training.Choice?.Trees ?? iterationsMax,
+            Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? [])
+        {
+            ValidationLosses = Training.Choice?.Losses,
+        };
 
     public BestRound? Best => Training.BestBy is { } by ? new(by, Training.Kept, $"{Model}", ValueOf(by)!.Value) : null;
 

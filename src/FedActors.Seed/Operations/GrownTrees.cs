@@ -10,8 +10,8 @@ internal static class GrownTrees
     /// <summary>Stores the trees grown so far, and returns the model settings of a run that adds the remaining ones.</summary>
     public static ModelOptions Continued(FederationStore store, FederationOptions run)
     {
-        // Cross-validation cannot start from trees that have seen every fold.
-        if (run.Validation is not null || ResultOf(store, run) is not { } json
+        // Cross-validation cannot start from trees that have seen every fold, nor a trial from trees that have seen its rows.
+        if (run.Validation is not null || run.IsAutomatic || ResultOf(store, run) is not { } json
             || TreeModelFile.Of(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!) is not { Partial: { } grown } trees)
         {
             return run.Model;

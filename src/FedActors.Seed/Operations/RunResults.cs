@@ -92,6 +92,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             summary = summary with
             {
                 Leak = leak, Approximate = Approximation.Of(card),
+                SeriesWarning = SeriesWarnings.Load(runs.Store, run),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),
             };
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;

@@ -327,6 +327,7 @@ internal sealed class RunProgress
                 IsStudy = _options.Study is not null,
                 Trees = _iteration?.Iteration,
                 TreesMax = _iteration?.IterationsMax,
+                TrialLosses = _iteration?.ValidationLosses,
                 Purpose = _open?.Query?.Purpose,
                 Sites = _cohort?.Names,
             };

@@ -177,7 +177,9 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
             .Select(name => $"the run ignores \"{name}\", but no site has such a column. If the name is misspelt, the intended "
                 + "column is still used as a feature");
-        foreach (string note in draft.Notes.Concat(unknown))
+        string? series = SiteTable.SeriesWarning(sites.Select(site => site.Table));
+        SeriesWarnings.Save(run.Store, run.Name, series);
+        foreach (string note in draft.Notes.Concat(unknown).Append(series).OfType<string>())
         {
             run.Log.Event(LogLevel.Warning, "columns", note);
         }

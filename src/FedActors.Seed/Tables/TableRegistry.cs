@@ -72,20 +72,26 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public Refusal? RefusalOfOutsider(PeerIdentity node) => !TurnsAway(node) ? null
         : new Refusal(Reasons.NotInCohort, $"{OtherProject}.", Retryable: true, RetryAfterMilliseconds: 1000);
 
-    public Refusal? RefusalOfOlder(PeerIdentity node)
+    public Refusal? RefusalOfOlder(PeerIdentity node, int version)
     {
-        if (_gate.Read(() => BriefFor(node.Name))
-            is not { Stage: not RunStage.Ended, Description: { Study: not null } or { Validation: not null } } brief)
+        RunDescription? run = _gate.Read(() => BriefFor(node.Name)) is { Stage: not RunStage.Ended } brief ? brief.Description : null;
+        (string what, int needed) = run switch
+        {
+            { Data.TimeColumn: not null } => ("scores on the latest rows", ProtocolVersion.TimeSplit),
+            { Study: not null } => ("analyses", ProtocolVersion.Queries),
+            { Validation: not null } => ("cross-validated scores", ProtocolVersion.Queries),
+            _ => ("", 0),
+        };
+        if (version >= needed)
         {
             return null;
         }
 
-        string what = brief.Description.Study is null ? "cross-validated scores" : "analyses";
         Decisions.Hear(new SiteVerdict(
             node.Name, Acceptance.Declined, DeclineCause.Unavailable,
             $"its node runs an earlier release, which cannot compute {what}; upgrade it"));
         return new Refusal(Reasons.NotInCohort,
-            $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this "
+            $"run {run!.Run} computes {what}, which need protocol version {needed}. Upgrade this "
             + "node to take part; until then, the node will wait for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
     }
 

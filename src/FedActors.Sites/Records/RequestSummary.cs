@@ -82,6 +82,7 @@ internal static class RequestSummary
         return (data.Where is { } filter ? $"rows where {filter}" : "all rows")
             + (request.Rows is { } count ? $" ({count} at present)" : "")
             + (data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "")
+            + (data.TimeColumn is { } time ? $"; the latest rows by {time} are held out" : "")
             + (data.TestShare is { } share ? $"; {100 * share:0.#} % are kept for testing" : "");
     }
 

@@ -39,6 +39,7 @@ internal static class StudyRequestSummary
         (request.Description.Data.Where is { } filter ? $"rows where {filter}" : "all rows")
         + ", excluding rows that lack a value in a needed column"
         + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "")
+        + (request.Description.Data.TimeColumn is { } time ? $"; the latest rows by {time} are held out" : "")
         + (request.Description.Data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "");
 
     public static string Columns(SiteRequest request)
@@ -71,6 +72,12 @@ internal static class StudyRequestSummary
         {
             yield return "these counts and sums include a histogram of each feature for every tree node, and a histogram bin "
                 + "might describe a single row";
+        }
+
+        if (request.Description.Study.ChoosesTrees)
+        {
+            yield return "the same histograms for a trial model without the validation rows, and its scores on those rows if "
+                + "node.policy.metrics allows test scores";
         }
 
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })

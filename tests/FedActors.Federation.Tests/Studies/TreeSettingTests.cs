@@ -32,12 +32,28 @@ public sealed class TreeSettingTests
     }
 
     [Theory]
+    [InlineData("", true)]
+    [InlineData("model.trees.count = 100", false)]
+    [InlineData("run.best-by = loss", false)]
+    [InlineData("person-privacy { epsilon = 1, bounds.a = [0, 1], levels.y = [no, yes] }", false)]
+    public void An_automatic_run_chooses_only_a_count_that_nothing_else_decides(string settings, bool chooses)
+    {
+        FederationOptions run = Read($"training.automatic = true\n{settings}");
+        FederationOptions stored = FederationReader.ReadText(EffectiveConfiguration.Json(run), "store");
+
+        Assert.Equal((chooses, chooses), (run.Study!.ChoosesTrees, stored.Study!.ChoosesTrees));
+        Assert.Equal(run.Configuration, stored.Configuration);
+        Assert.Equal(chooses, run.Configuration != Read(settings).Configuration);
+    }
+
+    [Theory]
     [InlineData("model.trees.depth = 13", "model.trees.depth", "12")]
     [InlineData("model.trees.count = 10001", "model.trees.count", "10000")]
     [InlineData("model.trees.edges.a = [2, 1]", "model.trees.edges.a", "ascending")]
     [InlineData("privacy { mechanism = central, noise-multiplier = 1 }", "privacy.mechanism", "person-privacy")]
     [InlineData("training.example-privacy.noise-multiplier = 1", "training.example-privacy", "person-privacy")]
     [InlineData("aggregation.rule = median", "aggregation.rule", "trees need the exact sum")]
+    [InlineData("data.time-column = t, validation.folds = 3", "validation.folds", "mix earlier and later")]
     [InlineData("run.patience = 3", "run.patience", "run.best-by")]
     [InlineData("run.best-by = r2, data.regression = false", "run.best-by", "predicts classes")]
     [InlineData("run.best-by = loss, data.test-share = 0", "run.best-by", "no test rows")]

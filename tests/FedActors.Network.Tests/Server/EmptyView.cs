@@ -21,7 +21,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public Refusal? RefusalOfOutsider(PeerIdentity node) => null;
 
-    public Refusal? RefusalOfOlder(PeerIdentity node) => ToOlder;
+    public Refusal? RefusalOfOlder(PeerIdentity node, int version) => version < ProtocolVersion.Queries ? ToOlder : null;
 
     public JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false)
     {

@@ -86,6 +86,13 @@ const scenes = {
     says('#facts', 'Accuracy 80.0 % 4 trees, on the sites\' test rows Trees 4 of 20 about 96 s left');
     equal(0.2, find('#progress').value);
   },
+  async 'automatic trees show their validation curve'() {
+    Object.assign(seed, { measures: [], measure: null, judged: [] });
+    Object.assign(seed.run, { isStudy: true, roundsMax: 0, trees: 3, treesMax: 1000, trialLosses: [0.7, 0.6, 0.5, 0.55] });
+    await look();
+    says('#trial', 'after 2 trees');
+    equal(4, find('#trial-chart path').getAttribute('d').split('L').length);
+  },
   async 'the page asks again when the seed says'() {
     seed.askInMillis = 700;
     await look();

@@ -11,6 +11,7 @@ function draw() {
   drawFacts(lines);
   drawChart(lines);
   drawSites();
+  drawTrial();
   drawPace();
   drawRounds(lines);
   drawLog();

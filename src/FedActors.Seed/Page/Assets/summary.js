@@ -106,7 +106,8 @@ function* roundFacts() {
   const isRunning = recent.length && statusOf(data.run)[0] === 'Running';
   const { trees, treesMax, committed } = data.run;
   if (treesMax) {
-    const estimate = trees > 2 && isRunning ? `about ${duration(mean * committed / trees * (treesMax - trees))} left` : '';
+    const estimate = data.run.trialLosses ? 'validation rows choose the number'
+      : trees > 2 && isRunning ? `about ${duration(mean * committed / trees * (treesMax - trees))} left` : '';
     yield ['Trees', `${grouped(trees)} of ${grouped(treesMax)}`, estimate];
   }
   yield ['Rounds', roundsOf(data.run), isRunning && left > 0 ? `about ${duration(mean * left)} left` : ''];

@@ -1,0 +1,50 @@
+namespace FedActors.Data.Sources;
+
+/// <summary>Recognises a table whose rows follow each other in time, so that random test rows have near twins in training.</summary>
+internal static class TimeSeries
+{
+    private const int RowsMin = 30, TimesMin = 10;
+
+    // The share of steps that must fit a pattern. The rest allows for gaps, and for several series in one table.
+    private const double Most = 0.85;
+
+    private static readonly string[] Names =
+        ["time", "timestamp", "time stamp", "datetime", "date", "epoch", "step", "cycle", "hour", "day", "week", "month", "year"];
+
+    public static string Warning(string column) =>
+        $"the rows look like a time series by \"{column}\", so scores on randomly chosen test rows can be far too optimistic "
+        + $"for later rows. To test on the latest rows, set data.time-column = \"{column}\"";
+
+    /// <summary>Returns the first column whose times are in order or on a regular grid, or null. Dates are preferred.</summary>
+    public static string? Find(Table table, Func<string, bool> mayRead)
+    {
+        ColumnProfile[] columns = [.. table.Profile.Columns
+            .Where(column => column is { Doubt: null, Present: >= RowsMin } && HoldsTimes(column) && mayRead(column.Name))
+            .OrderBy(column => column.Kind != ColumnKind.Date)];
+        return columns is [] ? null
+            : new ValueReader(table, [.. columns.Select(column => (column, (IReadOnlyList<string>?)null))]) { SkipsInvalid = true }
+                .Run().FirstOrDefault(column => IsSeries(Array.FindAll(column.Values, double.IsFinite)))?.Name;
+    }
+
+    private static bool HoldsTimes(ColumnProfile column) =>
+        column.Kind == ColumnKind.Date || (column.Kind == ColumnKind.Number && Names.Contains(Wording.Key(column.Name)));
+
+    private static bool IsSeries(double[] times)
+    {
+        KeyValuePair<double, int>[] distinct = [.. times.CountBy(time => time).OrderBy(each => each.Key)];
+
+        // Dates of birth also fill a grid in a large table, but with an uneven number of rows on each day.
+        return distinct.Length >= TimesMin && (AreMostlyEqual(Steps(times).Select(step => Math.Sign(step)))
+            || (AreMostlyEqual(Steps([.. distinct.Select(each => each.Key)]).Select(step => (int)Math.Round(2 * Math.Log2(step))))
+                && AreMostlyEqual(distinct.Select(each => each.Value))));
+    }
+
+    private static IEnumerable<double> Steps(double[] times) =>
+        times.Zip(times.Skip(1), (before, after) => after - before).Where(step => step != 0);
+
+    private static bool AreMostlyEqual(IEnumerable<int> values)
+    {
+        int[] counts = [.. values.CountBy(value => value).Select(each => each.Value)];
+        return counts.Max() >= Most * counts.Sum();
+    }
+}
