@@ -9,6 +9,9 @@ namespace FedActors.Bench.Simulation;
 /// </summary>
 internal static class PacingBench
 {
+    private const string Automatic = "run.deadline=auto training.automatic=true";
+    private const string Unset = "run.rounds=null training.epochs=null training.batch-size=null training.learning-rate=null";
+
     private static IEnumerable<string> Grid =>
         from deadline in (string[])["1.5s", "2.5s", "5s", "10s"]
         from extra in (string[])["", " run.task-sizing.enabled=true", " run.late=carry",
@@ -55,21 +58,25 @@ internal static class PacingBench
         PolicyResult[] pair = Simulate(["run.deadline=auto", "run.deadline=1d"]);
         double target = PolicyResult.TargetOf(pair);
         double Time(PolicyResult policy) => policy.Over(run => run.SecondsTo(target)).Median;
-        double Gap(Func<PolicyRun, double> value) => 100 * (pair[1].Over(value).Median - pair[0].Over(value).Median);
+        double Gap(PolicyResult policy, Func<PolicyRun, double> value) =>
+            100 * (pair[1].Over(value).Median - policy.Over(value).Median);
         string stops = $"run.target-accuracy={target}";
         PolicyResult wait = Simulate(["run.deadline=1d"], stops, "run.time-budget=1h")[0];
         PolicyResult[] grid = [wait, .. Simulate(Grid.Concat(Others), stops)];
         (PolicyResult best, PolicyResult inRounds) =
             (grid.MinBy(Time)!, grid.Where(policy => !policy.Settings.Contains("run.mode=fedbuff")).MinBy(Time)!);
         double auto = Time(pair[0]);
+        PolicyResult chosen = Simulate([$"{Automatic} {Unset}"])[0], stated = Simulate([Automatic], stops)[0];
         report.Ours(
-            $"{fleet}: time to {100 * target:0.0} % over the best fixed setting", auto / Time(best), "times", atMost: 1.25,
-            note: $"{auto:0.0} s; {Time(best):0.0} s with {best.Name}");
-        PolicyResult doubled = Simulate(["run.deadline=auto strategy.server-learning-rate=2"], stops)[0];
-        report.Ours($"{fleet}: the same with twice the server learning rate", Time(doubled) / Time(best), "times");
+            $"{fleet}: automatic training, time to {100 * target:0.0} % over the best fixed setting", Time(chosen) / Time(best),
+            "times", atMost: 1.25, note: $"{Time(chosen):0.0} s; {Time(best):0.0} s with {best.Name}");
+        report.Ours($"{fleet}: automatic training, final accuracy below waiting", Gap(chosen, run => run.Accuracy), "points",
+            note: $"worst site: {Gap(chosen, run => run.WorstSite ?? 0):0.0}");
+        report.Ours($"{fleet}: automatic training with stated local settings", Time(stated) / Time(best), "times");
+        report.Ours($"{fleet}: manual training, over the best fixed setting", auto / Time(best), "times");
         report.Ours($"{fleet}: over the best synchronous setting", auto / Time(inRounds), "times", note: inRounds.Name);
         report.Ours($"{fleet}: over waiting", auto / Time(wait), "times", atMost: hasSlowTail ? 0.33 : null);
-        report.Ours($"{fleet}: final accuracy below waiting", Gap(run => run.Accuracy), "points", atMost: 1);
-        report.Ours($"{fleet}: worst site below waiting", Gap(run => run.WorstSite ?? 0), "points", atMost: 3);
+        report.Ours($"{fleet}: final accuracy below waiting", Gap(pair[0], run => run.Accuracy), "points", atMost: 1);
+        report.Ours($"{fleet}: worst site below waiting", Gap(pair[0], run => run.WorstSite ?? 0), "points", atMost: 3);
     }
 }

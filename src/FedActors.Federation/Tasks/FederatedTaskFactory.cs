@@ -66,7 +66,7 @@ internal static class FederatedTaskFactory
         first = part?.First() ?? first;
         ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part)
         {
-            Groups = examples.Groups, IsInTimeOrder = false/*TIME*/,
+            Groups = examples.Groups, IsInTimeOrder = options.Data.TimeColumn is not null,
         };
 
         // Create one trainer now, so that a mismatch between the data and the model fails at start-up instead of in every

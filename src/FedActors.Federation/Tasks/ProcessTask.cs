@@ -68,7 +68,7 @@ internal static class ProcessTask
                     + $"this model: {flaw}. Use privacy.mechanism instead of this setting, or use another model.");
             }
 
-            var centres = new ProcessSites(processes, examples, secrets) { IsInTimeOrder = false/*TIME*/ };
+            var centres = new ProcessSites(processes, examples, secrets) { IsInTimeOrder = options.Data.TimeColumn is not null };
             return FederatedTask.Of(options, centres, first) with
             {
                 Evaluator = centres.Pooled(first.Dimension),
