@@ -47,7 +47,7 @@ class Table:
             numbers = x.select_dtypes("number")
             known = numbers.iloc[train]
             scaled = ((numbers - known.mean()) / known.std().replace(0, 1)).fillna(0)
-            x = pandas.concat([scaled, x.select_dtypes("bool"), numbers.isna().loc[:, known.isna().any()]], axis=1)
+            x = pandas.concat([scaled, x.select_dtypes("bool")], axis=1)
         values = x.to_numpy(float)
         method = {"linear": references.linear, "mlp": references.network, "trees": references.trees}[family]
         if self.classes:

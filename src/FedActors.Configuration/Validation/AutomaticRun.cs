@@ -60,7 +60,7 @@ internal static class AutomaticRun
         bool isLinear = FamilyOf(options.Model) is not (ModelFamily.Network or ModelFamily.Own);
         bool isAdam = local.Optimizer == LocalOptimizer.Adam;
         int batch = Either(Batch, isLinear && !isAdam && options.Chosen.Contains(Epochs) ? 0 : 32, local.BatchSize);
-        double rate = isAdam || options.Model.Kind == ModelKind.Resnet18 ? 0.001 : isLinear && batch == 0 ? 0.1 : Knob.Of("E", 0.01);
+        double rate = isAdam ? 0.001 : options.Model.Kind == ModelKind.Resnet18 ? 0.0002 : isLinear && batch == 0 ? 0.1 : Knob.Of("E", 0.002);
         return options with
         {
             TableDefaults = [.. options.TableDefaults.Where(path => !options.Chooses(path))],

@@ -42,22 +42,27 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     /// <summary>Whether the sum is the gradient of a convex loss over all rows, however they are divided.</summary>
     private bool IsExact => _may.IsLinear && options.Local.BatchSize == 0 && Steps == 1;
 
-    private double Haste => Math.Clamp((double)NetworkRoundsMin / options.RoundsMax, 1, _may.IsLinear ? 3 : 5);
+    /// <summary>The factor on the local rate. A low rate keeps unlike sites from drifting, but needs many rounds.</summary>
+    private double Haste => options.Local.Optimizer == LocalOptimizer.Adam ? 1 : Math.Clamp(
+        (double)NetworkRoundsMin * NetworkRoundsMin / options.RoundsMax / options.RoundsMax, 1,
+        _may.IsLinear && options.Local.BatchSize == 0 ? 3 : 25);
 
     public AveragedAdam.Terms ServerTerms(ModelShape shape, double gain)
     {
         double work = Local.LearningRate * LocalWork.Of(Steps, options.Local);
         double decay = _may.ChoosesDecay ? control.Decay * PriorOf(shape) / control.Rows : 0;
+        int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
         return IsExact
             ? new(shape, round, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
-            : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : Knob.Of("B", 0.9), 0.01, NetworkRate, gain, decay);
+            : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : Knob.Of("B", 0.9), 0.01,
+                inputs => NetworkRate(inputs, layers), gain, decay);
     }
 
-    /// <summary>A step changes a unit's input more if the unit has more weights, so wide layers get lower rates.</summary>
-    private double NetworkRate(int inputs)
+    /// <summary>The changes of all weights add up in the output, so wide layers and deep networks get lower rates.</summary>
+    private double NetworkRate(int inputs, int layers)
     {
         double root = Math.Sqrt(Math.Max(16, inputs));
-        return WarmUp((int)Knob.Of("W", 3)) * (_may.IsLinear ? 2 : Knob.Of("R", 0.5)) / (root * Math.Sqrt(root));
+        return WarmUp((int)Knob.Of("W", 3)) * Knob.Of("R", 1) * Math.Clamp(9.0 / Math.Max(1, layers * layers * layers), 0.25, 2) / (root * Math.Sqrt(root));
     }
 
     private double WarmUp(int rounds) => Math.Min(1, (double)round / rounds);

@@ -11,7 +11,7 @@ internal sealed class TrainingController(RunOptions options)
         + "node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region";
 
     // Ratios of two validation losses.
-    private const double Progress = 0.998, Overfit = 1.05, Diverged = 2;
+    private const double Progress = 0.995, Overfit = 1.05, Diverged = 2;
 
     private const int PatienceMin = 15, PlateausMax = 3;
 
@@ -144,11 +144,14 @@ internal sealed class TrainingController(RunOptions options)
         bool hasFallen = loss < Progress * past.Mark || round == 2;
         double best = round == 1 ? past.Best : Math.Min(past.Best, loss);
         control = control with { History = past with { Last = loss, Best = best, Mark = hasFallen ? loss : past.Mark } };
-        bool isFlat = !hasFallen && round - control.WaitsSince >= Math.Max(Math.Max(PatienceMin, 3 * took), round / 8);
+
+        // A lower rate shows its effect at once, whereas noise can hide slow progress at the full rate for long.
+        int patience = Math.Max(Math.Max(PatienceMin, 3 * took), control.WaitsSince / (control.Rate < 1 ? 8 : 2));
+        bool isFlat = !hasFallen && round - control.WaitsSince >= patience;
 
         // With ten rows for each coefficient, a rising loss is the noise of the validation rows. With fewer, it must have
         // risen by more than a few badly predicted rows can explain.
-        bool overfits = loss > Overfit * best && (!_may.IsLinear
+        bool overfits = Math.Min(loss, past.Last) > Overfit * best && (!_may.IsLinear
             || (10L * dimension > control.Rows && ((loss / best) - 1) * control.Rows / AutomaticTask.Folds > 15));
         if (_may is { IsLinear: true, ChoosesOptimizer: true } && !overfits && (isFlat || 2 * round >= options.RoundsMax))
         {
