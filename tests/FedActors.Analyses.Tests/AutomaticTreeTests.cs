@@ -25,6 +25,20 @@ public sealed class AutomaticTreeTests
         Assert.Equal(manual.History, chosen.History);
     }
 
+    [Theory]
+    [InlineData(240, 5)]
+    [InlineData(1800, 1)]
+    public void A_small_table_is_validated_on_all_its_training_rows_in_turn(int rows, int trials)
+    {
+        var table = BoostTable.Untidy(7, rows, 2);
+        var problem = new TreeProblem(Automatic(table), table.Study);
+
+        Assert.Equal(trials, table.Train(problem.Options).Choice!.Trials);
+        Assert.Equal(
+            TrainingRows.Of(problem, table.All()).Training,
+            Enumerable.Range(0, 5).SelectMany(fold => TrainingRows.ForTrial(problem, table.All(), fold).Scored).Order());
+    }
+
     [Fact]
     public void Without_the_test_rows_the_choice_is_the_same()
     {
@@ -47,11 +61,12 @@ public sealed class AutomaticTreeTests
         columns[Study.GroupColumn] = [.. Enumerable.Range(0, 300).Select(row => Math.Floor(row / 3.0))];
         var site = new SiteData(300, columns)
         {
-            Permissions = SitePermissions.TestScores, Times = isTimed ? [.. Enumerable.Range(0, 300).Select(row => -1.0 * row)] : null,
+            Permissions = SitePermissions.TestScores,
+            Times = isTimed ? [.. Enumerable.Range(0, 300).Select(row => -1.0 * row)] : null,
         };
         var problem = new TreeProblem(Automatic(table), table.Study);
 
-        var trial = TrainingRows.ForTrial(problem, site);
+        var trial = TrainingRows.ForTrial(problem, site, fold: 0);
 
         int[][] parts = [TrainingRows.Of(problem, site).HeldOut, trial.Scored, trial.Training];
         Assert.All(parts, Assert.NotEmpty);
@@ -60,7 +75,7 @@ public sealed class AutomaticTreeTests
     }
 
     [Theory]
-    [InlineData(60, 3, false, "there are too few")]
+    [InlineData(36, 3, false, "there are too few")]
     [InlineData(600, 2, false, "too few sites may score")]
     [InlineData(600, 3, true, "earlier release")]
     public void A_run_that_cannot_validate_states_its_fall_back(int rows, int scoring, bool hasOlderNode, string cause)
@@ -80,12 +95,13 @@ public sealed class AutomaticTreeTests
     [InlineData(3, "A class has no validation row")]
     public void A_class_without_validation_rows_is_reported(int classes, string expected)
     {
-        var table = BoostTable.Untidy(4, 600, classes);
-        int[] held = TrainingRows.ForTrial(new TreeProblem(Automatic(table), table.Study), table.All()).Scored;
-        ISiteData site = table.Site(Enumerable.Range(0, 600).Except(held.Where(row => table.Values[^1][row] == 1)));
+        var table = BoostTable.Untidy(4, 4000, classes);
+        int[] held = TrainingRows.ForTrial(new TreeProblem(Automatic(table), table.Study), table.All(), fold: 0).Scored;
+        ISiteData site = table.Site(Enumerable.Range(0, 4000).Except(held.Where(row => table.Values[^1][row] == 1)));
 
         Assert.Contains(
-            Warnings(table, Automatic(table), table.Train(Automatic(table), sites: [site])), warning => warning.Contains(expected));
+            Warnings(table, Automatic(table), table.Train(Automatic(table), sites: [site])),
+                warning => warning.Contains(expected));
     }
 
     [Theory]
@@ -106,12 +122,13 @@ public sealed class AutomaticTreeTests
     {
         var table = BoostTable.Untidy(6, 50, 2);
         var manual = new BoostComputation(new TreeProblem(table.Options, table.Study), _ => new AnalysisResult("trees"));
-        var query = new BoostQuery(null, null) { Trial = new LevelQuery(0, 0, 15, [], [], AsksMetrics: true) };
+        var query = new BoostQuery(null, null) { Trials = [new(0, new LevelQuery(0, 0, 15, [], [], AsksMetrics: true))] };
 
         Assert.Throws<DisclosureException>(() => manual.Answer(query, table.All(), new SumWriter(manual.Layout(query))));
     }
 
-    private static TreeOptions Automatic(BoostTable table) => table.Options with { IsAutomatic = true, Count = 300, TestShare = 0.2 };
+    private static TreeOptions Automatic(BoostTable table) =>
+        table.Options with { IsAutomatic = true, Count = 300, TestShare = 0.2 };
 
     private static IReadOnlyList<string> Warnings(BoostTable table, TreeOptions options, BoostOutcome outcome) =>
         TreeResult.Of(new TreeProblem(options, table.Study), outcome, test: null).Warnings ?? [];
@@ -119,7 +136,8 @@ public sealed class AutomaticTreeTests
     /// <summary>Divides the rows among three sites, of which the first ones permit scores.</summary>
     private static ISiteData[] Sites(BoostTable table, int scoring) => [.. Enumerable.Range(0, 3).Select(site => new SiteData(
         table.Rows / 3,
-        table.Columns.Zip(table.Values).ToDictionary(each => each.First.Name, each => each.Second.Chunk(table.Rows / 3).ElementAt(site)))
+        table.Columns.Zip(table.Values)
+            .ToDictionary(each => each.First.Name, each => each.Second.Chunk(table.Rows / 3).ElementAt(site)))
     {
         IsMasked = true, CellMin = 5, Permissions = site < scoring ? SitePermissions.TestScores : SitePermissions.None,
     })];

@@ -68,7 +68,8 @@ public sealed class InitImagesTests : IDisposable
     public void Sites_without_a_common_class_train_once_the_classes_are_confirmed(string sites, string blue)
     {
         Draw("c", 8, 8, "blue");
-        File.WriteAllLines(_directory["a.csv"], ["x,y", .. Enumerable.Range(0, 40).Select(row => row < 20 ? "-9,red" : "0,green")]);
+        File.WriteAllLines(_directory["a.csv"],
+            ["x,y", .. Enumerable.Range(0, 40).Select(row => row < 20 ? "-9,red" : "0,green")]);
         File.WriteAllLines(_directory["c.csv"], ["x,y", .. Enumerable.Repeat("9,blue", 20)]);
 
         CliOutcome refused = CliProcess.Run(_directory.Path, ["init", "--to", "study", .. sites.Split(' ')]);
@@ -77,7 +78,7 @@ public sealed class InitImagesTests : IDisposable
 
         Run($"init --to study {sites} --distinct-classes --set run.rounds=20 --port {FreePorts.Take()}");
         Run("up study --exit-when-run-ends");
-        Assert.Contains(",blue,", Run($"predict --model study/results/study/model.safetensors --data {blue}").Output);
+        Assert.Matches("[,\n]blue,", Run($"predict --model study/results/study/model.safetensors --data {blue}").Output);
     }
 
     [Fact]

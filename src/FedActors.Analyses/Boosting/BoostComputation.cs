@@ -8,7 +8,8 @@ namespace FedActors.Analyses.Boosting;
 /// <param name="Trained">The number of iterations that this run completed.</param>
 /// <param name="Kept">The number of completed iterations that the model retains. Early stopping can reduce this number.</param>
 /// <param name="History">The values of <paramref name="Metrics"/> after 0, 1, 2, ... iterations; empty without test rows.</param>
-internal sealed record BoostOutcome(TreeModel Model, LabelCensus Labels, int Trained, int Kept, string[] Metrics, double[][] History)
+internal sealed record BoostOutcome(
+    TreeModel Model, LabelCensus Labels, int Trained, int Kept, string[] Metrics, double[][] History)
 {
     /// <summary>How an automatic run chose <see cref="Kept"/>; otherwise null.</summary>
     public TreeChoice? Choice { get; init; }
@@ -23,13 +24,11 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 {
     private const string Sums = "histograms", Behind = "behind", Counts = "bin counts", LabelSum = "label sum";
 
-    // The prefix of the trial model's fields.
-    private const string Trial = "trial ";
-
     private readonly TestMetrics _metrics = new(problem);
     private readonly PageStore _pages = problem.Study.Pages ?? new PageStore();
     private readonly TreeCountSearch _search = new(problem);
-    private SeedBooster? _booster, _trial;
+    private readonly SeedBooster?[] _trials = new SeedBooster?[TrainingRows.TrialFolds];
+    private SeedBooster? _booster;
 
     private TreeModel? Earlier => problem.Options.From is not { } key ? null
         : field ??= EarlierModel.Translate(TreeModel.Read(JsonElement.Parse(_pages.Get(key))), problem);
@@ -47,7 +46,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         { Training: { } training } => SeedBooster.IsFinished(training) ? null
             : new(null, WaitsForTrial(state) ? null : BoosterOf(state).Ask(training, state.Step))
             {
-                Trial = IsSearching(state) ? TrialOf(state).Ask(state.Trial!, state.Step) : null,
+                Trials = !IsSearching(state) ? null : [.. state.Trials!.Where(trial => IsDue(state, trial))
+                    .Select(trial => new TrialQuery(trial.Fold, BoosterOf(state, trial).Ask(trial.Training!, state.Step)))],
             },
         { Labels: { } labels } => new(new BinningQuery(
             NextSearches(state), problem.Classes == 0 && labels.Mean is null ? labels.LabelBound : null), null),
@@ -56,7 +56,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public string? Progress(BoostState state) => state.Training is not { } training ? "finding the bin edges"
         : SeedBooster.IsFinished(training) ? null
-        : IsSearching(state) ? $"tree {Math.Min(state.Trial!.Iteration + 1, problem.Options.Count)} of {problem.Options.Count}"
+        : IsSearching(state) ? $"tree {Math.Max(1, state.Scored)} of {problem.Options.Count}"
         : training.Growth is null ? "scoring the test rows" : $"tree {training.Iteration + 1} of {CountOf(state)}";
 
     /// <summary>Returns the most iterations that the final model can get.</summary>
@@ -64,8 +64,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public SumLayout Layout(BoostQuery query) => query switch
     {
-        { Level: not null } or { Trial: not null } =>
-            WithLevel(WithLevel(new SumLayout { HasHistograms = true }, "", query.Level), Trial, query.Trial),
+        { Level: not null } or { Trials: not null } => LevelsOf(query).Aggregate(new SumLayout { HasHistograms = true },
+            (layout, each) => layout.Fixed(Field(Behind, each.Fold)).Fixed(Field(Sums, each.Fold), each.Level.Length)),
         { Binning: { } binning } => new SumLayout().Fixed(LabelSum).Fixed(Counts, binning.Columns.Sum(column => column.Length)),
         _ => _search.AddCensus(LabelCensus.Layout(problem)),
     };
@@ -77,15 +77,19 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             throw new DisclosureException("the site's policy does not allow histograms without secure aggregation");
         }
 
-        if (query.Trial is not null && !_search.HasTrial)
+        if (query.Trials?.Any(trial => !_search.HasTrial || trial.Fold is < 0 or >= TrainingRows.TrialFolds) == true)
         {
             throw new DisclosureException("the query asks for validation scores, which the run's description does not include");
         }
 
-        if (query is not { Level: null, Trial: null })
+        if (query is not { Level: null, Trials: null })
         {
-            AnswerLevel("", query.Level, data, sum);
-            AnswerLevel(Trial, query.Trial, data, sum);
+            foreach ((int? fold, LevelQuery level) in LevelsOf(query))
+            {
+                SiteBooster booster = data.Cached((this, fold), () => new SiteBooster(problem, _metrics, data,
+                    fold is null ? TrainingRows.Of(problem, data) : TrainingRows.ForTrial(problem, data, fold.Value)));
+                sum.Integers(Field(Behind, fold))[0] = booster.TryAnswer(level, sum.Memory(Field(Sums, fold))) ? 0 : 1;
+            }
         }
         else if (query.Binning is { } binning)
         {
@@ -125,8 +129,18 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     }
 
     /// <inheritdoc cref="TreeChoice.Losses"/>
-    public double[]? ValidationLosses(BoostState state) => state is { Choice.ValidationRows: > 0, Trial: { History: not null } trial }
-        ? Array.ConvertAll(TrialOf(state).History(trial), metrics => metrics[0]) : null;
+    public double[]? ValidationLosses(BoostState state)
+    {
+        if (state is not { Choice.Trials: > 0, Trials: { } trials, Scored: > 0 })
+        {
+            return null;
+        }
+
+        (long Rows, double[][] History)[] all =
+            [.. trials.Select(trial => (trial.Rows, BoosterOf(state, trial).History(trial.Training!)))];
+        return [.. Enumerable.Range(0, state.Scored)
+            .Select(at => all.Sum(each => each.Rows * each.History[at][0]) / all.Sum(each => each.Rows))];
+    }
 
     /// <summary>Returns the test metrics of the most recent iteration that was evaluated.</summary>
     public Dictionary<string, double> NewestMetrics(BoostState state) =>
@@ -137,58 +151,68 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     private static bool WaitsForTrial(BoostState state) => IsSearching(state) && state.Training!.Iteration >= state.Choice!.Trees;
 
-    private static SumLayout WithLevel(SumLayout layout, string model, LevelQuery? level) =>
-        level is null ? layout : layout.Fixed(model + Behind).Fixed(model + Sums, level.Length);
+    /// <summary>A trial that is ahead waits for the others, because its next tree may not be needed.</summary>
+    private static bool IsDue(BoostState state, Trial trial) => IsSearching(state) && !SeedBooster.IsFinished(trial.Training!)
+        && state.Trials!.All(other => other.Training!.Iteration >= trial.Training!.Iteration);
 
-    private static TrainingState Advance(string model, SeedBooster booster, TrainingState training, SumReader total) =>
-        total.Span(model + Behind)[0] == 0 ? booster.Update(training, total.Span(model + Sums))
+    /// <summary>Returns the name of a field of a trial model, or of the final model if there is no fold.</summary>
+    private static string Field(string name, int? fold) => fold is null ? name : $"trial {fold} {name}";
+
+    private static IEnumerable<(int? Fold, LevelQuery Level)> LevelsOf(BoostQuery query) => (query.Trials ?? [])
+        .Select(trial => ((int?)trial.Fold, trial.Level)).Concat(query.Level is { } level ? [(null, level)] : []);
+
+    private static TrainingState Advance(int? fold, SeedBooster booster, TrainingState training, SumReader total) =>
+        total.Span(Field(Behind, fold))[0] == 0 ? booster.Update(training, total.Span(Field(Sums, fold)))
         : !training.Resends ? training with { Resends = true }
         : throw new AnalysisException("a site rejected the trees even after they were resent. Start the run again.");
 
-    private void AnswerLevel(string model, LevelQuery? level, ISiteData data, SumWriter sum)
+    private BoostState Begin(BoostState state, LabelCensus labels, SumReader total)
     {
-        if (level is not null)
+        Trial[]? trials = problem.Options.IsAutomatic ? _search.TrialsOf(labels, total) : null;
+        return state with
         {
-            SiteBooster booster = data.Cached((this, model), () => new SiteBooster(
-                problem, _metrics, data, model == Trial ? TrainingRows.ForTrial(problem, data) : TrainingRows.Of(problem, data)));
-            sum.Integers(model + Behind)[0] = booster.TryAnswer(level, sum.Memory(model + Sums)) ? 0 : 1;
-        }
+            Labels = labels, Trials = trials, Choice = trials is null ? null : _search.Start(labels, trials),
+            Searches = [.. problem.Features.Index()
+                .Where(each => each.Item.Levels is null && problem.StatedEdges[each.Index] is null)
+                .Select(each => EdgeSearch.Start(each.Index))],
+        };
     }
-
-    private BoostState Begin(BoostState state, LabelCensus labels, SumReader total) => state with
-    {
-        Labels = labels,
-        Choice = _search.Start(labels, total),
-        Searches = [.. problem.Features.Index()
-            .Where(each => each.Item.Levels is null && problem.StatedEdges[each.Index] is null)
-            .Select(each => EdgeSearch.Start(each.Index))],
-    };
 
     private BoostState Grow(BoostState state, SumReader total)
     {
         BoostState next = state with
         {
-            Training = WaitsForTrial(state) ? state.Training : Advance("", BoosterOf(state), state.Training!, total),
-            Trial = IsSearching(state) ? Advance(Trial, TrialOf(state), state.Trial!, total) : state.Trial,
+            Training = WaitsForTrial(state) ? state.Training : Advance(null, BoosterOf(state), state.Training!, total),
+            Trials = state.Trials?.Select(trial => !IsDue(state, trial) ? trial
+                : trial with { Training = Advance(trial.Fold, BoosterOf(state, trial), trial.Training!, total) }).ToArray(),
         };
-        if (next.Trial?.History != state.Trial?.History)
+        if (next.Scored > state.Scored)
         {
-            bool[] hasClasses = _metrics.HasClasses(total.Span(Trial + Sums)[^_metrics.Length..].ToArray());
-            next = next with { Choice = _search.Update(state.Choice!, state.Labels!, ValidationLosses(next)!, hasClasses) };
+            // All trials are scored in their first round.
+            IEnumerable<int> ClassesOf(Trial trial) =>
+                _metrics.ClassesIn(total.Span(Field(Sums, trial.Fold))[^_metrics.Length..].ToArray());
+            next = next with
+            {
+                Choice = state.Scored > 0 ? _search.Update(state.Choice!, ValidationLosses(next)!)
+                    : _search.CheckClasses(state.Choice!, state.Labels!, [.. state.Trials!.SelectMany(ClassesOf)]),
+            };
         }
 
         return next is { Choice: { Stop: not null } choice, Training: { Growth: not null } training }
             && training.Iteration >= choice.Trees ? next with { Training = BoosterOf(state).Stop(training) } : next;
     }
 
-    private SeedBooster TrialOf(BoostState state) =>
-        _trial ??= new(problem, _metrics, _pages, BoosterOf(state).Setup, Earlier?.Trees ?? [], hasTestRows: true);
+    private SeedBooster BoosterOf(BoostState state, Trial trial) =>
+        _trials[trial.Fold] ??= BoosterWith(BoosterOf(state).Setup, state, isTrial: true);
 
     private SeedBooster BoosterOf(BoostState state) => _booster ??= BoosterWith(
-        JsonSerializer.Deserialize(_pages.Get(state.Training!.Setup), BoostJson.Default.BoostSetup)!, state.Labels!);
+        JsonSerializer.Deserialize(_pages.Get(state.Training!.Setup), BoostJson.Default.BoostSetup)!, state);
 
-    private SeedBooster BoosterWith(BoostSetup setup, LabelCensus labels) =>
-        new(problem, _metrics, _pages, setup, Earlier?.Trees ?? [], labels.TestRows > 0);
+    private SeedBooster BoosterWith(BoostSetup setup, BoostState state, bool isTrial = false) =>
+        new(problem, _metrics, _pages, setup, Earlier?.Trees ?? [], isTrial || state.Labels!.TestRows > 0)
+        {
+            Models = 1 + (state.Trials?.Length ?? 0),
+        };
 
     /// <summary>Returns the queries for as many unfinished edge searches as fit in one answer.</summary>
     private EdgeQuery[] NextSearches(BoostState state)
@@ -233,7 +257,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             problem, [.. problem.StatedEdges.Select((stated, feature) => stated ?? searches.GetValueOrDefault(feature)?.Edges() ?? [])]);
         setup = setup with { BaseMargins = Earlier?.BaseMargins ?? setup.BaseMargins };
         string key = _pages.Put(JsonSerializer.SerializeToUtf8Bytes(setup, BoostJson.Default.BoostSetup));
-        TrainingState first = BoosterWith(setup, labels).Start(key);
-        return state with { Labels = labels, Searches = null, Training = first, Trial = IsSearching(state) ? first : null };
+        TrainingState first = BoosterWith(setup, state).Start(key);
+        Trial[]? trials = state.Trials?.Select(trial => trial with { Training = first }).ToArray();
+        return state with { Labels = labels, Searches = null, Training = first, Trials = trials };
     }
 }

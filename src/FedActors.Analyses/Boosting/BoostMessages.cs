@@ -17,9 +17,21 @@ internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? S
     /// <summary>The choice of the number of trees so far; null unless the run is automatic.</summary>
     public TreeChoice? Choice { get; init; }
 
-    /// <summary>The progress of the trial model; null if there is none.</summary>
-    public TrainingState? Trial { get; init; }
+    /// <summary>The trial models; null unless the run is automatic.</summary>
+    public Trial[]? Trials { get; init; }
+
+    /// <summary>The number of validation losses that every trial has, counting the one before the first tree.</summary>
+    [JsonIgnore]
+    public int Scored =>
+        Trials?.Min(trial => trial.Training?.Iteration + (trial.Training is { StartsIteration: true } ? 0 : 1)) ?? 0;
 }
+
+/// <summary>A model that grows without one fold of the training rows.</summary>
+/// <param name="Rows">The number of validation rows in that fold, at all sites.</param>
+/// <param name="Training">The model's progress, or null until the bin edges are known.</param>
+internal sealed record Trial(int Fold, long Rows, TrainingState? Training = null);
+
+internal sealed record TrialQuery(int Fold, LevelQuery Level);
 
 /// <summary>The progress of training. The string properties are keys in the study's <see cref="PageStore"/>.</summary>
 /// <param name="Setup">The key of the <see cref="BoostSetup"/>.</param>
@@ -58,8 +70,8 @@ internal sealed record TrainingState(string Setup)
 /// <summary>A query to the sites during training. If all properties are null, the query requests label counts.</summary>
 internal sealed record BoostQuery(BinningQuery? Binning, LevelQuery? Level)
 {
-    /// <summary>The query for the trial model, which may come with or without <see cref="Level"/>.</summary>
-    public LevelQuery? Trial { get; init; }
+    /// <summary>The queries for trial models, which may come with or without <see cref="Level"/>.</summary>
+    public TrialQuery[]? Trials { get; init; }
 }
 
 /// <param name="LabelBound">

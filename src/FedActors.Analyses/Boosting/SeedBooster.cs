@@ -21,6 +21,9 @@ internal sealed class SeedBooster(
 
     public BoostSetup Setup => setup;
 
+    /// <summary>The number of models that share each answer.</summary>
+    public int Models { get; init; } = 1;
+
     public static bool IsFinished(TrainingState state) => state is { Growth: null, StartsIteration: false };
 
     public TrainingState Start(string setupKey) =>
@@ -81,7 +84,7 @@ internal sealed class SeedBooster(
     private OpenSiblings[] BatchOf(TreeGrowth growth, HistogramLayout layout) => growth.Batch(HistogramsMax(layout));
 
     private int HistogramsMax(HistogramLayout layout) =>
-        Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / (problem.Options.IsAutomatic ? 4 : 2)) / layout.Length);
+        Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / (2 * Models)) / layout.Length);
 
     /// <summary>
     /// Returns the number of histograms in an answer. If the histograms are large, the number is rounded up to a power of two,

@@ -96,8 +96,9 @@ internal sealed class TestMetrics
             ?? throw new AnalysisException("the AUC needs test rows of at least two classes. Raise data.csv.test-share.")];
     }
 
-    /// <summary>Returns for each class whether a scored row has it.</summary>
-    public bool[] HasClasses(long[] sums) => [.. Enumerable.Range(0, _classes).Select(level => sums[ClassesAt + (3 * level) + 2] > 0)];
+    /// <summary>Returns the classes that a scored row has.</summary>
+    public IEnumerable<int> ClassesIn(long[] sums) =>
+        Enumerable.Range(0, _classes).Where(level => sums[ClassesAt + (3 * level) + 2] > 0);
 
     /// <summary>Converts the margins of a row to one probability per class.</summary>
     public static void Probabilities(float[][] margins, int row, Span<double> probabilities)

@@ -9,6 +9,8 @@ namespace FedActors.Analyses.Boosting;
 /// </summary>
 internal sealed class TrainingRows
 {
+    public const int TrialFolds = 5;
+
     private static readonly double[] ValidationShares = [0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
 
     private TrainingRows(TreeProblem problem, ISiteData data)
@@ -30,15 +32,20 @@ internal sealed class TrainingRows
         }
     }
 
-    private TrainingRows(TreeProblem problem, ISiteData data, TrainingRows all)
+    private TrainingRows(TreeProblem problem, ISiteData data, TrainingRows all, int fold)
     {
         (Training, SamplingKeys) = (all.Training, all.SamplingKeys);
+        if (fold > 0 && data.Times is not null)
+        {
+            return;
+        }
+
         ulong[] contents = ContentsOf(problem, data);
 
         // A small site holds out more to reach its threshold. That costs little, because the final model uses these rows too.
         foreach (double share in ValidationShares)
         {
-            (int[] rest, int[] held) = Divide(Training, share, data, contents, problem.Study.Seed + 5);
+            (int[] rest, int[] held) = Divide(Training, share, data, contents, problem.Study.Seed + 5, fold);
             if (MayScore(problem, data, held) && (data.IsMasked || MayScore(problem, data, rest)))
             {
                 (Training, HeldOut, Scored) = (rest, held, held);
@@ -64,11 +71,14 @@ internal sealed class TrainingRows
         data.Cached((typeof(TrainingRows), problem.Label.Name, problem.Options.TestShare, problem.Options.RowShare),
             () => new TrainingRows(problem, data));
 
-    /// <summary>Divides the training rows again, for a trial model. A site that may not score validation rows holds out none.</summary>
-    public static TrainingRows ForTrial(TreeProblem problem, ISiteData data)
+    /// <summary>
+    /// Divides the training rows again, for a trial model. A site that may not score the fold holds out no rows. A time split
+    /// has only one fold.
+    /// </summary>
+    public static TrainingRows ForTrial(TreeProblem problem, ISiteData data, int fold)
     {
         TrainingRows all = Of(problem, data);
-        return data.Cached(all, () => new TrainingRows(problem, data, all));
+        return data.Cached((all, fold), () => new TrainingRows(problem, data, all, fold));
     }
 
     /// <summary>
@@ -84,7 +94,8 @@ internal sealed class TrainingRows
         FoldDraw.ContentsOf(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
 
     /// <summary>Holds out a share of the rows. Both parts are in ascending order.</summary>
-    private static (int[] Kept, int[] Held) Divide(int[] rows, double share, ISiteData data, ulong[] contents, ulong seed)
+    private static (int[] Kept, int[] Held) Divide(
+        int[] rows, double share, ISiteData data, ulong[] contents, ulong seed, int fold = 0)
     {
         if (data.Times is { } times)
         {
@@ -92,11 +103,11 @@ internal sealed class TrainingRows
             return ([.. earlier.Order()], [.. latest.Order()]);
         }
 
-        bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), share, seed);
+        bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), share, seed, fold);
         return (Array.FindAll(rows, row => !isHeldOut[row]), Array.FindAll(rows, row => isHeldOut[row]));
     }
 
-    private static bool[] Draw(ulong[] contents, int[] groups, double share, ulong seed)
+    private static bool[] Draw(ulong[] contents, int[] groups, double share, ulong seed, int fold)
     {
         var units = new ulong[groups.Length == 0 ? 0 : groups.Max() + 1];
         for (int row = 0; row < groups.Length; row++)
@@ -105,7 +116,8 @@ internal sealed class TrainingRows
         }
 
         ulong salt = RowFingerprints.Mix(seed), limit = (ulong)Math.ScaleB(share, 53);
-        return Array.ConvertAll(groups, group => RowFingerprints.Mix(units[group] + salt) >> 11 < limit);
+        ulong start = ulong.MaxValue / TrialFolds * (ulong)fold;
+        return Array.ConvertAll(groups, group => (RowFingerprints.Mix(units[group] + salt) - start) >> 11 < limit);
     }
 
     private static ulong[] NumberRepeats(ulong[] contents, out int repeated)

@@ -40,7 +40,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
         return new SiteData(chosen.Length, subset)
         {
             Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep, Threads = Threads,
-            CountsOverAllSites = CountsOverAllSites, Times = Times is { } times ? Array.ConvertAll(chosen, row => times[row]) : null,
+            CountsOverAllSites = CountsOverAllSites,
+            Times = Times is { } times ? Array.ConvertAll(chosen, row => times[row]) : null,
         };
     }
 

@@ -2,16 +2,19 @@ namespace FedActors.Analyses.Results;
 
 /// <summary>How an automatic run chooses its number of trees.</summary>
 /// <param name="Trees">The number of iterations with the lowest validation loss so far, or the number of a fall-back.</param>
-/// <param name="ValidationRows">The number of validation rows at all sites; 0 in a fall-back.</param>
+/// <param name="ValidationRows">The mean number of validation rows of a trial model; 0 in a fall-back.</param>
 internal sealed record TreeChoice(int Trees, long ValidationRows)
 {
+    /// <summary>The number of trial models; 0 in a fall-back.</summary>
+    public int Trials { get; init; }
+
     /// <summary>Why the number is final; null while the search continues.</summary>
     public TreeStop? Stop { get; init; }
 
     /// <summary>Whether a class has training rows but no validation row.</summary>
     public bool LacksClass { get; init; }
 
-    /// <summary>The trial model's validation loss after 0, 1, 2, ... iterations. Set only in a result, and not in a fall-back.</summary>
+    /// <summary>The pooled validation loss after 0, 1, 2, ... iterations. Set only in a result, and not in a fall-back.</summary>
     public double[]? Losses { get; init; }
 }
 

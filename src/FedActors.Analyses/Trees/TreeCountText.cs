@@ -17,8 +17,10 @@ internal static class TreeCountText
 
     /// <summary>Returns why an automatic run stopped, or null if validation rows did not end it.</summary>
     public static string? Explain(TreeChoice? choice) => choice is not { Stop: { } stop, Losses: { } losses } ? null
-        : $"A trial model had its lowest loss on {choice.ValidationRows} validation rows after {Counted(choice.Trees)}, and stopped "
-            + $"after {losses.Length - 1} because {(stop == TreeStop.Limit ? "that is the limit" : "the loss no longer fell")}. "
+        : (choice.Trials == 1 ? $"A trial model had its lowest loss on {choice.ValidationRows} validation rows"
+            : $"{choice.Trials} trial models, each with about {choice.ValidationRows} validation rows, had their lowest loss")
+            + $" after {Counted(choice.Trees)}, and stopped after {losses.Length - 1} "
+            + $"because {(stop == TreeStop.Limit ? "that is the limit" : "the loss no longer fell")}. "
             + "The final model also learnt from the validation rows. No test row influenced the number of trees.";
 
     public static IEnumerable<string> CountWarnings(TreeProblem problem, TrainingResult training) =>
@@ -26,8 +28,8 @@ internal static class TreeCountText
 
     private static string?[] OfChoice(TreeProblem problem, TreeChoice? choice)
     {
-        string FallBack(string cause) => $"The number of trees could not be chosen from validation rows, because {cause}. The run "
-            + $"fell back to {Counted(choice!.Trees)}, a rule of thumb for this number of rows. To change it, set model.trees.count.";
+        string FallBack(string cause) => $"Validation rows could not choose the number of trees, because {cause}. The run "
+            + $"fell back to {Counted(choice!.Trees)}, a rule of thumb for this much data. To change it, set model.trees.count.";
         return
         [
             choice?.Stop switch
@@ -40,7 +42,8 @@ internal static class TreeCountText
                     + "model.trees.learning-rate, or set a higher model.trees.count.",
                 _ => null,
             },
-            choice is { LacksClass: true } ? "A class has no validation row, so only the others decided the number of trees." : null,
+            choice is { LacksClass: true }
+                ? "A class has no validation row, so only the others decided the number of trees." : null,
             choice is { Losses: not null } && problem.Options.From is not null
                 ? "If the trees in model.from have seen the validation rows, too few trees were added. In that case, set "
                     + "model.trees.count." : null,
@@ -59,8 +62,8 @@ internal static class TreeCountText
         double lowest = losses[1..].Min(), last = losses[^1], power = problem.Classes == 0 ? 2 : 1;
         if (last > lowest * Math.Pow(1 + RiseMax, power))
         {
-            return $"The model overfits: the test loss was lowest after {Counted(Array.IndexOf(losses, lowest, 1))} and has risen "
-                + $"by {(last / lowest) - 1:0%} since. " + (training.Choice is null
+            return $"The model overfits: the test loss was lowest after {Counted(Array.IndexOf(losses, lowest, 1))} and has "
+                + $"risen by {(last / lowest) - 1:0%} since. " + (training.Choice is null
                     ? $"To let the run choose the number of trees, {Automatic}." : "A lower model.trees.depth may help.");
         }
 

@@ -77,11 +77,14 @@ internal sealed class TreeTraining(TreeProblem problem)
             return;
         }
 
-        if (next.Choice is { ValidationRows: > 0 })
+        if (next.Choice is { Trials: > 0 })
         {
-            if (next.Trial!.History != last.Trial!.History && _boost.ValidationLosses(next) is { Length: > 1 } losses)
+            if (next.Scored > last.Scored && _boost.ValidationLosses(next) is { Length: > 1 } losses)
             {
-                observe(new(losses.Length - 1, problem.Options.Count, new Dictionary<string, double>()) { ValidationLosses = losses });
+                observe(new(losses.Length - 1, problem.Options.Count, new Dictionary<string, double>())
+                {
+                    ValidationLosses = losses,
+                });
             }
         }
         else if (after.History != before.History && before.Iteration > 0)

@@ -39,7 +39,8 @@ internal static class RequestSettings
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },
             "The fraction of rows held out for testing; null uses the test-share configured for the data source, such as "
             + "data.csv.test-share.").In((Split | SentToSites).Strictly)
-        .Set("time-column", TextOrNull, o => o.Request.TimeColumn, (o, v) => o with { Request = o.Request with { TimeColumn = v } },
+        .Set("time-column", TextOrNull, o => o.Request.TimeColumn,
+            (o, v) => o with { Request = o.Request with { TimeColumn = v } },
             "A column of dates or numbers by which each site holds out its latest rows for testing and validation; null chooses "
             + "those rows at random. See docs/TABLES.md.")
         .OmittedIfUsual().In(Tables)
@@ -108,7 +109,8 @@ internal static class RequestSettings
 
         if (data is { Request.TimeColumn: not null, Split: SplitKind.Shuffled })
         {
-            throw section.Error("split", "found shuffled, but data.time-column holds out the latest rows. Remove one of the two.");
+            throw section.Error("split",
+                "found shuffled, but data.time-column holds out the latest rows. Remove one of the two.");
         }
 
         if (!data.IsTable && data.Source != DataSource.Declared && FirstOfTables(data) is { } name)

@@ -101,7 +101,8 @@ internal static class TreeRun
             value is null ? [] : [value is bool flag ? (flag ? "true" : "false") : $"{value}"];
         (string Name, IReadOnlyList<string> Values)[] settings =
         [
-            .. TreeSettings.ValuesOf(options.IsAutomatic ? options.Model.Trees with { Count = ChosenCountMax } : options.Model.Trees),
+            .. TreeSettings.ValuesOf(
+                options.IsAutomatic ? options.Model.Trees with { Count = ChosenCountMax } : options.Model.Trees),
             ("automatic", options.IsAutomatic ? ["true"] : []),
             (Label, One(request.Label)), ("regression", One(request.Regression)), ("test-share", One(request.TestShare)),
             ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)),

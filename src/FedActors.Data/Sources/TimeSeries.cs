@@ -1,6 +1,6 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>Recognises a table whose rows follow each other in time, so that random test rows have near twins in training.</summary>
+/// <summary>Recognises rows that follow each other in time, so that random test rows have near twins in training.</summary>
 internal static class TimeSeries
 {
     private const int RowsMin = 30, TimesMin = 10;
@@ -22,7 +22,8 @@ internal static class TimeSeries
             .Where(column => column is { Doubt: null, Present: >= RowsMin } && HoldsTimes(column) && mayRead(column.Name))
             .OrderBy(column => column.Kind != ColumnKind.Date)];
         return columns is [] ? null
-            : new ValueReader(table, [.. columns.Select(column => (column, (IReadOnlyList<string>?)null))]) { SkipsInvalid = true }
+            : new ValueReader(table, [.. columns.Select(column => (column, (IReadOnlyList<string>?)null))])
+                { SkipsInvalid = true }
                 .Run().FirstOrDefault(column => IsSeries(Array.FindAll(column.Values, double.IsFinite)))?.Name;
     }
 

@@ -36,7 +36,7 @@ internal static class TrainingSection
         if (training.Choice is { Losses: { } losses } choice)
         {
             page.Figure(
-                $"Loss of the trial model on {Figures.Count(choice.ValidationRows, "validation row")}. The vertical line marks "
+                $"Loss of {Figures.Count(choice.Trials, "trial model")} on validation rows. The vertical line marks "
                 + "the chosen number of iterations.",
                 $"<div class=\"panels\">\n{Curve("Validation loss", losses, choice.Trees)}</div>\n");
         }

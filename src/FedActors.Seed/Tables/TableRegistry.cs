@@ -74,7 +74,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     public Refusal? RefusalOfOlder(PeerIdentity node, int version)
     {
-        RunDescription? run = _gate.Read(() => BriefFor(node.Name)) is { Stage: not RunStage.Ended } brief ? brief.Description : null;
+        RunDescription? run =
+            _gate.Read(() => BriefFor(node.Name)) is { Stage: not RunStage.Ended } brief ? brief.Description : null;
         (string what, int needed) = run switch
         {
             { Data.TimeColumn: not null } => ("scores on the latest rows", ProtocolVersion.TimeSplit),

@@ -76,8 +76,8 @@ internal static class StudyRequestSummary
 
         if (request.Description.Study.ChoosesTrees)
         {
-            yield return "the same histograms for a trial model without the validation rows, and its scores on those rows if "
-                + "node.policy.metrics allows test scores";
+            yield return "the same histograms for up to five trial models without their validation rows, and scores on those "
+                + "rows if node.policy.metrics allows test scores";
         }
 
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })

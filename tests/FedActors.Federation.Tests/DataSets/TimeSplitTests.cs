@@ -19,7 +19,8 @@ public sealed class TimeSplitTests
             new DataRequest { TimeColumn = "when", Ignored = ["when", "name"] });
 
         Assert.Equal("when", rows.Data.TimeColumn);
-        Assert.All([local, ExampleLoader.Load(table.Run("label = died") with { Data = rows.Data with { Centres = 1 } }, null)], found =>
+        Assert.All([local,
+            ExampleLoader.Load(table.Run("label = died") with { Data = rows.Data with { Centres = 1 } }, null)], found =>
         {
             Assert.Equal(Enumerable.Range(189, 10), Wards.AgesOf(found.Test).Order());
             Assert.Equal(Enumerable.Range(100, 89).Prepend(199), Wards.AgesOf(found.Train[0]));
@@ -68,10 +69,12 @@ public sealed class TimeSplitTests
     {
         using Wards table = Table(row => $"{First.AddDays(Math.Pow(row, power)):yyyy-MM-dd}", isShuffled);
 
-        Assert.Equal(warns, table.Load($"label = died\n{settings}").Notes.Any(note => note.Contains("data.time-column = \"when\"")));
+        Assert.Equal(warns,
+            table.Load($"label = died\n{settings}").Notes.Any(note => note.Contains("data.time-column = \"when\"")));
     }
 
     private static Wards Table(Func<int, string> timeOf, bool isShuffled = true) => new(Enumerable.Range(0, 100)
         .Select(at => isShuffled ? at * 37 % 100 : at)
-        .Select(row => $"{timeOf(row)},{100 + row},{(row % 2 == 0 ? "no" : "yes")},{"abc"[row % 3]}").Prepend("when,age,died,name"));
+        .Select(row => $"{timeOf(row)},{100 + row},{(row % 2 == 0 ? "no" : "yes")},{"abc"[row % 3]}")
+            .Prepend("when,age,died,name"));
 }

@@ -31,6 +31,18 @@ public sealed class TableRegistryTests
     }
 
     [Fact]
+    public void A_node_that_cannot_hold_out_its_latest_rows_is_told_to_upgrade()
+    {
+        _tables.Describe(RunDescription.Of(
+            Configuration.FederationReader.ReadText("name = first, data { source = declared, time-column = day }", "run.conf")));
+        _tables.Gather(new RunBrief("first", RunStage.Wait));
+
+        Assert.Null(_tables.RefusalOfOlder(Anna, Network.Wire.ProtocolVersion.TimeSplit));
+        Assert.NotNull(_tables.RefusalOfOlder(Ben, Network.Wire.ProtocolVersion.TimeSplit - 1));
+        Assert.StartsWith("ben has declined the run: its node runs an earlier", Assert.Single(_tables.Decisions.Sentences()));
+    }
+
+    [Fact]
     public void A_node_that_does_not_know_of_code_gets_the_digest_of_the_description_that_it_reads()
     {
         var plain = RunDescription.Of(Configuration.FederationReader.ReadText("model.kind = python", "run.conf"));

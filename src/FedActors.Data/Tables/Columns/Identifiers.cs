@@ -88,7 +88,8 @@ internal static partial class Identifiers
     /// <summary>
     /// Whether a few codes, such as C01 to C05 under client_id, each cover many rows. Names and addresses are not codes.
     /// </summary>
-    private static bool AreFrequentCodes(IReadOnlyCollection<CategoryCount> values) => values.Count > 0 && AreFewAndFrequent(values)
+    private static bool AreFrequentCodes(IReadOnlyCollection<CategoryCount> values) =>
+        values.Count > 0 && AreFewAndFrequent(values)
         && values.All(value => value.Count >= RowsOfEachMax && !value.Value.Contains('@') && !FullName().IsMatch(value.Value)
             && value.Value.Any(char.IsAsciiDigit));
 
