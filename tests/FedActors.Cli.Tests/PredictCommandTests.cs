@@ -42,6 +42,17 @@ public sealed class PredictCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_cut_off_changes_the_predictions_and_their_scores()
+    {
+        CliOutcome outcome = Predict("--cut-off", "No=1e-30"), refused = Predict("--cut-off", "yes=5");
+
+        Assert.Equal(3, outcome.Output.Split('\n').Count(line => line.StartsWith("no,", StringComparison.Ordinal)));
+        Assert.Contains("it finds 1 of 1 known cases", outcome.Errors, StringComparison.Ordinal);
+        Assert.Contains("accuracy 33.3 %", outcome.Errors, StringComparison.Ordinal);
+        Assert.Contains("a probability from 0 to 1", refused.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_Cox_model_with_a_common_baseline_gives_the_survival_up_to_a_time()
     {
         File.WriteAllText(_directory["times.csv"], "site,crp,days,died\na,0,1,1\nb,1,1,1\na,0,2,1\nb,1,2,1\na,,3,0\n");

@@ -115,6 +115,7 @@ internal static class Catalogue
         new("trees-cluster", "training on four nodes over TLS, with and without 50 ms round trips", TreeClusterBench.Run),
         new("trees-cluster-million", "training on a million rows at four nodes over TLS", TreeClusterBench.Million),
         new("trees-predict", "predicted rows per second, compared with XGBoost", TreeSpeedBench.Predict),
+        new("intervals", "how often the 95 % intervals of a model's summary contain its score on fresh rows", IntervalBench.Run),
         new("private-trees", "test AUC of trees with person-privacy", PrivateResultsBench.Trees),
         new("private-intervals", "coverage of private regressions' intervals", PrivateResultsBench.Intervals),
         new("private-curves", "error of private survival curves", PrivateResultsBench.Curves),

@@ -178,6 +178,7 @@ internal sealed class FittedPredictor : IPredictor
             _counts?.Add([(float)truth], [(float)value]);
         }
 
-        return answer with { Scores = scores, Class = !isClass ? -1 : predictor > 0 ? 1 : 0 };
+        return !isClass ? answer with { Scores = scores }
+            : answer with { Scores = scores, Class = predictor > 0 ? 1 : 0, Truth = truth is 0 or 1 ? (int)truth : -1 };
     }
 }

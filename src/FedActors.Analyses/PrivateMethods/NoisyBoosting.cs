@@ -101,7 +101,12 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
                 ["trees"] = model.Trees.Count, ["leaves"] = state.Hessians.Length, ["features"] = _grids.Count,
                 ["trainingRows"] = Whole(state.Rows),
             },
-            Training = new(Options.Count, Options.Count, TreeResult.ImportanceOf(model)) { TestRows = test?.Rows ?? 0 },
+            Training = new(Options.Count, Options.Count, TreeResult.ImportanceOf(model))
+            {
+                TestRows = test?.Rows ?? 0,
+                Summary = test is not null ? ModelSummaries.OfNoisy(test)
+                    : Options.TestShare == 0 ? ModelSummaries.NoTestRows : ModelSummary.None("the privacy noise hides it"),
+            },
             Validation = test is null ? null : [new(TreeResult.TestScheme, test)],
             Warnings = Options.TestShare == 0 || test is not null ? null
                 : ["The noise hides the test score. Raise epsilon, or set data.test-share = 0 to train on all rows. "

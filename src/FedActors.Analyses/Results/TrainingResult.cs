@@ -22,6 +22,9 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
 
     /// <summary>How far the run got, or null if it finished.</summary>
     public PartialTrees? Partial { get; init; }
+
+    /// <summary>How good the final model is; null in partial results and in those of earlier releases.</summary>
+    public ModelSummary? Summary { get; init; }
 }
 
 /// <summary>The completed and the planned iterations of a run that ended without a final result.</summary>

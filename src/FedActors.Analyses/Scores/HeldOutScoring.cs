@@ -10,13 +10,19 @@ namespace FedActors.Analyses.Scores;
 internal sealed record ScoringSites(long Scoring, long Absent, long Unlisted, long Coarse, long WithGaps, HeldOutScores[] Own);
 
 /// <param name="Sites">The participating sites, or null before the first round.</param>
-internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled);
+/// <param name="HasSmallSites">Whether sites with fewer rows than their threshold contribute; null until that is decided.</param>
+internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled, bool? HasSmallSites = null);
 
 /// <param name="Pooled">The query for the pooled scores, or null in the first round.</param>
 /// <param name="IsExposed">
 /// Whether so few sites contribute scores that secure aggregation does not hide their individual contributions.
 /// </param>
-internal sealed record HeldOutQuery(JsonElement? Pooled, bool IsExposed);
+internal sealed record HeldOutQuery(JsonElement? Pooled, bool IsExposed)
+{
+    /// <summary>Whether sites with fewer rows than their threshold are asked to contribute under masks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasSmallSites { get; init; }
+}
 
 /// <summary>
 /// Scores the held-out predictions of any model. The first round determines which sites participate and collects their per-site
@@ -38,17 +44,29 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
     public static AnalysisResult Result(HeldOutScores scores) => Result(new ValidationResult("", scores));
 
+    /// <summary>
+    /// Whether sites with fewer rows than their threshold may contribute. They do if there are three of them, because
+    /// subtracting the other sites' scores from the total leaves their sum. One more round counts them.
+    /// </summary>
+    public bool PoolsSmallSites { get; init; }
+
     public HeldOutState Start() => new(null, Pooled().Start());
 
     public HeldOutQuery? Ask(HeldOutState state) => state.Sites is null ? new(null, false)
-        : Pooled().Ask(state.Pooled) is { } query ? new(query, IsExposed(state.Sites)) : null;
+        : CountsSmallSites(state) ? new(null, false) { HasSmallSites = true }
+        : PoolsSmallSites && !HasScores(state) ? null
+        : Pooled().Ask(state.Pooled) is not { } query ? null
+        : new(query, IsExposed(state.Sites)) { HasSmallSites = state.HasSmallSites == true };
+
+    /// <summary>Whether enough sites contribute. A masked figure needs three.</summary>
+    public bool HasScores(HeldOutState state) => state.Sites!.Scoring > 0 && !(IsExposed(state.Sites) && study.CellMin > 1);
 
     public SumLayout Layout(HeldOutQuery query) => query.Pooled is { } pooled ? Pooled().Layout(pooled)
         : new SumLayout().Fixed("sites", 5).Fixed("own scores", study.Sites.Count * ScoresBySite.SlotLength);
 
     public void Answer(HeldOutQuery query, ISiteData data, SumWriter sum)
     {
-        HeldOut all = heldOut(data), offered = Offered(all, data, query.IsExposed);
+        HeldOut all = heldOut(data), offered = Offered(all, data, query);
         if (query.Pooled is { } pooled)
         {
             Scorer(study.RowsMin, _ => offered).Answer(pooled, data, sum);
@@ -72,7 +90,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
     public HeldOutState Update(HeldOutState state, SumReader total)
     {
-        if (state.Sites is not null)
+        if (state.Sites is not null && !CountsSmallSites(state))
         {
             return state with { Pooled = Pooled().Update(state.Pooled, total) };
         }
@@ -81,7 +99,26 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), (site, slot) =>
             IsRegion(site) ? new HeldOutScores(site, null) { Note = "Separate scores are not available for a region." }
             : ScoresBySite.Read(site, slot))];
-        return state with { Sites = new ScoringSites(sites[0], sites[1], sites[2], sites[3], sites[4], own) };
+        var counted = new ScoringSites(sites[0], sites[1], sites[2], sites[3], sites[4], own);
+        return state.Sites is null ? state with { Sites = counted }
+            : counted.Scoring - state.Sites.Scoring >= MaskedSitesMin ? state with { Sites = counted, HasSmallSites = true }
+            : state with { HasSmallSites = false };
+    }
+
+    /// <summary>Summarises the scores of a run's exported model on its test rows.</summary>
+    public ModelSummary Summarise(HeldOutState state, IReadOnlyList<string>? classNames)
+    {
+        const string Causes = "A site gives none if its node.policy.metrics does not list \"test-scores\" or requires noise, or "
+            + "if its test rows are too few for its node.policy.cell-min; a higher data.test-share helps with that";
+        ScoringSites sites = state.Sites!;
+        int all = (int)Math.Max(study.Sites.Count, sites.Absent + sites.Scoring);
+        ModelSummary summary = sites.Absent + sites.Scoring == 0 ? ModelSummaries.NoTestRows
+            : !HasScores(state) ? ModelSummary.None($"a masked sum needs the scores of three sites. {Causes}")
+            : target.Kind == PredictionKind.Mean ? ModelSummaries.Of(
+                state.Pooled.Deserialize(ScoresJson.Default.MeanScoringState)!.Totals ?? new(0, 0, 0, null), study.RowsMin)
+            : ModelSummaries.Of(ClassTotals.Of(state.Pooled.Deserialize(ScoresJson.Default.ClassScoringState)!), study.RowsMin,
+                classNames, isMerged: sites.Coarse > 0);
+        return summary.Covering(sites.Absent == 0 ? all : (int)sites.Scoring, all, Causes);
     }
 
     public AnalysisResult Finish(HeldOutState state)
@@ -121,10 +158,11 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     }
 
     /// <summary>Returns the predictions that a site contributes to the pooled scores.</summary>
-    private HeldOut Offered(HeldOut all, ISiteData data, bool isExposed)
+    private HeldOut Offered(HeldOut all, ISiteData data, HeldOutQuery query)
     {
-        int cellMin = data.IsMasked && !isExposed ? 1 : data.CellMin;
-        bool isAllowed = data.Permits(SitePermissions.TestScores) && all.People.All >= data.CellMin && all.IsUsable
+        int cellMin = data.IsMasked && !query.IsExposed ? 1 : data.CellMin;
+        int peopleMin = PoolsSmallSites && query.HasSmallSites ? cellMin : data.CellMin;
+        bool isAllowed = data.Permits(SitePermissions.TestScores) && all.People.All >= peopleMin && all.IsUsable
             && (cellMin == 1 || !all.ClassSizes.Any(size => IsFew(size, cellMin)));
         return isAllowed ? all with { CellMin = all.People.RowsMin(cellMin) } : HeldOut.None(target);
     }
@@ -144,6 +182,9 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     /// Whether the site is a region. A region has no per-site scores, because summing its sites' scores would be meaningless.
     /// </summary>
     private bool IsRegion(string site) => study.Regions?.Contains(site) == true;
+
+    private bool CountsSmallSites(HeldOutState state) =>
+        PoolsSmallSites && study.IsMasked && state is { HasSmallSites: null, Sites.Absent: >= MaskedSitesMin };
 
     private bool IsExposed(ScoringSites sites) => study.IsMasked && sites.Scoring < MaskedSitesMin;
 

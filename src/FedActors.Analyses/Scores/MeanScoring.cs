@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Scores;
 internal sealed record MeanScoringQuery(bool IsFirst, double Outcome, double Prediction, double Deviation);
 
 /// <param name="Result">The result, or null until the second round has ended.</param>
-internal sealed record MeanScoringState(MeanScoringQuery Next, ValidationResult? Result);
+internal sealed record MeanScoringState(MeanScoringQuery Next, ValidationResult? Result, ValueTotals? Totals = null);
 
 /// <summary>Scores held-out predictions of a numeric or count outcome in two rounds.</summary>
 /// <param name="cellMin">The disclosure threshold for published values.</param>
@@ -71,7 +71,11 @@ internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
         }
 
         var result = new ValidationResult("", ScoresOf(Mean, rows, state.Next));
-        return state with { Result = result with { Calibration = Curve(counts, total.Values("bands"), state.Next.Outcome) } };
+        return state with
+        {
+            Result = result with { Calibration = Curve(counts, total.Values("bands"), state.Next.Outcome) },
+            Totals = new ValueTotals(rows, Mean(Sum.EE), Mean(Sum.YY), Mean(Sum.EEEE)),
+        };
     }
 
     public AnalysisResult Finish(MeanScoringState state) => HeldOutScoring.Result(state.Result!);

@@ -76,35 +76,38 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
     /// <summary>
     /// Returns the AUC with the confidence interval of DeLong et al. (Biometrics 1988), or null if a class is absent.
     /// </summary>
-    public Interval? Auc()
+    public Interval? Auc() => DeLong(Cases, Others) is var (auc, variance) ? ScoreIntervals.Normal(auc, variance, 0, 1) : null;
+
+    /// <summary>Returns the AUC of counts in ascending bins and its variance, which is NaN if a class has one row.</summary>
+    public static (double Auc, double Variance)? DeLong(long[] caseBins, long[] otherBins)
     {
-        double cases = Cases.Sum(), others = Others.Sum(), casesAbove = cases, othersBelow = 0;
+        double cases = caseBins.Sum(), others = otherBins.Sum(), casesAbove = cases, othersBelow = 0;
         double sum = 0, squaresOfCases = 0, squaresOfOthers = 0;
         if (cases == 0 || others == 0)
         {
             return null;
         }
 
-        for (int at = 0; at < Starts.Length; at++)
+        foreach ((long own, long other) in caseBins.Zip(otherBins))
         {
-            casesAbove -= Cases[at];
-            double ofCase = (othersBelow + (Others[at] / 2.0)) / others, ofOther = (casesAbove + (Cases[at] / 2.0)) / cases;
-            sum += Cases[at] * (othersBelow + (Others[at] / 2.0));
-            squaresOfCases += Cases[at] * ofCase * ofCase;
-            squaresOfOthers += Others[at] * ofOther * ofOther;
-            othersBelow += Others[at];
+            casesAbove -= own;
+            double ofCase = (othersBelow + (other / 2.0)) / others, ofOther = (casesAbove + (own / 2.0)) / cases;
+            sum += own * (othersBelow + (other / 2.0));
+            squaresOfCases += own * ofCase * ofCase;
+            squaresOfOthers += other * ofOther * ofOther;
+            othersBelow += other;
         }
 
         double auc = sum / cases / others;
         double variance = (((squaresOfCases / cases) - (auc * auc)) / (cases - 1))
             + (((squaresOfOthers / others) - (auc * auc)) / (others - 1));
-        return ScoreIntervals.Normal(auc, cases < 2 || others < 2 ? double.NaN : variance, 0, 1);
+        return (auc, cases < 2 || others < 2 ? double.NaN : variance);
     }
 
-    /// <summary>Returns the predicted probability at the midpoint of a bin.</summary>
-    public double Probability(int bin)
+    /// <summary>Returns the predicted probability at a position from 0 to 1 within a bin.</summary>
+    public double Probability(int bin, double position = 0.5)
     {
-        double squashed = Math.ScaleB(Starts[bin] + Math.ScaleB(0.5, Shifts[bin]), 1 - KeyBits) - 1;
+        double squashed = Math.ScaleB(Starts[bin] + Math.ScaleB(position, Shifts[bin]), 1 - KeyBits) - 1;
         return 1 / (1 + Math.Exp(-LogitScale * squashed / (1 - Math.Abs(squashed))));
     }
 }

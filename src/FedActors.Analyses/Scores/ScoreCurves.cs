@@ -32,10 +32,9 @@ internal static class ScoreCurves
     public static (RocPoint[] Roc, CalibrationPoint[] Calibration) Of(RankTable table, int cellMin)
     {
         double cases = table.Cases.Sum(), others = table.Others.Sum();
-        List<ScoreBand> bands = Merged(
-            table.Cases.Select((own, at) =>
-                new ScoreBand(own + table.Others[at], own, (own + table.Others[at]) * table.Probability(at))),
-            (band, _) => (band.Cases / cases) + ((band.Rows - band.Cases) / others) >= 2.0 / RocPointsMax, cellMin);
+        List<ScoreBand> bands = Steps(
+            [.. table.Cases.Select((own, at) =>
+                new ScoreBand(own + table.Others[at], own, (own + table.Others[at]) * table.Probability(at)))], cellMin);
         List<RocPoint> roc = [new(0, 0)];
         ScoreBand above = default;
         foreach (ScoreBand band in Enumerable.Reverse(bands))
@@ -46,6 +45,14 @@ internal static class ScoreCurves
 
         return ([.. roc], [.. Deciles(bands, cellMin).Select(group =>
             new CalibrationPoint(group.Rows, group.Predicted / group.Rows, ScoreIntervals.Share(group.Cases, group.Rows)))]);
+    }
+
+    /// <summary>Merges ascending bins into the steps of the ROC curve.</summary>
+    public static List<ScoreBand> Steps(ScoreBand[] bins, int cellMin)
+    {
+        double cases = bins.Sum(bin => bin.Cases), others = bins.Sum(bin => bin.Rows) - cases;
+        return Merged(
+            bins, (band, _) => (band.Cases / cases) + ((band.Rows - band.Cases) / others) >= 2.0 / RocPointsMax, cellMin);
     }
 
     /// <summary>Merges bands into at most ten groups of similar size.</summary>

@@ -5,6 +5,9 @@ namespace FedActors.Analyses.Scores;
 /// <summary>95 % confidence intervals of scores.</summary>
 internal static class ScoreIntervals
 {
+    // With more degrees of freedom, Student's quantile no longer changes noticeably.
+    private const int DegreesMax = 1000;
+
     /// <summary>
     /// Returns a normal-approximation interval clamped to the score's range, or only the estimate if the variance is unknown.
     /// </summary>
@@ -19,6 +22,36 @@ internal static class ScoreIntervals
     /// <summary>Returns the mean of a per-row value, with its confidence interval.</summary>
     public static Interval Mean(double sum, double squares, long rows, double min = double.NegativeInfinity) =>
         Normal(sum / rows, rows < 2 ? double.NaN : (squares - (sum * sum / rows)) / (rows - 1) / rows, min);
+
+    /// <summary>
+    /// Returns a mean loss with an interval on the logarithmic scale. Losses are skewed, so a sample that misses the large ones
+    /// has both a low mean and a low spread. The spread is therefore shrunk towards that of squared normal errors.
+    /// </summary>
+    /// <param name="meanSquare">The mean of the squared losses, or null if unknown.</param>
+    public static Interval Loss(double mean, double? meanSquare, long rows)
+    {
+        const double NormalSpread = 2, PriorRows = 10;
+        if (meanSquare is not { } square || rows < 2 || mean * mean <= 0)
+        {
+            return new(mean);
+        }
+
+        double spread = Math.Clamp((square / mean / mean) - 1, 0, rows - 1);
+        spread = Math.Max(spread, ((rows * spread) + (PriorRows * NormalSpread)) / (rows + PriorRows));
+        double factor = Math.Exp(Distributions.Student95(Math.Min(rows - 1, DegreesMax)) * Math.Sqrt(spread / (rows - 1)));
+        return new(mean, mean / factor, mean * factor);
+    }
+
+    /// <summary>
+    /// Returns the Wilson interval of a proportion that has the AUC's variance. Unlike a normal interval, it holds near 1.
+    /// </summary>
+    /// <param name="cases">The number of rows of the smaller class, which determines how well the variance is known.</param>
+    public static Interval Auc(double auc, double variance, long cases)
+    {
+        double rows = !(variance > 1e-15) ? cases : auc * (1 - auc) / variance
+            * Math.Pow(Distributions.Normal95 / Distributions.Student95(Math.Min(cases - 1, DegreesMax)), 2);
+        return Share(auc * rows, rows) with { Estimate = auc };
+    }
 
     /// <summary>Returns the Wilson score interval of a proportion.</summary>
     public static Interval Share(double count, double rows)

@@ -87,6 +87,7 @@ internal sealed class TreePredictor : IPredictor
         return new Prediction(read.Line, read.Kept)
         {
             Scores = scores, Class = isClass ? Array.IndexOf(scores, scores.Max()) : -1,
+            Truth = isClass ? (int)(read.Truth ?? -1) : -1,
             Explanation = _explainer?.Explain([.. columns.Select(column => column[row])]),
         };
     }

@@ -120,7 +120,7 @@ internal static class TreeResult
                 + $"{problem.LeafRowsMin}.";
         }
 
-        if (outcome.Labels.TestRows == 0 && problem.Options.TestShare > 0)
+        if (test is null && outcome.Labels.TestRows == 0 && problem.Options.TestShare > 0)
         {
             yield return "There are no test scores: too few rows are held out, or too few sites list \"test-scores\" in "
                 + "node.policy.metrics.";

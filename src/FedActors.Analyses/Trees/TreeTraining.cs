@@ -58,12 +58,26 @@ internal sealed class TreeTraining(TreeProblem problem)
 
         BoostState next = _boost.Update(state.Boost, total);
         Report(state.Boost.Training, next);
-        bool scoresNext = next is { Training: { } training, Labels.TestRows: > 0 } && SeedBooster.IsFinished(training);
+        bool scoresNext = next is { Training: { } training } && problem.Options.TestShare > 0 && SeedBooster.IsFinished(training);
         return new(next, scoresNext ? Scorer().Start() : null);
     }
 
-    public AnalysisResult Finish(TreeTrainingState state) => state.Scores is not { } scores ? _boost.Finish(state.Boost)
-        : TreeResult.Of(problem, _boost.Outcome(state.Boost), Scorer().Finish(scores).Validation![0]);
+    public AnalysisResult Finish(TreeTrainingState state)
+    {
+        ModelSummary summary =
+            state.Scores is { } scores ? Scorer().Summarise(scores, problem.Label.Levels) : ModelSummaries.NoTestRows;
+        ValidationResult? test = state.Scores is { } done && Scorer().HasScores(done) ? Scorer().Finish(done).Validation![0] : null;
+
+        // A curve of the test rows omits the small sites, so it differs from the final scores by their rows.
+        if (Threshold.IsFew(summary.Rows - state.Boost.Labels!.TestRows, problem.Study.RowsMin))
+        {
+            (summary, test) = (ModelSummary.None("the smallest sites have too few test rows. Raise data.test-share"), null);
+        }
+
+        AnalysisResult result = TreeResult.Of(problem, _boost.Outcome(state.Boost), test);
+        summary = summary with { IsOptimistic = problem.Options.BestBy is not null };
+        return result with { Training = result.Training! with { Summary = summary } };
+    }
 
     public AnalysisResult? FinishEarly(TreeTrainingState state) =>
         state.Boost.Training is not null && _boost.Outcome(state.Boost) is { Trained: > 0 } outcome
@@ -92,5 +106,5 @@ internal sealed class TreeTraining(TreeProblem problem)
         (this, Sha256Digest.Of(JsonMarshal.GetRawUtf8Value(model!.Value))),
         () => HeldOut.Of(_target,
             [TreePredictions.Of(TreeModel.Read(model.Value), data, TrainingRows.Of(problem, data).HeldOut)])
-            with { People = data.People.Subset(TrainingRows.Of(problem, data).HeldOut) }));
+            with { People = data.People.Subset(TrainingRows.Of(problem, data).HeldOut) })) { PoolsSmallSites = true };
 }

@@ -11,6 +11,8 @@ internal static class ClusterResults
     // The delay before reporting that the run is waiting.
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan ScoresPause = TimeSpan.FromMilliseconds(100);
+
     /// <param name="run">The run's name, or null for the newest analysis run.</param>
     /// <param name="waits">Whether to wait for a run that has not ended.</param>
     /// <exception cref="ProblemException">The run has not produced a result.</exception>
@@ -38,6 +40,14 @@ internal static class ClusterResults
         return ended is { Outcome: "finished" } or { Outcome: null, IsFailing: false, Wish: not "stop" }
             ? ended : throw new RunEndedException(ended);
     }
+
+    /// <summary>Waits until the sites have scored an ended run's model, as far as they will.</summary>
+    public static CentresSummary AwaitScores(ClusterConnection connection, string run, CancellationToken stop = default) => Poll(() =>
+    {
+        CentresSummary scores = connection.Ask(client => client.CentresAsync(run));
+        bool isDone = !scores.IsScoring || stop.WaitHandle.WaitOne(ScoresPause);
+        return (isDone ? scores : null, (string?)$"run {run} is waiting for its sites to score the model on their test rows");
+    }, CancellationToken.None);
 
     private static T Poll<T>(Func<(T? Result, string? State)> ask, CancellationToken stop)
         where T : class

@@ -23,13 +23,18 @@ internal static class PredictCommand
             + "survival probability at this time.");
         Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output each column's SHAP value, and the "
             + "columns that contribute most to each prediction.");
+        Option<string?> cutOff = Options.Text("--cut-off", "CLASS=P", "For two classes: predict this class if its probability is "
+            + "at least P, as in yes=0.05. P alone applies to the second class. Default: predict the more probable class.");
         return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each image.",
             "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv", "fedactors predict --model runs/photos/model.safetensors --data photos")
         {
-            data, to, keep, at, explain, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
+            data, to, keep, cutOff, at, explain, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
         }.Does(parsed =>
         {
-            var answers = new Answers(parsed.GetValue(data)!, parsed.GetValue(to) is "-" ? null : parsed.GetValue(to), parsed.GetValue(commas), parsed.WantsJson);
+            var answers = new Answers(parsed.GetValue(data)!, parsed.GetValue(to) is "-" ? null : parsed.GetValue(to), parsed.GetValue(commas), parsed.WantsJson)
+            {
+                CutOff = parsed.GetValue(cutOff),
+            };
             (string path, ModelCard card) = ModelSource.Look(parsed);
             double[] times = TimesOf(parsed.GetValue(at)!, () => ModelSource.OpenFitted(parsed));
             TreeModelFile? trees = ModelSource.OpenTrees(parsed);

@@ -3,20 +3,21 @@ using System.Text.Json.Nodes;
 namespace FedActors.Cli.Commands;
 
 /// <summary>
-/// <c>fedactors results</c>: prints the result of an analysis run on a cluster, in the same format as <c>fedactors run</c>.
+/// <c>fedactors results</c>: prints the result of a run on a cluster, in the same format as <c>fedactors run</c>.
 /// </summary>
 internal static class ResultsCommand
 {
     public static Command Build()
     {
-        Option<string?> run = Options.Text("--run", "NAME", "The name of the run. Default: the most recent analysis run.");
+        Option<string?> run = Options.Text("--run", "NAME", "The name of the run. Default: the most recent analysis run, or "
+            + "else the current run.");
         Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and print what it is waiting for.");
         Option<string?> report = Options.Text("--report", "DIR", "Write the report to this directory: an HTML page, and its "
             + "tables as CSV.");
         Option<string?> to = Options.Text("--to", "DIR", "Write the JSON result, the fitted models and the report to this "
             + "directory, as fedactors run does.");
         return new DocumentedCommand(
-            "results", "Fetch the results of an analysis run from a cluster: estimates, tables, the report and the fitted "
+            "results", "Fetch a run's results from a cluster: a model's scores, estimates, tables, the report and the fitted "
                 + "models.",
             "fedactors results --kit kits/olga", "fedactors results --run heart --wait --to results --kit kits/olga")
         {
@@ -34,25 +35,46 @@ internal static class ResultsCommand
                 OutputPlace.RequireDirectory("--to", directory);
             }
 
-            StoredStudy study = ClusterResults.Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
+            StoredStudy study;
+            try
+            {
+                study = ClusterResults.Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
+            }
+            catch (ProblemException error) when (error.Problem.Reason != Reasons.NoResult && !error.Problem.Retryable)
+            {
+                if (TrainedResult.Find(connection, parsed.GetValue(run), parsed.GetValue(wait)) is not { } trained)
+                {
+                    throw;
+                }
+
+                // The run was to be cross-validated, but its folds have no scores.
+                ErrorLine.Warn(error.Problem.Reason == Reasons.RunEnded ? [error.Problem.Detail] : []);
+                trained.Print(parsed, directory, page);
+                return;
+            }
+
             StudyFacts facts = study.Facts with { Command = CommandText.Of("results", "--run", study.Facts.Run, "--report", page ?? "report") };
             string[] written =
             [
                 .. directory is null ? [] : StudyFiles.Write(directory, study.Result, facts),
                 .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
             ];
-            Print(parsed, study, written);
+            Print(parsed, study, written,
+                summary: study.Result.IsOfTraining ? TrainedResult.Find(connection, study.Facts.Run, waits: false)?.Summary : null);
         }, isForNodes: true);
     }
 
     /// <param name="written">The files that were written.</param>
-    public static void Print(ParseResult parsed, StoredStudy study, string[] written, string? outcome = null)
+    /// <param name="summary">The test scores of a cross-validated network.</param>
+    public static void Print(
+        ParseResult parsed, StoredStudy study, string[] written, string? outcome = null, ModelSummary? summary = null)
     {
         JsonObject Json()
         {
             JsonObject json = StudyJson.ToObject(study.Result);
             json.Insert(0, "run", study.Facts.Run);
             return json.And("validation", study.Result.IsOfTraining ? json["analysis"]!["validation"]!.DeepClone() : null)
+                .And("summary", TrainedResult.ToJson(summary))
                 .And("outcome", outcome).And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
                 .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
         }
@@ -60,7 +82,8 @@ internal static class ResultsCommand
         string last = written.Length > 0 ? $"Written: {string.Join(", ", written)}"
             : $"To save the report{(study.Result.IsOfTraining ? "" : " and the fitted models")}: "
                 + $"{CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
-        IEnumerable<string> lines = [.. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), "", last];
+        IEnumerable<string> lines =
+            [.. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), .. StudyText.Lines(summary), "", last];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
     }
 }

@@ -85,8 +85,8 @@ internal static class StartCommand
             return;
         }
 
-        CentresSummary sites = connection.Ask(client => client.CentresAsync(started.RunId));
-        PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning }, sites.Participation);
+        CentresSummary sites = ClusterResults.AwaitScores(connection, started.RunId);
+        PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary }, sites.Participation);
         if (directory is not null)
         {
             string model = Path.Combine(directory, "model.safetensors");
@@ -105,7 +105,8 @@ internal static class StartCommand
         else
         {
             Console.Out.WriteLine(Screen.Printable(string.Join(
-                '\n', StatusCommand.RunLines(ended, centres: null, best: null).Concat(ParticipationReport.Lines(shares)))));
+                '\n', StatusCommand.RunLines(ended, centres: null, best: null).Concat(ParticipationReport.Lines(shares))
+                    .Concat(StudyText.Lines(ended.Summary)))));
         }
     }
 

@@ -33,7 +33,7 @@ internal static class StatusCommand
     private static RunStatus WithFigures(RunStatus run, CentresSummary? centres) => run with
     {
         Metrics = centres?.Metrics, MetricsRound = centres?.MetricsRound, ExportedRound = centres?.ExportedRound, Leak = centres?.Leak,
-        Participation = centres?.Participation, CodeWarning = centres?.CodeWarning,
+        Participation = centres?.Participation, CodeWarning = centres?.CodeWarning, Summary = centres?.Summary,
         NamedMetrics = (centres?.NamedMetrics?.ToArray() ?? []).Concat((run.Measured?.Named).Trained().ByLabel()?.ToArray() ?? [])
             .DistinctBy(metric => metric.Key).ToDictionary() is { Count: > 0 } named ? named : null,
         NamedMetricsRound = centres?.NamedMetricsRound,
@@ -237,6 +237,7 @@ internal static class StatusCommand
         lines.Add($"store: {status.Store.Kind}, "
             + $"{(status.Store.IsReachable ? "reachable" : $"unreachable since {status.Store.Since:HH:mm:ss}")}");
         lines.AddRange(status.Alarms.Select(alarm => $"alarm: {alarm}"));
+        lines.AddRange(StudyText.Lines(centres?.Summary));
         return lines;
     }
 }

@@ -191,8 +191,8 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
         };
         ModelVector? model = store.Blobs.Find(log.Best?.Model ?? end.Model) is { } file
             ? new WeightsFile(file).Read(_scenario.Federated.Shape) : null;
-        return new UnscoredRun(_scenario.Federated, log, end, summary, model)
-            .WithShares(_scenario.Run, fleet, site => plan.Sites[site]);
+        return new UnscoredRun(_scenario.Run, _scenario.Federated, log, end, summary, model)
+            .WithShares(fleet, site => plan.Sites[site]);
     }
 
     private void Say(string what)

@@ -1,18 +1,13 @@
-using System.Diagnostics;
-
 namespace FedActors.Cli.Local;
 
 /// <summary>Prints the outcome of a run in a local federation, and saves the run's model, result and report.</summary>
 internal sealed class UpResults(LocalFederation federation, ClusterConnection connection, CancellationToken stop)
 {
-    // Sites evaluate the final model after the run has ended. A site's policy may prevent the site from ever reporting scores,
-    // so the wait has a timeout.
-    private static readonly TimeSpan ScoresMax = TimeSpan.FromSeconds(5), Interval = TimeSpan.FromMilliseconds(250);
-
     /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
     public void Show(RunStatus run, bool isStaying)
     {
-        CentresSummary? scores = run is { IsStudy: false, Committed: > 0 } ? AwaitScores(run) : null;
+        CentresSummary? scores =
+            run is { IsStudy: false, Committed: > 0 } ? ClusterResults.AwaitScores(connection, run.RunId, stop) : null;
         RunStatus shown = run.IsFailing ? run : run with { Next = null };
         Print(["", .. StatusCommand.RunLines(shown, scores, StatusCommand.BestOf(connection, run, scores))]);
         try
@@ -37,21 +32,6 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
     }
 
     private static void Print(IEnumerable<string> lines) => Console.Out.WriteLine(Screen.Printable(string.Join('\n', lines)));
-
-    private CentresSummary AwaitScores(RunStatus run)
-    {
-        long began = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            CentresSummary scores = connection.Ask(client => client.CentresAsync(run.RunId));
-            bool isComplete =
-                scores.MetricsRound >= (scores.ExportedRound ?? run.Committed) && scores.MetricsCentres >= scores.TookPart;
-            if (isComplete || Stopwatch.GetElapsedTime(began) > ScoresMax || stop.WaitHandle.WaitOne(Interval))
-            {
-                return scores;
-            }
-        }
-    }
 
     private void Save(RunStatus run)
     {

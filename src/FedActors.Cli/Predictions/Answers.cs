@@ -4,6 +4,9 @@ namespace FedActors.Cli.Predictions;
 /// <param name="To">The output file, or null for standard output.</param>
 internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, bool WantsJson)
 {
+    /// <summary>The value of <c>--cut-off</c>, or null to predict the most probable class.</summary>
+    public string? CutOff { get; init; }
+
     public void RequireData()
     {
         if (!Path.Exists(Data))
@@ -29,6 +32,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
     public int Write(IPredictor predictor, ModelCard card, string[] kept, string each)
     {
         IReadOnlyList<string> classes = card.Schema!.Label.Classes;
+        predictor = CutOff is null ? predictor : CutOffPredictor.Of(predictor, classes, CutOff);
         foreach (string warning in predictor.Warnings)
         {
             Console.Error.WriteLine(Screen.Printable($"warning: {warning}"));

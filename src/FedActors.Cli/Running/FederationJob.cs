@@ -73,12 +73,13 @@ internal static class FederationJob
         (Sha256Digest left, int round) = log.Best is { } best ? (best.Model, best.Round.Value) : (end.Model, end.CommittedRounds);
         directory.PublishModel(stored, left, task.Card with { Round = round }, task.Rest);
         RunSummary summary = log.Summarise(options.Name, options.Run, end, events: 0, options.ThreadCount);
-        return new UnscoredRun(task, log, end, summary, stop.IsCancellationRequested ? null : stored.Models.Find(left))
+        return new UnscoredRun(
+            options.Run, task, log, end, summary, stop.IsCancellationRequested ? null : stored.Models.Find(left))
         {
             Contributions = contributions,
             Personal = new PersonalModels(options.Run, end.CommittedRounds, stored.MemoryOf),
             WithholdsSiteScores = options.Run.WithholdsLosses,
-        }.WithShares(options.Run, log.Sites.Fleet);
+        }.WithShares(log.Sites.Fleet);
     }
 
     public static void SayWhatIsIgnored(FederationRequest request, ConfigSection root)

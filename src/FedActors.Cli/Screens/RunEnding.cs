@@ -91,6 +91,7 @@ internal static class RunEnding
             Say($"report {page}");
         }
 
+        StudyText.Lines(summary.Quality).ToList().ForEach(Say);
         if (summary.EndReason is "failed" or "stopped" or "stepped-down")
         {
             return;

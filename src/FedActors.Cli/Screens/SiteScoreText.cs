@@ -27,7 +27,15 @@ internal static class SiteScoreText
         }
 
         // Once a run has ended, the exported model's test score is more informative than the last round's training score.
-        if (centres?.Metrics is { } metrics && (run.Accuracy is null || run is { Phase: "ended", MeasuredOn: not "test" }))
+        if (centres?.Summary is { Unavailable: null } summary && run.MeasuredOn != "test")
+        {
+            string scores = centres.Metrics is { MeanAbsoluteError: not null } errors ? MetricText.Line(errors)
+                : SummaryText.Headline(summary);
+            return $"{scores} on {SummaryText.Basis(summary)}, {MetricText.Model(centres.ExportedRound ?? run.Committed)}";
+        }
+
+        if (centres is { Metrics: { } metrics, Summary: null, IsScoring: false }
+            && (run.Accuracy is null || run is { Phase: "ended", MeasuredOn: not "test" }))
         {
             return $"{(metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}" : MetricText.Line(metrics))} on {JudgedOn(centres, metrics)}";
         }
@@ -75,8 +83,8 @@ internal static class SiteScoreText
     {
         CentreRow? worst = centres.Auc is { } auc ? centres.Rows.FirstOrDefault(row => row.Centre == auc.WorstCentre) : null;
         return worst?.Metrics is not { } metrics ? null
-            : $"AUC {MetricText.Auc(metrics)} ({worst.Name ?? $"site {worst.Centre}"}, whose rarest class has "
-                + $"{Figures.Count(metrics.RarestClassExamples ?? 0, "row")}) to "
+            : $"AUC {MetricText.Auc(metrics)} ({worst.Name ?? $"site {worst.Centre}"}"
+                + $"{(metrics.RarestClassExamples is { } rows ? $", whose rarest class has {Figures.Count(rows, "row")}" : "")}) to "
                 + MetricText.Auc(centres.Rows.FirstOrDefault(row => row.Centre == centres.Auc!.BestCentre)?.Metrics);
     }
 

@@ -1,8 +1,8 @@
 namespace FedActors.Computations.Scoring;
 
 /// <summary>
-/// The scoring round that follows a run with secure aggregation. The sites' test results for the final model are also summed by
-/// secure aggregation, which gives the overall accuracy without revealing any site's accuracy.
+/// The scoring round that follows a run. The sites' test results for the exported model are summed by secure aggregation, even
+/// if the updates were not, so that the total includes the counts that are too small for a site to disclose.
 /// </summary>
 internal static class ScoresRun
 {
@@ -13,8 +13,8 @@ internal static class ScoresRun
 
     /// <summary>Creates a site's contribution to the round.</summary>
     /// <param name="tellsStep">Whether the site also reports its own accuracy, anonymously and in steps of 0.05.</param>
-    public static AddingTrainer PartOf(SiteScores scores, bool tellsStep) =>
-        new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0), rounds: 1, examples: 1, (_, _, part) =>
+    public static AddingTrainer PartOf(SiteScores scores, bool tellsStep, bool hasPowers) =>
+        new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0, hasPowers), rounds: 1, examples: 1, (_, _, part) =>
         {
             if (scores.Counts is { } counts)
             {
@@ -29,8 +29,9 @@ internal static class ScoresRun
     /// Whether a run ends with a scoring round. Runs with differential privacy have no scoring round, because no noise is added
     /// to the summed scores.
     /// </summary>
-    public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared } or { Run.Local.WantsMetrics: true }
-        && main is { DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };
+    public static bool Follows(FederationOptions main) =>
+        main is { Data.Source: DataSource.Declared } or { Run: { Local.WantsMetrics: true, Encryption: not null } }
+        && main is { DrawsUpdates: false, Run: { Privacy: null, Local.ExamplePrivacy: null } };
 
     /// <summary>
     /// Parses the name of a scoring run into the name of the scored run and the round that produced the scored model. Returns
@@ -45,9 +46,22 @@ internal static class ScoresRun
     /// <param name="classes">The number of classes; 0 for regression.</param>
     /// <param name="outputs">The number of regression outputs; 0 for classification.</param>
     /// <param name="sites">The number of participating sites.</param>
-    public static FederationOptions For(FederationOptions main, int round, Epoch epoch, int classes, int outputs, int sites, int cellMin = DataSetRules.CellMinDefault)
+    /// <param name="hasPowers">Whether the sum includes <see cref="ScoreCounts.FourthPowers"/>.</param>
+    public static FederationOptions For(
+        FederationOptions main, int round, Epoch epoch, int classes, int outputs, int sites, int cellMin, bool hasPowers)
     {
-        int length = LengthFor(classes, outputs);
+        // In an unmasked run, the sites have already reported their scripts' metrics.
+        main = main.Run.Encryption is not null ? main : main with
+        {
+            Run = main.Run with
+            {
+                // The smallest cohort cannot lose a site.
+                Encryption = sites > SecAggSetting.CohortMin ? new SecAggOptions() : new SecAggOptions { DropoutRate = 0 },
+                UploadsMin = Math.Max(main.Run.UploadsMin, SecAggSetting.CohortMin),
+                Local = new LocalTraining(), Deadline = TimeSpan.MaxValue,
+            },
+        };
+        int length = LengthFor(classes, outputs, hasPowers);
         FederationOptions sum = new AddingRun(
             $"{main.Name}{Infix}{round}-{epoch.Value}",
                 $"Sums the test scores of the model of round {round} of {main.Name}.", Kind, length, Rounds: 1, sites,
@@ -59,5 +73,6 @@ internal static class ScoresRun
     /// Returns the length of a site's vector. If there are no predictions to count, the vector is a single zero; named metrics
     /// are not part of the vector, but are sent separately as in any masked round.
     /// </summary>
-    public static int LengthFor(int classes, int outputs) => classes + outputs == 0 ? 1 : ScoreDigits.LengthFor(classes, outputs);
+    private static int LengthFor(int classes, int outputs, bool hasPowers) => classes + outputs == 0 ? 1
+        : ScoreDigits.LengthFor(classes, outputs) + (hasPowers ? ScoreDigits.FourthPowersLength : 0);
 }

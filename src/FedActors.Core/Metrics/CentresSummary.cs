@@ -40,6 +40,14 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
+    /// <summary>How good the exported model is; null until the run has ended and its sites have been heard.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelSummary? Summary { get; init; }
+
+    /// <summary>Whether the run has ended and the leader still expects test scores.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsScoring { get; init; }
+
     /// <summary>
     /// The number of sites included in <see cref="Metrics"/>; null if unknown. During a run, some sites may only have evaluated
     /// an earlier model.

@@ -15,6 +15,10 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ScoreDetail Detail { get; init; }
 
+    /// <summary>The sum of a regression's errors to the fourth power; null from nodes of earlier releases.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal double? FourthPowers { get; init; }
+
     public static PackedScores? Of(ScoreCounts counts)
     {
         ReadOnlySpan<long> sums = counts.Sums;
@@ -39,6 +43,7 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
         return new PackedScores(counts.Classes, counts.Outputs, Convert.ToBase64String([.. bytes]))
         {
             Detail = !counts.IsMerged ? ScoreDetail.Exact : counts.HasConfusion ? ScoreDetail.Merged : ScoreDetail.Histograms,
+            FourthPowers = counts.FourthPowers is { } powers ? WideSum.Value(powers) : null,
         };
     }
 
@@ -78,6 +83,12 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
         }
 
         counts.Add(sums);
+        if (isOfValues && FourthPowers is >= 0 and <= WideSum.ValueMax)
+        {
+            counts.FourthPowers = new long[WideSum.Length];
+            WideSum.Add(counts.FourthPowers, FourthPowers.Value);
+        }
+
         counts.IsMerged = Detail != ScoreDetail.Exact;
         return counts.Examples > 0 ? counts : null;
     }

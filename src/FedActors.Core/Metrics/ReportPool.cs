@@ -7,6 +7,9 @@ internal sealed class ReportPool
     private int _merged, _withoutAccuracy;
     private double _right;
 
+    /// <summary>The summed counts; null if there are none.</summary>
+    public ScoreCounts? Counts => _sum;
+
     /// <summary>Returns the metrics of one report, or null if the report has no scores.</summary>
     public static ModelMetrics? MetricsOf(CentreReport report, IReadOnlyList<string>? classNames = null)
     {
@@ -34,7 +37,6 @@ internal sealed class ReportPool
             return null;
         }
 
-        _sum.IsMerged = _merged > 0;
         ModelMetrics metrics = ModelMetrics.Of(_sum, classNames);
         return _sum.Classes == 0 || _sum.HasConfusion || _withoutAccuracy > 0 ? metrics
             : metrics with { Accuracy = Math.Clamp(_right / _sum.Examples, 0, 1) };
@@ -53,7 +55,16 @@ internal sealed class ReportPool
         _withoutAccuracy += right is null ? sign : 0;
         _merged += counts.IsMerged ? sign : 0;
         _sum ??= counts.Classes > 0 ? ScoreCounts.ForClasses(counts.Classes) : ScoreCounts.ForValues(counts.Outputs);
-        _sum.Add(sign > 0 ? counts.Sums : [.. counts.Sums.ToArray().Select(sum => -sum)]);
+        _sum.IsMerged = _merged > 0;
+        if (sign > 0)
+        {
+            _sum.Include(counts);
+        }
+        else
+        {
+            _sum.Add([.. counts.Sums.ToArray().Select(sum => -sum)]);
+        }
+
         return true;
     }
 }

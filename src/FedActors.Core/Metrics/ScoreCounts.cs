@@ -36,6 +36,7 @@ public sealed class ScoreCounts
     {
         (Classes, Outputs) = (classes, outputs);
         _sums = new long[classes > 0 ? ConfidencesAt + (ConfidenceLevels * 3) : 1 + (outputs * 4 * WideSum.Length)];
+        FourthPowers = classes > 0 ? null : new long[WideSum.Length];
     }
 
     public int Classes { get; }
@@ -47,6 +48,12 @@ public sealed class ScoreCounts
 
     /// <summary>Whether neighbouring bins were merged to hide small counts, so that AUC and calibration are approximate.</summary>
     internal bool IsMerged { get; set; }
+
+    /// <summary>
+    /// The <see cref="WideSum"/> of the errors' fourth powers, which gives the RMSE its interval; null if unknown. It is not part
+    /// of <see cref="Sums"/>, whose layout earlier releases depend on.
+    /// </summary>
+    internal long[]? FourthPowers { get; set; }
 
     /// <summary>
     /// Whether the confusion matrix and the confidence levels cover every example. A site withholds both if any cell is below
@@ -90,7 +97,10 @@ public sealed class ScoreCounts
     /// <exception cref="ArgumentException">
     /// The class is out of range, or there is not exactly one probability per class.
     /// </exception>
-    public void Add(int truth, ReadOnlySpan<double> probabilities)
+    public void Add(int truth, ReadOnlySpan<double> probabilities) => Add(truth, probabilities, predicted: null);
+
+    /// <param name="predicted">The predicted class, or null for the most probable one.</param>
+    internal void Add(int truth, ReadOnlySpan<double> probabilities, int? predicted)
     {
         ThrowUnless(Classes > 0 && probabilities.Length == Classes, $"There are {probabilities.Length} probabilities; expected "
             + $"one for each of {Classes} classes.");
@@ -103,7 +113,7 @@ public sealed class ScoreCounts
             answer = probabilities[i] > probabilities[answer] || (probabilities[i] == probabilities[answer] && answer == truth) ? i : answer;
         }
 
-        _sums[(truth * Classes) + answer]++;
+        _sums[(truth * Classes) + (predicted ?? answer)]++;
         for (int scored = 0; scored < ScoredClasses; scored++)
         {
             int of = Classes == 2 ? 1 : scored;
@@ -125,6 +135,7 @@ public sealed class ScoreCounts
         ThrowUnless(Outputs > 0 && truth.Length == Outputs && predicted.Length == Outputs,
             $"There are {truth.Length} true values and {predicted.Length} predicted ones; expected {Outputs} of each.");
         _sums[0]++;
+        double squared = 0;
         for (int i = 0; i < truth.Length; i++)
         {
             double value = truth[i], error = predicted[i] - value;
@@ -134,6 +145,12 @@ public sealed class ScoreCounts
             WideSum.Add(ValueSum(i, 1), error * error);
             WideSum.Add(ValueSum(i, 2), value);
             WideSum.Add(ValueSum(i, 3), value * value);
+            squared += error * error / Outputs;
+        }
+
+        if (FourthPowers is not null)
+        {
+            WideSum.Add(FourthPowers, Math.Min(squared * squared, WideSum.ValueMax));
         }
     }
 
@@ -146,6 +163,16 @@ public sealed class ScoreCounts
         {
             _sums[i] += sums[i];
         }
+
+        FourthPowers = null;
+    }
+
+    /// <summary>Adds another set of counts, including its <see cref="FourthPowers"/>.</summary>
+    internal void Include(ScoreCounts other)
+    {
+        long[]? own = FourthPowers;
+        Add(other.Sums);
+        FourthPowers = own is null ? null : other.FourthPowers?.Zip(own, (left, right) => left + right).ToArray();
     }
 
     /// <summary>Returns the confusion matrix row of a true class: the number of its examples assigned to each class.</summary>
@@ -189,6 +216,9 @@ public sealed class ScoreCounts
 
     internal int BinOf(double probability) =>
         Math.Clamp((int)((Math.Log(probability / (1 - probability)) + LogitMax) * Bins / (2 * LogitMax)), 0, Bins - 1);
+
+    /// <summary>Returns the probability at a position in a histogram. Bin i extends from position i to i + 1.</summary>
+    internal double ProbabilityAt(double position) => 1 / (1 + Math.Exp(LogitMax - (position * 2 * LogitMax / Bins)));
 
     private static void ThrowUnless(bool holds, string otherwise)
     {

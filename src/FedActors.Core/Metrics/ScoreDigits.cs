@@ -24,6 +24,9 @@ public static class ScoreDigits
     /// <summary>The maximum value of an element in a site's vector.</summary>
     public const int ElementMax = (1 << DigitBits) - 1;
 
+    /// <summary>The number of further elements in a vector that ends with <see cref="ScoreCounts.FourthPowers"/>.</summary>
+    internal const int FourthPowersLength = WideSum.Length * DigitsOfSums;
+
     public static int LengthFor(int classes, int outputs)
     {
         ScoreCounts counts = Empty(classes, outputs);
@@ -41,9 +44,11 @@ public static class ScoreDigits
         }
 
         int next = HeadLength;
-        for (int at = 0; at < counts.Sums.Length; at++)
+        bool hasPowers = part.Length == LengthFor(counts.Classes, counts.Outputs) + FourthPowersLength;
+        long[] sums = [.. counts.Sums, .. (hasPowers ? counts.FourthPowers : null) ?? []];
+        for (int at = 0; at < sums.Length; at++)
         {
-            long left = counts.Sums[at];
+            long left = sums[at];
             for (int digits = DigitsAt(counts, at); digits > 0; digits--)
             {
                 // The remainder has the sign of the dividend, so a negative count has negative digits.
@@ -60,13 +65,15 @@ public static class ScoreDigits
     public static SummedScores? Read(ReadOnlySpan<float> sums)
     {
         int sites = (int)sums[0], classes = sites < 1 ? 0 : (int)sums[1] / sites, outputs = sites < 1 ? 0 : (int)sums[2] / sites;
-        if (sites < 1 || classes * sites != sums[1] || outputs * sites != sums[2] || (classes < 2 && outputs < 1) || LengthFor(classes, outputs) != sums.Length)
+        if (sites < 1 || classes * sites != sums[1] || outputs * sites != sums[2] || (classes < 2 && outputs < 1)
+            || (classes, sums.Length - LengthFor(classes, outputs)) is not ((_, 0) or (0, FourthPowersLength)))
         {
             return null;
         }
 
         ScoreCounts counts = Empty(classes, outputs);
-        var found = new long[counts.Sums.Length];
+        bool hasPowers = sums.Length > LengthFor(classes, outputs);
+        var found = new long[counts.Sums.Length + (hasPowers ? WideSum.Length : 0)];
         int next = HeadLength;
         for (int at = 0; at < found.Length; at++)
         {
@@ -79,7 +86,8 @@ public static class ScoreDigits
             next += digits;
         }
 
-        counts.Add(found);
+        counts.Add(found.AsSpan(0, counts.Sums.Length));
+        counts.FourthPowers = hasPowers ? found[^WideSum.Length..] : null;
         int[] bySite = [.. sums.Slice(3, Steps).ToArray().Select(count => (int)count)];
         int worst = Array.FindIndex(bySite, count => count > 0);
         return counts.Examples < 1 ? null : new SummedScores(counts, sites, worst < 0 ? null : (double)worst / Steps);
@@ -102,6 +110,8 @@ internal static class WideSum
     /// the smallest float32 values.
     /// </summary>
     public const int Length = 15;
+
+    public const double ValueMax = 1e86;
 
     private const int PlacesBelowOne = 192, PlacesEach = 32, MantissaBits = 52, ExponentBias = 1075;
 

@@ -27,6 +27,11 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// </summary>
     public double? TargetLoss { get; init; }
 
+    /// <summary>Whether test rows can decide which model the run exports.</summary>
+    /// <param name="testsEachRound">Whether the aggregator has test rows. Otherwise a target loss is a training loss.</param>
+    internal bool SelectsOnTestRows(bool testsEachRound) =>
+        BestBy is not null || (testsEachRound && (TargetAccuracy ?? TargetLoss) is not null);
+
     /// <summary>
     /// The metric by which the best committed model is chosen and retained; null retains only the most recent models.
     /// </summary>

@@ -60,6 +60,10 @@ internal static class CentreSurvey
         return summary.With(rows, isKept ? "test" : "train") with
         {
             Metrics = all.Metrics(task.ClassNames) is { } pooled ? pooled with { Loss = loss / pooled.Examples } : null,
+            Summary = isKept && all.Counts is { } sum
+                ? ModelSummaries.Of(sum, cellMin: 1, task.ClassNames)
+                    .Covering(scored.Count(site => site is not null), task.Centres, "The evaluation failed at the other sites")
+                : null,
         };
     }
 

@@ -3,7 +3,8 @@ namespace FedActors.Federation.SiteEvaluation;
 /// <summary>What the training step of <c>run</c> or <c>simulate</c> leaves for the scoring step.</summary>
 /// <param name="Summary">The run's summary without the final scores.</param>
 /// <param name="Model">The run's final model; null if the run was interrupted.</param>
-internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, RunSummary Summary, ModelVector? Model)
+internal sealed record UnscoredRun(
+    RunOptions Run, FederatedTask Task, RunLog Log, RunEnd End, RunSummary Summary, ModelVector? Model)
 {
     public ParticipationBook Participation { get; init; } = Log.Participation;
 
@@ -22,10 +23,10 @@ internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, R
 
     /// <summary>Adds the participation report.</summary>
     /// <param name="nameOf">Returns a site's name in the scenario, or null.</param>
-    public UnscoredRun WithShares(RunOptions run, FleetEstimate fleet, Func<int, string?>? nameOf = null) => this with
+    public UnscoredRun WithShares(FleetEstimate fleet, Func<int, string?>? nameOf = null) => this with
     {
         NameOf = nameOf,
-        Shares = new(fleet with { Dimension = Task.Shape.Dimension }, run, site => Name(nameOf, site) ?? $"site {site}"),
+        Shares = new(fleet with { Dimension = Task.Shape.Dimension }, Run, site => Name(nameOf, site) ?? $"site {site}"),
     };
 
     /// <summary>Returns the summary with the model's scores on the pooled test examples and at each site.</summary>
@@ -39,15 +40,31 @@ internal sealed record UnscoredRun(FederatedTask Task, RunLog Log, RunEnd End, R
         ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
         CentresSummary sites =
             CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
-        return (test?.Metrics(Task.ClassNames) is { } metrics ? Summary.Measured(metrics, "test") : Summary)
+        RunSummary summary = Model is null || QualityOf(test!, sites) is not { } quality ? Summary
+            : Summary with { Quality = quality with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
+        return summary.Measured(test?.Metrics(Task.ClassNames), "test")
             .With(sites with
             {
+                Summary = null,
                 Rows = [.. sites.Rows.Select(row => row with { Name = Name(NameOf, row.Centre) })],
                 Participation = Shares?.Shares(
                     Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
             })
             .WithNotesOn(Task.Card, Model);
     }
+
+    private ModelSummary? QualityOf(ModelScores test, CentresSummary sites) => test switch
+    {
+        // The loss of a user's network or script need not be the log loss.
+        { Counts: { } counts } =>
+            ModelSummaries.Of(counts, cellMin: 1, Task.ClassNames, logLoss: Task.Processes is null ? test.Global!.Loss : null),
+        { Global: { Accuracy: >= 0 and <= 1 } found } when found.MeasuredLoss is not null || found.Metrics is [_, ..] =>
+            ModelSummaries.OfAccuracy(found.Accuracy.Value, found.Examples),
+        { Global.Metrics: [_, ..] } => ModelSummaries.OnlyNamed,
+        { Global: not null } => ModelSummary.None("the evaluation gave no usable predictions. The model may have diverged"),
+        _ when sites.IsOfCentresOnly => ModelSummaries.OnlyPersonal,
+        _ => sites.Summary ?? (sites.MeasuredOn == "train" ? ModelSummaries.NoTestRows : null),
+    };
 
     private string? Name(Func<int, string?>? nameOf, int site) => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site];
 }

@@ -79,6 +79,6 @@ internal sealed class ImagePredictor : IPredictor
             _counts?.Add(truth, scores);
         }
 
-        return answer with { Scores = scores, Class = Array.IndexOf(scores, scores.Max()) };
+        return answer with { Scores = scores, Class = Array.IndexOf(scores, scores.Max()), Truth = truth };
     }
 }

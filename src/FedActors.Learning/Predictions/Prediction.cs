@@ -15,6 +15,9 @@ internal sealed record Prediction(long Line, IReadOnlyList<string> Kept)
     /// </summary>
     public int Class { get; init; } = -1;
 
+    /// <summary>The true class; -1 for regression or if it is unknown.</summary>
+    public int Truth { get; init; } = -1;
+
     /// <summary>Why the row cannot be scored; null if it was scored.</summary>
     public string? Problem { get; init; }
 

@@ -118,6 +118,7 @@ internal sealed class TablePredictor : IPredictor
         }
 
         double[] all = scores.ToArray();
-        return answer with { Scores = all, Class = _schema.Label.IsClass ? Array.IndexOf(all, all.Max()) : -1 };
+        return !_schema.Label.IsClass ? answer with { Scores = all }
+            : answer with { Scores = all, Class = Array.IndexOf(all, all.Max()), Truth = (int)(row.Truth ?? -1) };
     }
 }

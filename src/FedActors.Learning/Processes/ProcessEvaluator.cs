@@ -67,7 +67,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
             isCounted &= scores is not null && (sum is null || (sum.Classes, sum.Outputs) == (scores.Classes, scores.Outputs));
             if (isCounted)
             {
-                sum?.Add(scores!.Sums);
+                sum?.Include(scores!);
                 sum ??= scores;
             }
         }

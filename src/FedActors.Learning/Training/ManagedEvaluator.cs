@@ -65,7 +65,7 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
 
         foreach (ScoreCounts? other in parts.Skip(1))
         {
-            parts[0]!.Add(other!.Sums);
+            parts[0]!.Include(other!);
         }
 
         return parts[0];

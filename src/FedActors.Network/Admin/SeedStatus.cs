@@ -137,6 +137,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
+    /// <inheritdoc cref="CentresSummary.Summary"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelSummary? Summary { get; init; }
+
     /// <summary>
     /// The test metrics reported by the sites' scripts, combined over all sites, and the last round's training metrics. As with
     /// <see cref="Metrics"/>, the caller fills in this property.

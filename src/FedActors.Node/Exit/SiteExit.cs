@@ -180,14 +180,17 @@ internal sealed class SiteExit(
     }
 
     /// <summary>Prepares the site's contribution to the masked sum of a run's test scores.</summary>
-    public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, SiteScores scores)
+    public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, SiteScores scores, bool hasPowers)
     {
         ScoreCounts? counts = scores.Counts;
-        bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && counts?.Examples >= part.Rules.RowsMin;
+
+        // In an unmasked run, the other sites' accuracies are known, so a site's step would not be anonymous.
+        bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && counts?.Examples >= part.Rules.RowsMin
+            && part.Description is not { Protection.IsMasked: false };
         string summary = counts is null ? "the metrics that the script computed for the model on the test data"
             : "counts of the model's predictions on the test rows";
         var release = new SumRelease(ScoresKind, summary, needsMasks: true) { Values = counts is null ? null : Readable(counts) };
-        AddingTrainer trainer = ScoresRun.PartOf(scores, tellsStep);
+        AddingTrainer trainer = ScoresRun.PartOf(scores, tellsStep, hasPowers);
         return (new NodeTask(trainer, trainer.Shape), release);
     }
 
@@ -198,11 +201,15 @@ internal sealed class SiteExit(
     public Task<RunBrief?> ReportEvaluatedAsync(SiteRun? part, SiteScores? scores, CancellationToken cancellation)
     {
         bool hasScores = scores is not null && part is { IsAccepted: true }
-            && Record(Release(part, "message", "reported to the seed node that the site has test scores for the masked sum"));
+            && Record(Release(part, "message", "reported to the seed node that the site has test scores for the masked sum"
+                + (part.Description is { Protection.IsMasked: false } ? ", and whether its test rows reach the threshold" : "")));
         JudgedModel report = !hasScores ? new JudgedModel(0, 0)
             : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
         {
             CellMin = part!.TotalRowsMin, HasMetrics = scores.Metrics is not null,
+                HasEnoughRows =
+                    part.Description is { Protection.IsMasked: false } ? scores.Counts?.Examples >= part.Rules.RowsMin : null,
+                HasFourthPowers = scores.Counts?.FourthPowers is not null,
         };
         return SendAsync(report, AgreementJson.Default.JudgedModel, cancellation);
     }
@@ -293,6 +300,7 @@ internal sealed class SiteExit(
         var found = new JsonObject { ["rows"] = scores.Examples, ["figures"] = MetricText.Line(ModelMetrics.Of(scores)) };
         if (scores.Classes == 0)
         {
+            found["sumOfFourthPowersOfErrors"] = scores.FourthPowers is { } powers ? WideSum.Value(powers) : null;
             return found;
         }
 

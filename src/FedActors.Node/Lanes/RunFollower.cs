@@ -219,8 +219,8 @@ internal sealed class RunFollower(
                 return Await(token => _exit.ReportEvaluatedAsync(part, scores, token));
             case RunStage.AddScores
                 when (brief.IsOfMetricsOnly ? scores?.Metrics is not null : scores?.Counts is not null) && part!.IsAccepted:
-                (NodeTask task, SumRelease release) =
-                    SiteExit.TestScores(part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!);
+                (NodeTask task, SumRelease release) = SiteExit.TestScores(
+                    part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!, brief.HasFourthPowers);
                 NodeOptions own =
                     ForSums(part, ScoresRun.Kind, brief) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
                 _end = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part),

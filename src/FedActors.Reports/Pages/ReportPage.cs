@@ -18,6 +18,11 @@ internal sealed class ReportPage(ReportContents contents)
     {
         _html.Append(Begin(Text(Summary.Scenario)));
         DrawHead();
+        if (Summary.Quality is { } quality)
+        {
+            Section(SummaryText.Title, SummarySection.Draw(quality));
+        }
+
         IReadOnlyList<string> labels = MetricText.Labels(contents.Rows);
         foreach (string label in labels)
         {

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Trees;
 using static FedActors.Reports.Results.ResultDocument;
 
 namespace FedActors.Reports.Results;
@@ -32,7 +33,22 @@ internal static class ValidationSection
         return $"<div class=\"results\">\n{page}</div>\n";
     }
 
-    public static void DrawOverall(ResultDocument page, IReadOnlyList<ValidationResult> schemes)
+    /// <param name="hasSummary">Whether the model's summary gives the pooled scores on the test rows.</param>
+    public static void DrawOverall(ResultDocument page, IReadOnlyList<ValidationResult> schemes, bool hasSummary = false)
+    {
+        bool IsSummarised(ValidationResult scheme) => hasSummary && scheme.Scheme == TreeResult.TestScheme;
+        if (!schemes.All(IsSummarised))
+        {
+            DrawScores(page, [.. schemes.Where(scheme => !IsSummarised(scheme))]);
+        }
+
+        foreach (ValidationResult scheme in schemes)
+        {
+            DrawCurves(page, IsSummarised(scheme) ? scheme with { All = scheme.All with { Auc = null } } : scheme);
+        }
+    }
+
+    private static void DrawScores(ResultDocument page, ValidationResult[] schemes)
     {
         HeldOutScores[] all = [.. schemes.Select(scheme => scheme.All)];
         string[] rows =
@@ -46,10 +62,6 @@ internal static class ValidationSection
         page.Table(
             "Performance on held-out rows", ["Measure", .. schemes.Select(scheme => StudyNumbers.Capitalised(scheme.Scheme))], rows,
             string.Join(' ', notes.OfType<string>().Distinct().Select(Sentence).Prepend("95% confidence intervals in parentheses.")));
-        foreach (ValidationResult scheme in schemes)
-        {
-            DrawCurves(page, scheme);
-        }
     }
 
     /// <param name="model">The model's name in the table's title.</param>

@@ -37,6 +37,7 @@ internal static class StudyJson
         (string Name, JsonNode? Value)[] optional =
         [
             ("partial", JsonSerializer.SerializeToNode(trees.Training.Partial, ResultJson.Default.PartialTrees)),
+            ("summary", JsonSerializer.SerializeToNode(trees.Training.Summary, ReportJson.Default.ModelSummary)),
             ("measuredOn", metrics is null ? null : "test"),
             ("metrics", JsonSerializer.SerializeToNode(metrics, ReportJson.Default.ModelMetrics)),
             ("best", JsonSerializer.SerializeToNode(trees.Best, ReportJson.Default.BestRound)),

@@ -97,6 +97,12 @@ internal static class StudyPage
         }
 
         page.Warnings(analysis.Warnings ?? []);
+        if (analysis.Training?.Summary is { } summary)
+        {
+            page.Heading(3, SummaryText.Title);
+            SummarySection.Draw(page, summary);
+        }
+
         TermTable.Draw(page, analysis);
         SurvivalSection.Draw(page, analysis, study);
         foreach (ResultTable table in analysis.Tables ?? [])
@@ -118,7 +124,7 @@ internal static class StudyPage
         if (analysis.Validation is { Count: > 0 } validation)
         {
             page.Heading(3, "Validation");
-            ValidationSection.DrawOverall(page, validation);
+            ValidationSection.DrawOverall(page, validation, hasSummary: analysis.Training?.Summary is not null);
         }
     }
 

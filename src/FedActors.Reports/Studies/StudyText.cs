@@ -30,10 +30,17 @@ internal static class StudyText
             .. (analysis.Tables ?? []).SelectMany(table => Lines(table, analysis.Title)),
             .. analysis.Training is { } training && TrainingSection.ImportanceOf(training) is { } importance
                 ? Lines(importance, "") : [],
-            .. ValidationText.Lines(analysis.Validation ?? []),
+            .. ValidationText.Lines(analysis.Validation ?? [], hasSummary: analysis.Training?.Summary is not null),
+            .. Lines(analysis.Training?.Summary),
             .. (analysis.Warnings ?? []).SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }
+
+    /// <summary>Returns the lines that say how good a model is, after an empty one; none without a summary.</summary>
+    public static IEnumerable<string> Lines(ModelSummary? summary) => summary is not null && SummaryText.Of(summary) is var text
+        ? ["", SummaryText.Title, .. Paragraph(text.Lead), .. text.Tables.SelectMany(table => Lines(table, table.Title)),
+            .. text.Notes.SelectMany(Paragraph), .. text.Warning is null ? [] : new[] { $"warning: {text.Warning}" }]
+        : [];
 
     /// <summary>Aligns cells in columns: the first column left, the others right.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<IReadOnlyList<string>> rows)

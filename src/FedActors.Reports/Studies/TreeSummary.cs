@@ -33,6 +33,26 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
 
     public BestRound? Best => Training.BestBy is { } by ? new(by, Training.Kept, $"{Model}", ValueOf(by)!.Value) : null;
 
+    /// <summary>Replaces a report's test metrics, which can omit sites, with the pooled scores of the final model.</summary>
+    public IterationReport WithPooledScores(IterationReport report)
+    {
+        if (Training.Summary is not { Sites: not null } summary)
+        {
+            return report;
+        }
+
+        double? error = summary.Find(SummaryMetric.Rmse)?.Estimate;
+        (string Name, double? Value)[] pooled =
+        [
+            ("loss", (error * error) ?? summary.Find(SummaryMetric.LogLoss)?.Estimate),
+            ("accuracy", summary.Find(SummaryMetric.Accuracy)?.Estimate),
+        ];
+        return summary.Rows == Training.TestRows ? report : report with
+        {
+            Metrics = pooled.Where(each => each.Value is not null).ToDictionary(each => each.Name, each => each.Value!.Value),
+        };
+    }
+
     /// <summary>The final model's metrics on the test rows, or null without test rows.</summary>
     public ModelMetrics? Metrics => Training.Curves is not { } curves ? null : new()
     {

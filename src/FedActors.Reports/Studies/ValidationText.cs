@@ -1,3 +1,5 @@
+using FedActors.Analyses.Trees;
+
 namespace FedActors.Reports.Studies;
 
 /// <summary>A model's performance on held-out rows as plain text.</summary>
@@ -5,7 +7,10 @@ internal static class ValidationText
 {
     private const int SitesShownMax = 40, ScoresBySiteMax = 4;
 
-    public static IEnumerable<string> Lines(IReadOnlyList<ValidationResult> schemes) => schemes.SelectMany(Lines);
+    /// <param name="hasSummary">Whether the model's summary gives the pooled scores on the test rows.</param>
+    public static IEnumerable<string> Lines(IReadOnlyList<ValidationResult> schemes, bool hasSummary = false) =>
+        schemes.SelectMany(scheme => !hasSummary || scheme.Scheme != TreeResult.TestScheme ? Lines(scheme)
+            : scheme.Sites is { Count: > 1 and <= SitesShownMax } sites ? ["", "  Test rows by site", .. BySite(sites).Skip(1)] : []);
 
     private static IEnumerable<string> Lines(ValidationResult scheme)
     {

@@ -42,6 +42,10 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
+    /// <summary>How good the final model is; null if the run was interrupted or has no examples.</summary>
+    [JsonPropertyName("summary"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelSummary? Quality { get; init; }
+
     /// <summary>The cross-validated scores; null without <c>validation.folds</c>.</summary>
     [JsonIgnore]
     public IReadOnlyList<ValidationResult>? Validation { get; init; }

@@ -42,7 +42,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
 
         try
         {
-            Say(run);
+            Say(run, centresOf(run));
         }
         catch (Exception error)
         {
@@ -53,9 +53,18 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         }
     }
 
-    private void Say(string run)
+    /// <summary>Logs a warning if the run's model is no better than a constant prediction.</summary>
+    public static void WarnOfConstant(ILogger log, string run, CentresSummary? centres)
     {
-        CentresSummary? centres = centresOf(run);
+        if (centres?.Summary is { } summary && SummaryText.Of(summary).Warning is { } warning)
+        {
+            log.Event(LogLevel.Warning, "weak-model", $"run {run}: {warning}", ("run", run));
+        }
+    }
+
+    public void Say(string run, CentresSummary? centres)
+    {
+        WarnOfConstant(log, run, centres);
         if (centres is { NamedMetrics: { } named, NamedMetricsRound: { } evaluated } && evaluated == centres.ExportedRound)
         {
             NamedTold?.Invoke(evaluated, named);

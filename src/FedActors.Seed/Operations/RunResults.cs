@@ -61,6 +61,11 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return null;
         }
 
+        // Read the wait first: once it is over, the scores are in the store.
+        RunProgress? led = state.Find(run);
+        bool hasEnded = (led?.Record ?? runs.RecordOf(run))?.End is { IsResumable: false };
+        (bool holdsSites, bool expectsReports) =
+            (led is { Sessions: not null, Scores.HoldsSites: true }, led?.Scores.ExpectsReports == true);
         Dictionary<ClientId,
             CentreReport> said = runs.Store.Reports.Of(run).ToDictionary(told => told.Client, told => told.Report);
         return participation.Read(run, known =>
@@ -72,14 +77,17 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             IReadOnlyList<string>? classes = card.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
             RoundRecord? last = runs.Journal().Last(run);
             int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
-            PublishedScores? summed = said.Values.Any(report => report.Scores is not null) ? null
-                : StoredScores.Of(run, last?.Round.Value ?? 0, runs.Store, classes);
+            CentreReport[] final = [.. said.Values.Where(report => report.Round == exported)];
+            PublishedScores? total = StoredScores.Of(run, last?.Round.Value ?? 0, runs.Store, classes);
+            PublishedScores? summed = total?.Sites > final.Count(report => report.Scores is not null) ? total : null;
             ReportedScores? pooled = summed is null ? ReportedScores.Together(said, exported, classes) : null;
+            rows = summed is null ? rows : ClusterSummary.Protected(rows, summed);
             HashSet<int> covered = [.. pooled?.Sites.Select(site => site.Value) ?? []];
             CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test")
                 .With(NamedOf(last, said.Select(site => (site.Key, site.Value)))) with
             {
-                Metrics = summed?.Metrics ?? pooled?.Metrics,
+                Metrics = summed?.Metrics is not { } metrics ? pooled?.Metrics
+                    : metrics with { Loss = metrics.MeanSquaredError ?? summed.Summary.Find(SummaryMetric.LogLoss)?.Estimate },
                 MetricsCentres = summed?.Sites ?? pooled?.Sites.Count,
                 MetricsSites = pooled is null
                     ? null : [.. rows.Where(row => covered.Contains(row.Centre)).Select(row => row.Name!)],
@@ -89,8 +97,12 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             };
             LeakWarning? leak = last is null
                 ? null : _leaks.Of(runs.Find(run)!, last, summary.Metrics, summary.MetricsRound, runs.Store);
+            bool isScoring = hasEnded && total is null && (holdsSites || (expectsReports && final.Length < summary.TookPart));
             summary = summary with
             {
+                IsScoring = isScoring,
+                Summary = !hasEnded || isScoring || last is null || options is not { Study: null } ? null
+                    : ClusterSummary.Of(options, summary, final, total, classes),
                 Leak = leak, Approximate = Approximation.Of(card),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),
             };
@@ -137,7 +149,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         bool hasEnded = led.HasEnded;
         led.Sites.Hear(run, client, report);
         led.Exports.Hear(run, client, report, isOfExported: hasEnded && report.Round == (last?.Best?.Round.Value ?? committed));
-        if (hasEnded)
+        if (hasEnded && !led.Scores.IsSumming)
         {
             _ = _judged.GetValue(led, JudgedModelsOf).HearAsync(run);
         }
@@ -154,10 +166,18 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         }
     }
 
-    /// <summary>Logs a label leakage warning if a finished run's model scores almost perfectly.</summary>
-    public void WarnOfLeak(string run)
+    /// <summary>Logs what is known about a finished run's model when the run releases its sites.</summary>
+    public void SayEnded(string run)
     {
-        if (Centres(run)?.Leak is { } leak)
+        CentresSummary? centres = Centres(run);
+        if (state.Find(run) is { SitesHidden: null, Scores.HasAsked: true } led)
+        {
+            _judged.GetValue(led, JudgedModelsOf).Say(run, centres);
+            return;
+        }
+
+        JudgedModels.WarnOfConstant(log, run, centres);
+        if (centres?.Leak is { } leak)
         {
             _leaks.Log(run, leak);
         }

@@ -212,8 +212,8 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <inheritdoc cref="RunResults.SayJudged"/>
     public void SayJudged(string run) => Results.SayJudged(run);
 
-    /// <inheritdoc cref="RunResults.WarnOfLeak"/>
-    public void WarnOfLeak(string run) => Results.WarnOfLeak(run);
+    /// <inheritdoc cref="RunResults.SayEnded"/>
+    public void SayEnded(string run) => Results.SayEnded(run);
 
     public RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false) =>
         Control.Start(settings, by, isConcurrent, out problem);

@@ -68,6 +68,9 @@ internal sealed record PageData
     /// <summary>The final score; null until the run has ended. Sent to operators only.</summary>
     public PageResult? Result { get; init; }
 
+    /// <summary>How good the exported model is; null until it is scored. Sent to operators only.</summary>
+    public SummaryText? Quality { get; init; }
+
     /// <summary>Whether the sites' values of the chart's metric are approximate because histogram bins were merged.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsApproximate { get; init; }

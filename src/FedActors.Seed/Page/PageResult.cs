@@ -5,7 +5,8 @@ namespace FedActors.Seed.Page;
 internal sealed record PageResult(double Value, string Basis)
 {
     public static PageResult? Of(CentresSummary? centres, string? measure) => measure is null ? null
-        : centres?.Metrics is { } metrics && RoundHistory.Shown(ModelMeasures.Parse(measure).In(metrics)) is { } value
+        : centres is { Metrics: { } metrics, Summary: null or { Unavailable: null } }
+            && RoundHistory.Shown(ModelMeasures.Parse(measure).In(metrics)) is { } value
             ? new PageResult(value, $"{MetricText.Model(centres)}, on {MetricText.Coverage(centres, metrics)}")
         : NamedOf(centres, measure) is [var round, var named]
             ? new PageResult(named, $"{MetricText.Model((int)round)}, on the test data of {Figures.Count(centres!.NamedMetricsSites ?? 0, "site")}")

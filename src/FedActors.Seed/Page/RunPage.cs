@@ -182,6 +182,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 .Select(PageAlarm.Of)],
             MetricsProblem = look.Status.Run?.Measured?.Problem,
             Result = PageResult.Of(look.Result, measure),
+            Quality = look.Result?.Summary is { } summary ? SummaryText.Of(summary) : null,
             News = IsInactive ? [] : view.News?.Lines() ?? [],
             Judged = measure is { } drawn ? Together(look, run, drawn, after) : [],
             JudgedBy = look.Status.Run?.Measured?.TestedSites ?? (SummedOf(look) is null ? _sites.Pooled(run) : 0),

@@ -5,7 +5,7 @@ namespace FedActors.Seed.Runs;
 /// </summary>
 internal sealed class RunScope
 {
-    private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3), NextRequestMax = TimeSpan.FromSeconds(1);
 
     private readonly Action<LifecycleInput> _tell;
     private ClientId[] _evaluating = [];
@@ -145,8 +145,8 @@ internal sealed class RunScope
     /// <summary>Tells the sites that the run has ended.</summary>
     public void Release() => Term.WhileLeading(() =>
     {
-        _evaluating = Options.Study is not null || ScoresRun.Follows(Options)
-            ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
+        _evaluating = Options.Study is not null || Progress.Scores.HasAsked ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
+        Progress.Scores.Release(HaveEvaluated(Lane.Tables, [.. Lane.Connected]));
         Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
         Lane.AnnounceEnd(Name, Record.End!);
     });
@@ -219,7 +219,7 @@ internal sealed class RunScope
         End = end;
         if (trees is not null)
         {
-            Progress.Show(trees.Final(Options.Model.Trees.Count));
+            Progress.Show(trees.WithPooledScores(trees.Final(Options.Model.Trees.Count)));
         }
 
         Progress.End(end);
@@ -247,6 +247,8 @@ internal sealed class RunScope
             await heard.WaitAsync(left, Term.Over);
         }
 
+        // A node that had no part in the sum of scores learns of the run's end only with its next request.
+        await Task.Delay(Progress.Scores.HasAsked ? NextRequestMax : TimeSpan.Zero, Term.Over);
         Term.Seed.Results.SayJudged(Name);
     }
 
@@ -267,6 +269,8 @@ internal sealed class RunScope
         LogFailure(reason);
         return Term.ResignAsync(reason);
     }
+
+    private static Func<bool> HaveEvaluated(TableRegistry tables, ClientId[] sites) => () => sites.All(tables.Judged.ContainsKey);
 
     private async Task<LifecycleInput> PerformAsync(IRunStep step, CancellationToken cancellation)
     {

@@ -54,8 +54,8 @@ internal interface IRunKeeper
 /// <summary>Reports the quality of a finished run's model.</summary>
 internal interface IRunResults
 {
-    /// <summary>Logs a warning if label leakage is suspected. Called after any secure aggregation of the run's scores.</summary>
-    void WarnOfLeak(string run);
+    /// <summary>Logs the scores of a model and warnings about it. Called after any secure aggregation of the scores.</summary>
+    void SayEnded(string run);
 
     /// <summary>
     /// Logs the last model's metrics. Called when all sites have evaluated the model, just before the process exits.

@@ -129,7 +129,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
             await (run.Scope?.DrainAsync() ?? Task.CompletedTask);
             if (run is { Scope.End: not null, Record: { Kind: RunKind.Training, End.IsResumable: false } })
             {
-                _seed.Results.WarnOfLeak(run.Record.Name);
+                _seed.Results.SayEnded(run.Record.Name);
             }
         });
     }

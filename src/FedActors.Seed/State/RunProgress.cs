@@ -44,6 +44,8 @@ internal sealed class RunProgress
 
     public RunExports Exports { get; }
 
+    public ScoreWait Scores { get; } = new();
+
     /// <summary>The nodes' sessions in this run.</summary>
     public SessionHub? Sessions { get; set; }
 

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Scores the exported model of a run with secure aggregation. Each site evaluates the model on its test rows and reports only
+/// Scores the exported model of a run on the test rows of all sites. Each site evaluates the model on its own rows and reports
 /// that it has done so; one round of secure aggregation then sums the results. A failure in this step does not fail the run.
 /// </summary>
 internal sealed class ScoreStep : IRunStep
@@ -29,6 +29,10 @@ internal sealed class ScoreStep : IRunStep
         {
             LogUnknown(run, error.Message);
         }
+        finally
+        {
+            run.Progress.Scores.IsSumming = false;
+        }
     }
 
     private static async Task ScoreAsync(RunScope run, RoundRecord last, CancellationToken cancellation)
@@ -36,14 +40,20 @@ internal sealed class ScoreStep : IRunStep
         // A node whose script loads its own data does not poll for the run's steps, but it can still take part if the run sums
         // script metrics.
         ClientId[] connected = [.. run.Lane.Connected];
-        ClientId[] sites = [.. connected.Where(site => last.Metrics.TestedSites is not null || run.Lane.Tables.IsAsking(site))];
-        if (connected.Length > 0 && sites.Length == 0)
+        bool isMasked = run.Options.Run.Encryption is not null;
+        ClientId[] sites =
+            [.. connected.Where(site => (isMasked && last.Metrics.TestedSites is not null) || run.Lane.Tables.IsAsking(site))];
+        if (isMasked ? connected.Length > 0 && sites.Length == 0 : sites.Length < SecAggSetting.CohortMin)
         {
             return;
         }
 
+        (run.Progress.Scores.HasAsked, run.Progress.Scores.IsSumming) = (true, true);
         int quorum = run.Options.Run.UploadsMin;
-        JudgedModel[] results = Participants(await EvaluateAsync(run, sites, cancellation), quorum);
+        IReadOnlyDictionary<ClientId, JudgedModel> evaluated = await EvaluateAsync(run, sites, cancellation);
+        Dictionary<ClientId, JudgedModel> cohort = isMasked ? ScoreCohort.OfMaskedRun(evaluated, quorum)
+            : ScoreCohort.OfUnmaskedRun(evaluated, run.Store.Reports.Of(run.Name), (last.Best?.Round ?? last.Round).Value);
+        JudgedModel[] results = [.. cohort.Values];
         string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1
             ? "the sites' models have different classes"
             : results.Length < quorum
@@ -51,7 +61,7 @@ internal sealed class ScoreStep : IRunStep
             : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites evaluated the model" : null;
         if (problem is null)
         {
-            await AddAsync(run, last, results, cancellation);
+            await AddAsync(run, last, cohort, cancellation);
         }
         else if (results.Length > 0)
         {
@@ -62,7 +72,8 @@ internal sealed class ScoreStep : IRunStep
     /// <param name="sites">
     /// The nodes that were in the run when it ended; empty if this seed node became the leader afterwards.
     /// </param>
-    private static async Task<JudgedModel[]> EvaluateAsync(RunScope run, ClientId[] sites, CancellationToken cancellation)
+    private static async Task<IReadOnlyDictionary<ClientId, JudgedModel>> EvaluateAsync(
+        RunScope run, ClientId[] sites, CancellationToken cancellation)
     {
         (TableRegistry tables, RunOptions options) = (run.Lane.Tables, run.Options.Run);
         var heard = new ChangeWatch(tables.Heard);
@@ -73,7 +84,7 @@ internal sealed class ScoreStep : IRunStep
             tables.Judge(new RunBrief(run.Name, RunStage.Judge));
         });
         long began = TimeProvider.System.GetTimestamp();
-        bool hasQuorum = false;
+        bool hasQuorum = false, isMasked = options.Encryption is not null;
         TimeSpan limit = sites.Length == 0 ? ReturnMax
             : (options.Local.WantsMetrics || options.IsEvaluation) && options.Deadline > EvaluateMax ? options.Deadline
             : EvaluateMax;
@@ -81,16 +92,16 @@ internal sealed class ScoreStep : IRunStep
         {
             IReadOnlyDictionary<ClientId, JudgedModel> results = tables.Judged;
             TimeSpan passed = TimeProvider.System.GetElapsedTime(began);
-            if (results.Count >= options.UploadsMin && !hasQuorum && !options.IsEvaluation)
+            if (isMasked && results.Count >= options.UploadsMin && !hasQuorum && !options.IsEvaluation)
             {
                 (hasQuorum, limit) = (true, passed + (passed > OthersMin ? passed : OthersMin));
             }
 
             // The deadline can be hours, which is worth waiting only for a site that is still connected.
             if ((sites.Length > 0 && sites.All(results.ContainsKey)) || passed >= limit
-                || (passed >= EvaluateMax && !IsAnyConnected(run, sites.Except(results.Keys))))
+                || (passed >= (isMasked ? EvaluateMax : OthersMin) && !IsAnyConnected(run, sites.Except(results.Keys))))
             {
-                return [.. results.Values];
+                return results;
             }
 
             await heard.WaitAsync(limit - passed < OthersMin ? limit - passed : OthersMin, cancellation);
@@ -100,33 +111,26 @@ internal sealed class ScoreStep : IRunStep
     private static bool IsAnyConnected(RunScope run, IEnumerable<ClientId> sites) => run.Term.Seed.Sites.Presence.All
         .Where(site => site.IsConnected).Select(site => site.Name).Intersect(sites.Select(run.Lane.NameOf)).Any();
 
-    /// <summary>
-    /// Returns the sites that have prediction counts. If there are too few, returns the sites that have named metrics instead,
-    /// with their prediction counts removed.
-    /// </summary>
-    private static JudgedModel[] Participants(JudgedModel[] results, int quorum)
+    private static async Task AddAsync(
+        RunScope run, RoundRecord last, Dictionary<ClientId, JudgedModel> cohort, CancellationToken cancellation)
     {
-        JudgedModel[] scored = [.. results.Where(each => each.HasScores)], named = [.. results.Where(each => each.HasMetrics)];
-        return scored.Length >= Math.Max(quorum, SecAggSetting.CohortMin) || named.Length <= scored.Length ? scored
-            : [.. named.Select(each => each with { Classes = 0, Outputs = 0 })];
-    }
-
-    private static async Task AddAsync(RunScope run, RoundRecord last, JudgedModel[] results, CancellationToken cancellation)
-    {
+        JudgedModel[] results = [.. cohort.Values];
+        bool hasPowers = results.All(each => each is { Outputs: > 0, HasFourthPowers: true });
         FederationOptions scores =
             ScoresRun.For(run.Options, last.Round.Value, run.Term.Epoch, results[0].Classes, results[0].Outputs,
-                results.Length, results.Max(each => each.CellMin ?? DataSetRules.CellMinDefault));
+                results.Length, results.Max(each => each.CellMin ?? DataSetRules.CellMinDefault), hasPowers);
         run.AddSubRun(scores.Name, RunKind.Scores, last.Round.Value);
-        AggregatorHost host =
-            run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)), run.Lane.Tables.RefusalOfScores);
-        run.Brief(new RunBrief(scores.Name, RunStage.AddScores) { IsOfMetricsOnly = !results[0].HasScores });
+        AggregatorHost host = run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)),
+            node => cohort.ContainsKey(node.Client!.Value) ? null : TableRegistry.ScoresFirst);
+        run.Brief(
+            new RunBrief(scores.Name, RunStage.AddScores) { IsOfMetricsOnly = !results[0].HasScores, HasFourthPowers = hasPowers });
         RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
         if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
         {
             throw new IOException($"summing the scores ended early: {end.Detail}");
         }
 
-        if (results[0].HasScores)
+        if (results[0].HasScores && run.Options.Run.Encryption is not null)
         {
             SummedScores summed = ScoreDigits.Read(totals.Values)
                 ?? throw new IOException("the scores that the sites contributed are inconsistent");

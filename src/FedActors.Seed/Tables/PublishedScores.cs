@@ -3,7 +3,7 @@ namespace FedActors.Seed.Tables;
 /// <summary>The publishable part of the scores that sites summed with secure aggregation.</summary>
 /// <param name="Metrics">The metrics, or null if every metric would be based on too few rows.</param>
 /// <param name="WorstFrom">See <see cref="SummedScores.WorstFrom"/>.</param>
-internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double? WorstFrom)
+internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double? WorstFrom, ModelSummary Summary, int CellMin)
 {
     /// <summary>Applies to the totals the same disclosure rule that a site applies to an unmasked report.</summary>
     public static PublishedScores Of(SummedScores summed, int cellMin, IReadOnlyList<string>? classNames = null)
@@ -13,6 +13,7 @@ internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double?
         ModelMetrics? metrics = ScoreDisclosure.Limit(summed.Counts, cellMin) is { } counts
             ? ModelMetrics.Of(counts, classNames) with { Accuracy = accuracy }
             : accuracy is not null && exact.Examples >= cellMin ? new ModelMetrics { Examples = exact.Examples, Accuracy = accuracy } : null;
-        return new PublishedScores(metrics, summed.Sites, metrics is null ? null : summed.WorstFrom);
+        return new PublishedScores(metrics, summed.Sites, metrics is null ? null : summed.WorstFrom,
+            ModelSummaries.Of(summed.Counts, cellMin, classNames), cellMin);
     }
 }

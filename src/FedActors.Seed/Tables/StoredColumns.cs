@@ -96,7 +96,7 @@ internal static class StoredColumns
     }
 }
 
-/// <summary>Reads the stored scores of the last model of a run with secure aggregation.</summary>
+/// <summary>Reads the stored scores of a run's exported model that were summed with secure aggregation.</summary>
 internal static class StoredScores
 {
     /// <summary>Returns the scores that the sites summed, or null if there are none.</summary>

@@ -199,10 +199,6 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             : new Refusal(Reasons.ColumnsFirst, "the sites are still computing their column statistics; connect "
                 + "again.", Retryable: true, RetryAfterMilliseconds: 200));
 
-    /// <summary>Returns the refusal for a node without scores while scores are being summed; null for other nodes.</summary>
-    public Refusal? RefusalOfScores(PeerIdentity node) => _gate.Read<Refusal?>(() => _judged.GetValueOrDefault(node.Client!.Value) is { } judged
-        && (_brief is { IsOfMetricsOnly: true } ? judged.HasMetrics : judged.HasScores) ? null : ScoresFirst);
-
     /// <summary>The refusal for all sessions while the sites describe their tables.</summary>
     public static Refusal ColumnsFirst { get; } = new(
         Reasons.ColumnsFirst, "the sites' columns are still being compared; connect "

@@ -55,14 +55,14 @@ internal sealed class RunRecorder
         RunSummary summary = _log.Summarise(_scenario.Name, _scenario.Run, end, cluster.Loop.Events, _scenario.Threads);
         ModelVector? model = isInterrupted ? null : _run.Models.Find(_log.Best?.Model ?? end.Model);
         summary = summary with { UploadedBytes = _run.UploadedBytes, DownloadedBytes = _run.DownloadedBytes };
-        var result = new UnscoredRun(_scenario.Federated, _log, end, summary, model)
+        var result = new UnscoredRun(_scenario.Run, _scenario.Federated, _log, end, summary, model)
         {
             Participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions(),
             Contributions = _meter,
             NameOf = _scenario.NameOf,
             Personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf),
         };
-        return cluster.Regions.Count > 0 ? result : result.WithShares(_scenario.Run, _log.Sites.Fleet, _scenario.NameOf);
+        return cluster.Regions.Count > 0 ? result : result.WithShares(_log.Sites.Fleet, _scenario.NameOf);
     }
 
     // The members of a run with regions are the regions.

@@ -161,7 +161,9 @@ internal static class RequestSummary
 
         if (!isPrivate && Allows(SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores))
         {
-            yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}";
+            yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}"
+                + (run.Protection.IsMasked || !Allows(SiteMetrics.TestScores) ? ""
+                    : "; small counts only in a masked sum of at least three sites");
         }
 
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))

@@ -1,7 +1,7 @@
 namespace FedActors.Sites.Terms;
 
 /// <summary>
-/// A node's report that it has evaluated the final model of a run with secure aggregation. It contains only the dimensions of
+/// A node's report that it has evaluated the final model of a run whose scores are summed. It contains only the dimensions of
 /// the scores that the node can contribute to the sum, not their values.
 /// </summary>
 /// <param name="Classes">
@@ -18,6 +18,15 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     /// <summary>Whether the site's script has named metrics to contribute.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasMetrics { get; init; }
+
+    /// <summary>
+    /// Whether the site's test rows reach its threshold. Null in a masked run, and from nodes of earlier releases.
+    /// </summary>
+    public bool? HasEnoughRows { get; init; }
+
+    /// <summary>Whether the node can contribute <see cref="ScoreCounts.FourthPowers"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFourthPowers { get; init; }
 
     /// <summary>Whether the node can contribute to the sum of the model's test scores.</summary>
     public bool HasScores => Classes > 0 || Outputs > 0;

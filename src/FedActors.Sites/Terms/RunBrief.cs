@@ -24,6 +24,10 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfMetricsOnly { get; init; }
 
+    /// <summary>For <see cref="RunStage.AddScores"/>: whether the sum includes <see cref="ScoreCounts.FourthPowers"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFourthPowers { get; init; }
+
     /// <summary>
     /// For <see cref="RunStage.Sum"/>, which uses a draft schema: the number of rows that one unit in the sums represents.
     /// </summary>

@@ -125,6 +125,13 @@ const scenes = {
     await look();
     says('#facts', '62.5 % the model of round 4, on 90 test rows of 3 sites');
   },
+  async 'an ended run says how good its model is'() {
+    const tables = [{ title: 'Scores', header: ['score', 'model'], rows: [['AUC', '0.512']] }];
+    Object.assign(seed, { quality: { lead: 'It was scored.', warning: 'the model is weak.', tables, notes: [] } });
+    await look();
+    says('#quality', 'Warning: the model is weak.');
+    says('#quality', '0.512');
+  },
   async 'the next run is offered, queued and cancelled'() {
     await look();
     await press('#next-run summary');

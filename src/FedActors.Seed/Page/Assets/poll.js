@@ -9,6 +9,7 @@ function draw() {
   drawHead();
   drawAlarms();
   drawFacts(lines);
+  drawQuality();
   drawChart(lines);
   drawSites();
   drawPace();

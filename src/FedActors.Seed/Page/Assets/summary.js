@@ -168,6 +168,19 @@ function drawFacts(lines) {
   }));
 }
 
+function drawQuality() {
+  $('quality').hidden = !data.quality;
+  if (!data.quality) return;
+  const { lead, warning, tables, notes } = data.quality, soft = text => text ? element('p', text, { class: 'soft' }) : '';
+  const row = (name, cells, attributes) => holding(element('tr'), ...cells.map(cell => element(name, cell, attributes)));
+  const grid = table => holding(element('div', null, { class: 'scroll' }), holding(
+    element('table', null, { 'aria-label': table.title }), holding(element('thead'), row('th', table.header, { scope: 'col' })),
+    holding(element('tbody'), ...table.rows.map(cells => row('td', cells)))));
+  $('quality').lastChild.replaceChildren(
+    element('p', lead), warning ? holding(element('p'), element('strong', `Warning: ${warning}`)) : '',
+    ...tables.flatMap(table => [grid(table), soft(table.note)]), ...notes.map(soft));
+}
+
 // The list is a sidebar on wide screens, and starts collapsed on narrow ones.
 const isWide = matchMedia('(min-width: 1000px)');
 $('run-list').open = isWide.matches;

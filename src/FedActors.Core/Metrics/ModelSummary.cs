@@ -1,0 +1,71 @@
+namespace FedActors.Core.Metrics;
+
+/// <summary>How good a run's exported model is on the test rows of all sites. Every kind of model has this summary.</summary>
+/// <param name="Scores">The score that suits the task, followed by others; empty if there is no pooled score.</param>
+internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnlyList<string> Notes)
+{
+    public long? Rows { get; init; }
+
+    /// <summary>The number of sites whose rows are scored; null if one process holds all test rows.</summary>
+    public int? Sites { get; init; }
+
+    public int? SitesInRun { get; init; }
+
+    /// <summary>Null if the model cannot be compared with a constant prediction.</summary>
+    public ConstantComparison? AgainstConstant { get; init; }
+
+    /// <summary>Null unless one of two classes is rare.</summary>
+    public RareEvent? RareEvent { get; init; }
+
+    /// <summary>Whether the test rows have also chosen the model.</summary>
+    public bool IsOptimistic { get; init; }
+
+    /// <summary>A clause that explains why there is no pooled score; null if there is one.</summary>
+    public string? Unavailable { get; init; }
+
+    public static ModelSummary None(string reason) => new([], []) { Unavailable = reason };
+
+    public SummaryScore? Find(SummaryMetric metric) => Scores.FirstOrDefault(score => score.Metric == metric);
+
+    public ModelSummary WithNote(string? note) => note is null || Scores is [] ? this : this with { Notes = [.. Notes, note] };
+
+    /// <summary>States which sites the scores cover. Scores of half of the sites or fewer do not stand for the run.</summary>
+    /// <param name="causes">Sentences, without the last full stop, that explain why sites can be missing.</param>
+    public ModelSummary Covering(int sites, int sitesInRun, string causes) =>
+        (2 * sites <= sitesInRun ? None($"{(sites == 0 ? "none" : $"only {sites}")} of {sitesInRun} sites gave scores. {causes}")
+            : WithNote(sites < sitesInRun ? $"The scores omit {sitesInRun - sites} of {sitesInRun} sites. {causes}." : null))
+        with { Sites = sites, SitesInRun = Math.Max(sites, sitesInRun) };
+}
+
+/// <summary>A score with its 95 % confidence interval.</summary>
+/// <param name="Constant">The score of the best constant prediction on the same rows; null if it is withheld.</param>
+internal sealed record SummaryScore(
+    SummaryMetric Metric, double Estimate, double? Lower = null, double? Upper = null, double? Constant = null);
+
+/// <param name="Rows">The number of test rows of the rare class.</param>
+internal sealed record RareEvent(string Class, long Rows, IReadOnlyList<CutOff> CutOffs);
+
+/// <summary>The effect of predicting the rare class whenever it has at least this probability.</summary>
+/// <param name="Flagged">The number of test rows that get this prediction.</param>
+/// <param name="Found">The number of flagged rows that have the class.</param>
+internal sealed record CutOff(double Probability, long Flagged, long Found);
+
+[JsonConverter(typeof(JsonStringEnumConverter<SummaryMetric>))]
+internal enum SummaryMetric
+{
+    [JsonStringEnumMemberName("accuracy")] Accuracy,
+    [JsonStringEnumMemberName("auc")] Auc,
+    [JsonStringEnumMemberName("average-precision")] AveragePrecision,
+    [JsonStringEnumMemberName("log-loss")] LogLoss,
+    [JsonStringEnumMemberName("rmse")] Rmse,
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<ConstantComparison>))]
+internal enum ConstantComparison
+{
+    [JsonStringEnumMemberName("better")] Better,
+
+    /// <summary>The model leads, but by no more than chance can explain.</summary>
+    [JsonStringEnumMemberName("unclear")] Unclear,
+    [JsonStringEnumMemberName("no-better")] NoBetter,
+}

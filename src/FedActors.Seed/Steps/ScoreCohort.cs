@@ -1,0 +1,34 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>Chooses the sites whose test scores are summed under masks.</summary>
+internal static class ScoreCohort
+{
+    /// <summary>
+    /// Returns the sites that have prediction counts. If there are too few, returns the sites that have named metrics instead,
+    /// with their prediction counts removed.
+    /// </summary>
+    public static Dictionary<ClientId, JudgedModel> OfMaskedRun(IReadOnlyDictionary<ClientId, JudgedModel> sites, int quorum)
+    {
+        var scored = sites.Where(site => site.Value.HasScores).ToDictionary();
+        var named = sites.Where(site => site.Value.HasMetrics)
+            .ToDictionary(site => site.Key, site => site.Value with { Classes = 0, Outputs = 0 });
+        return scored.Count >= Math.Max(quorum, SecAggSetting.CohortMin) || named.Count <= scored.Count ? scored : named;
+    }
+
+    /// <summary>
+    /// Returns the sites that have prediction counts, or none if a sum is impossible or would add nothing to their reports.
+    /// Sites with fewer test rows than their threshold take part only if there are three of them, because subtracting the other
+    /// sites' reports from the total leaves their sum.
+    /// </summary>
+    /// <param name="exported">The round of the exported model.</param>
+    public static Dictionary<ClientId, JudgedModel> OfUnmaskedRun(
+        IReadOnlyDictionary<ClientId, JudgedModel> sites, IEnumerable<(ClientId Client, CentreReport Report)> reports, int exported)
+    {
+        var reported = reports.Where(site => site.Report.Round == exported).ToDictionary();
+        var scored = sites.Where(site => site.Value.HasScores).ToDictionary();
+        var large = scored.Where(site => site.Value.HasEnoughRows ?? reported.ContainsKey(site.Key)).ToDictionary();
+        Dictionary<ClientId, JudgedModel> cohort = scored.Count - large.Count >= SecAggSetting.CohortMin ? scored : large;
+        bool isKnown = cohort.Keys.All(site => reported.GetValueOrDefault(site)?.Scores is { Detail: ScoreDetail.Exact });
+        return isKnown || cohort.Count < SecAggSetting.CohortMin ? [] : cohort;
+    }
+}
