@@ -42,7 +42,7 @@ public sealed partial class ExitTests
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",
-        [typeof(JudgedModel)] = "CellMin Classes HasMetrics Outputs",
+        [typeof(JudgedModel)] = "CellMin Classes HasEnoughRows HasFourthPowers HasMetrics Outputs",
         [typeof(SiteDecision)] = "Cause Decision Flaw HasOwnData Run Threshold",
     };
 

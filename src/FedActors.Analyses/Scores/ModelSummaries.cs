@@ -9,6 +9,9 @@ internal static class ModelSummaries
     // If a class has a smaller share of the rows, accuracy says little, because ignoring the class scores well.
     private const double RareShare = 0.2;
 
+    // Merging moves the highest-ranked cases down, which ruins the average precision unless they fill this many groups.
+    private const int MergedGroupsMin = 20;
+
     public static ModelSummary NoTestRows { get; } = ModelSummary.None("no rows are held out for testing. Raise data.test-share");
 
     public static ModelSummary OnlyPersonal { get; } = ModelSummary.None("each site has a model of its own");
@@ -138,9 +141,11 @@ internal static class ModelSummaries
         ProbabilityBin[] steps = ProbabilityBins.Steps(bins, cellMin);
         (bins, steps) = rare == 1 ? (bins, steps) : (ProbabilityBins.Opposite(bins), ProbabilityBins.Opposite(steps));
         Interval precision = ScoreIntervals.Rounded(ProbabilityBins.AveragePrecision(bins))!;
-        return summary with
+        bool isCoarse = isMerged && bins.Count(bin => bin.Cases > 0) < MergedGroupsMin;
+        return summary.WithNote(isCoarse ? "The average precision of so few cases needs a masked sum of three sites." : null) with
         {
-            Scores = [auc, Score(SummaryMetric.AveragePrecision, precision, share), .. summary.Scores],
+            Scores = isCoarse ? [auc, .. summary.Scores]
+                : [auc, Score(SummaryMetric.AveragePrecision, precision, share), .. summary.Scores],
             RareEvent = new(names?.ElementAtOrDefault(rare) ?? $"{rare}", size, ProbabilityBins.CutOffs(bins, steps, cellMin)),
         };
     }

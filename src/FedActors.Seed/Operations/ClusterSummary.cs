@@ -74,7 +74,9 @@ internal static class ClusterSummary
     {
         CentreReport[] known = [.. reports.Where(site => site is { Accuracy: not null, Rows: > 0 })];
         long rows = known.Sum(site => site.Rows ?? 0);
-        return rows == 0 ? null
-            : (ModelSummaries.OfAccuracy(known.Sum(site => site.Accuracy * site.Rows ?? 0) / rows, rows), known.Length);
+        double right = known.Sum(site => site.Accuracy * site.Rows) ?? 0;
+        const string Cause = "A site gives those counts if its node.policy.metrics lists \"test-scores\". Counts below its "
+            + "node.policy.cell-min need a masked sum of three sites.";
+        return rows == 0 ? null : (ModelSummaries.OfAccuracy(right / rows, rows).WithNote(Cause), known.Length);
     }
 }

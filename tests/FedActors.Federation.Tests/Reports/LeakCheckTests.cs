@@ -54,7 +54,8 @@ public sealed class LeakCheckTests : IDisposable
         (MemoryJournal journal, MemoryModelStore models, RunLog log) = (new(), new(), new(() => 0));
         RunEnd end = InProcessFederation.Run(options, task, journal, models, log, TestContext.Current.CancellationToken);
         ModelVector model = models.Find(end.Model)!;
-        RunSummary summary = new UnscoredRun(task, log, end, log.Summarise("t", options.Run, end, 0, 1), model).Score();
+        RunSummary summary =
+            new UnscoredRun(options.Run, task, log, end, log.Summarise("t", options.Run, end, 0, 1), model).Score();
         RoundRecord last = journal.Last(options.Run.RunId)!;
         return (summary.Leak,
             LeakCheck.Of(last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) }, task.Card, () => model));

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace FedActors.Cli.Cluster;
+namespace FedActors.Cli.Commands;
 
 /// <summary>The result of a cluster run that has trained a network: the summary of its exported model.</summary>
 internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
