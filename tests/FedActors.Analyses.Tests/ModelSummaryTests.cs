@@ -20,7 +20,8 @@ public sealed class ModelSummaryTests
     {
         ModelSummary summary = Summarise(Payments, rare);
 
-        Assert.Equal((SummaryMetric.Auc, $"{rare}", 93), (summary.Scores[0].Metric, summary.RareEvent!.Class, summary.RareEvent.Rows));
+        Assert.Equal((SummaryMetric.Auc, $"{rare}", 93),
+            (summary.Scores[0].Metric, summary.RareEvent!.Class, summary.RareEvent.Rows));
         Assert.Equal(0.82533, summary.Find(SummaryMetric.Auc)!.Estimate, 0.001);
         Assert.Equal(0.26463, summary.Find(SummaryMetric.AveragePrecision)!.Estimate, 0.015);
         Assert.Equal(0.9225, summary.Find(SummaryMetric.Accuracy)!.Estimate, 1e-9);
@@ -114,7 +115,8 @@ public sealed class ModelSummaryTests
         ISiteData[] sites = [.. Enumerable.Range(0, 6).Select(site =>
         {
             ISiteData rows = table.Site(Enumerable.Range(100 * site, site < large ? 100 : 24));
-            return new SiteData(rows.Rows, table.Columns.ToDictionary(column => column.Name, column => rows[column.Name].ToArray()))
+            return new SiteData(
+                rows.Rows, table.Columns.ToDictionary(column => column.Name, column => rows[column.Name].ToArray()))
             {
                 Site = site, CellMin = CellMin, IsMasked = true, Permissions = SitePermissions.TestScores,
             };

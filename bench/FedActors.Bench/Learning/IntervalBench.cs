@@ -119,7 +119,8 @@ internal static class IntervalBench
     /// <summary>Adds the vectors that the sites would mask. Masks cancel exactly, so they are left out.</summary>
     private static ModelSummary Summed(int classes, Row[][] sites)
     {
-        int length = classes > 0 ? ScoreDigits.LengthFor(classes, 0) : ScoreDigits.LengthFor(0, 1) + ScoreDigits.FourthPowersLength;
+        int length =
+            classes > 0 ? ScoreDigits.LengthFor(classes, 0) : ScoreDigits.LengthFor(0, 1) + ScoreDigits.FourthPowersLength;
         float[] total = new float[length], part = new float[length];
         foreach (Row[] site in sites)
         {

@@ -96,7 +96,8 @@ internal static class ModelSummaries
     /// <summary>Summarises a model of which only the accuracy is known.</summary>
     public static ModelSummary OfAccuracy(double accuracy, long rows) => new(
         [Score(SummaryMetric.Accuracy, ScoreIntervals.Share(accuracy * rows, rows), constant: null)],
-        ["There is no comparison with a constant prediction, because the counts by class are withheld or unknown."]) { Rows = rows };
+        ["There is no comparison with a constant prediction, because the counts by class are withheld or unknown."])
+            { Rows = rows };
 
     /// <summary>Summarises the one score that a run with differential privacy has paid for.</summary>
     public static ModelSummary OfNoisy(HeldOutScores test) => new(

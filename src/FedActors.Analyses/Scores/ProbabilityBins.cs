@@ -70,7 +70,8 @@ internal static class ProbabilityBins
             }
         }
 
-        return [.. Recalls.Select(recall => all.MinBy(cut => Math.Abs(cut.Found - (recall * total)))).OfType<CutOff>().Distinct()];
+        return [.. Recalls.Select(recall => all.MinBy(cut => Math.Abs(cut.Found - (recall * total))))
+            .OfType<CutOff>().Distinct()];
     }
 
     /// <summary>Returns the number with the fewest digits in a range.</summary>

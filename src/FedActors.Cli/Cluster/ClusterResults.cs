@@ -42,7 +42,8 @@ internal static class ClusterResults
     }
 
     /// <summary>Waits until the sites have scored an ended run's model, as far as they will.</summary>
-    public static CentresSummary AwaitScores(ClusterConnection connection, string run, CancellationToken stop = default) => Poll(() =>
+    public static CentresSummary AwaitScores(
+        ClusterConnection connection, string run, CancellationToken stop = default) => Poll(() =>
     {
         CentresSummary scores = connection.Ask(client => client.CentresAsync(run));
         bool isDone = !scores.IsScoring || stop.WaitHandle.WaitOne(ScoresPause);

@@ -31,7 +31,8 @@ internal static class PredictCommand
             data, to, keep, cutOff, at, explain, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
         }.Does(parsed =>
         {
-            var answers = new Answers(parsed.GetValue(data)!, parsed.GetValue(to) is "-" ? null : parsed.GetValue(to), parsed.GetValue(commas), parsed.WantsJson)
+            var answers = new Answers(parsed.GetValue(data)!, parsed.GetValue(to) is "-" ? null : parsed.GetValue(to),
+                parsed.GetValue(commas), parsed.WantsJson)
             {
                 CutOff = parsed.GetValue(cutOff),
             };

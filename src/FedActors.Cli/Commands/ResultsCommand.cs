@@ -40,7 +40,8 @@ internal static class ResultsCommand
             {
                 study = ClusterResults.Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
             }
-            catch (ProblemException error) when (error.Problem.Reason != Reasons.NoResult && !error.Problem.Retryable)
+            catch (ProblemException error) when (parsed.GetValue(run) is null ? error.Problem.Reason == Reasons.NotFound
+                : error.Problem.Reason is Reasons.BadSettings or Reasons.RunEnded)
             {
                 if (TrainedResult.Find(connection, parsed.GetValue(run), parsed.GetValue(wait)) is not { } trained)
                 {
@@ -60,7 +61,8 @@ internal static class ResultsCommand
                 .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
             ];
             Print(parsed, study, written,
-                summary: study.Result.IsOfTraining ? TrainedResult.Find(connection, study.Facts.Run, waits: false)?.Summary : null);
+                summary: study.Result.IsOfTraining
+                    ? TrainedResult.Find(connection, study.Facts.Run, waits: false)?.Summary : null);
         }, isForNodes: true);
     }
 

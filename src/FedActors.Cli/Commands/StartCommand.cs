@@ -86,6 +86,7 @@ internal static class StartCommand
         }
 
         CentresSummary sites = ClusterResults.AwaitScores(connection, started.RunId);
+        ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
         PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary }, sites.Participation);
         if (directory is not null)
         {

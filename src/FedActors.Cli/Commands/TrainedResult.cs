@@ -26,7 +26,8 @@ internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
         }
     }
 
-    public static JsonNode? ToJson(ModelSummary? summary) => JsonSerializer.SerializeToNode(summary, ReportJson.Default.ModelSummary);
+    public static JsonNode? ToJson(ModelSummary? summary) =>
+        JsonSerializer.SerializeToNode(summary, ReportJson.Default.ModelSummary);
 
     /// <param name="directory">The directory in which to create the folder <c>report</c>, or null.</param>
     /// <param name="report">The directory for the report, or null.</param>

@@ -15,10 +15,11 @@ internal sealed class InitPlan
         ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
 
     private static readonly string[] Generated =
-        ["data.source=synthetic", "data.synthetic.examples-max=2000", "training.epochs=5", "training.learning-rate=0.01"];
+        ["data.source=synthetic", "data.synthetic.examples-max=2000"];
 
     private readonly string? _runFile;
-    private readonly string[] _defaults, _runSettings;
+    private readonly string[] _defaults;
+    private string[] _runSettings;
 
     /// <param name="name">The run's name, used unless the run file or a setting specifies another name.</param>
     /// <param name="runFile">The user's own run file, or null.</param>
@@ -34,6 +35,7 @@ internal sealed class InitPlan
         ConfigSection stated = Parse([]);
         UsesSiteData = NeedsSiteData(stated);
         _defaults = [.. Defaults(stated, name).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
+        _defaults = [.. _defaults, .. Training(stated).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
         ConfigSection root = Parse(_defaults);
         Run = FederationReader.ReadAlone(root);
         SettingWarnings.Print(IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run));
@@ -59,7 +61,7 @@ internal sealed class InitPlan
     /// </summary>
     public bool UsesSiteData { get; }
 
-    public FederationOptions Run { get; }
+    public FederationOptions Run { get; private set; }
 
     /// <summary>Whether the seed node starts the run. If not, the run file is only an example.</summary>
     public bool HasRun { get; init; } = true;
@@ -68,6 +70,13 @@ internal sealed class InitPlan
     /// Whether the nodes need the run file, which is the case if it describes their data or names their script or network.
     /// </summary>
     public bool NodesIncludeRun => !UsesSiteData || (Run.Model.IsKnownToSites && Network is null);
+
+    /// <summary>Adds a setting of the run that follows from the sites' data, as <c>path=value</c>.</summary>
+    public void Add(string setting)
+    {
+        _runSettings = [.. _runSettings, setting];
+        Run = FederationReader.ReadAlone(Parse(_defaults));
+    }
 
     /// <summary>Returns the text of run.conf for the given directory.</summary>
     public string RunText(string directory) =>
@@ -160,18 +169,30 @@ internal sealed class InitPlan
             yield return setting;
         }
 
-        if (_runFile is null && stated.String("model.kind", "") == "resnet18")
-        {
-            // At the general default of 0.1, the first steps overshoot and a short run does not recover.
-            yield return "training.learning-rate=0.003";
-        }
-
         yield return $"data.centres={Sites.Count}";
         foreach (string setting in UsesSiteData
             ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
         {
             yield return setting;
         }
+    }
+
+    /// <summary>Turns automatic training on where it takes effect. A user's own run file keeps its meaning.</summary>
+    private IEnumerable<string> Training(ConfigSection stated)
+    {
+        if (_runFile is not null)
+        {
+            return [];
+        }
+
+        const string Automatic = "training.automatic=true";
+        FederationOptions tried = FederationReader.ReadAlone(Parse([.. _defaults, Automatic]));
+
+        // At the general default rate of 0.1, the first steps of these overshoot, and a short run does not recover.
+        string[] manual = tried.Run.Automatic is { ChoosesOptimizer: true, Family: not ModelFamily.Own } ? []
+            : tried.Model.Kind == ModelKind.Resnet18 ? ["training.learning-rate=0.003"]
+            : !UsesSiteData && !stated.HasValue("data.source") ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
+        return tried.IsAutomatic ? [Automatic, .. manual] : manual;
     }
 
     /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>

@@ -13,8 +13,8 @@ internal static class ScoresRun
 
     /// <summary>Creates a site's contribution to the round.</summary>
     /// <param name="tellsStep">Whether the site also reports its own accuracy, anonymously and in steps of 0.05.</param>
-    public static AddingTrainer PartOf(SiteScores scores, bool tellsStep, bool hasPowers) =>
-        new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0, hasPowers), rounds: 1, examples: 1, (_, _, part) =>
+    public static AddingTrainer PartOf(SiteScores scores, bool tellsStep, bool hasPowers) => new(
+        LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0, hasPowers), rounds: 1, examples: 1, (_, _, part) =>
         {
             if (scores.Counts is { } counts)
             {

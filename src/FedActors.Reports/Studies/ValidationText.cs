@@ -10,7 +10,8 @@ internal static class ValidationText
     /// <param name="hasSummary">Whether the model's summary gives the pooled scores on the test rows.</param>
     public static IEnumerable<string> Lines(IReadOnlyList<ValidationResult> schemes, bool hasSummary = false) =>
         schemes.SelectMany(scheme => !hasSummary || scheme.Scheme != TreeResult.TestScheme ? Lines(scheme)
-            : scheme.Sites is { Count: > 1 and <= SitesShownMax } sites ? ["", "  Test rows by site", .. BySite(sites).Skip(1)] : []);
+            : scheme.Sites is { Count: > 1 and <= SitesShownMax } sites
+                ? ["", "  Test rows by site", .. BySite(sites).Skip(1)] : []);
 
     private static IEnumerable<string> Lines(ValidationResult scheme)
     {

@@ -63,10 +63,12 @@ internal sealed record SummaryText(string Lead, IReadOnlyList<ResultTable> Table
                 ($"It is right for {own} of them", $"Always guessing the most common class is right for {constant}."),
             SummaryMetric.Auc =>
                 ($"Given one row of each class, it tells which is which {own} of the time", $"Guessing achieves {constant}."),
-            SummaryMetric.Rmse => ($"Its predictions are typically off by {own}", $"Always guessing the mean is off by {constant}."),
+            SummaryMetric.Rmse =>
+                ($"Its predictions are typically off by {own}", $"Always guessing the mean is off by {constant}."),
             _ => ($"The error of its probabilities is {own}", $"Always guessing the class shares gives {constant}."),
         };
-        string range = score.Lower is null ? "" : $"; on new rows like these, expect {Shown(score.Lower)} to {Shown(score.Upper)}";
+        string range =
+            score.Lower is null ? "" : $"; on new rows like these, expect {Shown(score.Lower)} to {Shown(score.Upper)}";
         return $"{model}{range}.{(score.Constant is null ? "" : $" {guess}")}";
     }
 

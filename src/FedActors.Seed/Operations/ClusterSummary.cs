@@ -10,14 +10,16 @@ internal static class ClusterSummary
     /// <param name="reports">The sites' unmasked reports on the exported model.</param>
     /// <returns>Null if the sites hold no test rows of their own, as with generated and published data.</returns>
     public static ModelSummary? Of(
-        FederationOptions run, CentresSummary centres, CentreReport[] reports, PublishedScores? summed, IReadOnlyList<string>? names)
+        FederationOptions run, CentresSummary centres, CentreReport[] reports, PublishedScores? summed,
+        IReadOnlyList<string>? names)
     {
         (ModelSummary Summary, int Sites)?[] sources =
             [summed is null ? null : (summed.Summary, summed.Sites), OfCounts(run, reports, names), OfAccuracies(reports)];
         int all = Math.Max(1, centres.TookPart);
         if (sources.MaxBy(source => source?.Sites ?? 0) is var (summary, sites))
         {
-            return summary.Covering(sites, all, Causes) with { IsOptimistic = run.Run.SelectsOnTestRows(run.Run.Local.WantsMetrics) };
+            return summary.Covering(sites, all, Causes)
+                with { IsOptimistic = run.Run.SelectsOnTestRows(run.Run.Local.WantsMetrics) };
         }
 
         return centres.IsOfCentresOnly ? ModelSummaries.OnlyPersonal

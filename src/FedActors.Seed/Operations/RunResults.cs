@@ -104,6 +104,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
                 Summary = !hasEnded || isScoring || last is null || options is not { Study: null } ? null
                     : ClusterSummary.Of(options, summary, final, total, classes),
                 Leak = leak, Approximate = Approximation.Of(card),
+                SeriesWarning = SeriesWarnings.Load(runs.Store, run),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),
             };
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;

@@ -145,7 +145,8 @@ internal sealed class RunScope
     /// <summary>Tells the sites that the run has ended.</summary>
     public void Release() => Term.WhileLeading(() =>
     {
-        _evaluating = Options.Study is not null || Progress.Scores.HasAsked ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
+        _evaluating = Options.Study is not null || Progress.Scores.HasAsked
+            ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
         Progress.Scores.Release(HaveEvaluated(Lane.Tables, [.. Lane.Connected]));
         Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
         Lane.AnnounceEnd(Name, Record.End!);
@@ -257,6 +258,7 @@ internal sealed class RunScope
     {
         _ = Aggregator.StopAsync(reason);
         Lane.Tables.Tell(null);
+        Progress.Scores.Release(() => true);
     }
 
     public void LogFailure(string reason) => Log.Event(

@@ -22,7 +22,8 @@ internal static class ScoreCohort
     /// </summary>
     /// <param name="exported">The round of the exported model.</param>
     public static Dictionary<ClientId, JudgedModel> OfUnmaskedRun(
-        IReadOnlyDictionary<ClientId, JudgedModel> sites, IEnumerable<(ClientId Client, CentreReport Report)> reports, int exported)
+        IReadOnlyDictionary<ClientId, JudgedModel> sites, IEnumerable<(ClientId Client, CentreReport Report)> reports,
+        int exported)
     {
         var reported = reports.Where(site => site.Report.Round == exported).ToDictionary();
         var scored = sites.Where(site => site.Value.HasScores).ToDictionary();

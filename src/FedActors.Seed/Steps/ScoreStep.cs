@@ -123,7 +123,8 @@ internal sealed class ScoreStep : IRunStep
         AggregatorHost host = run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)),
             node => cohort.ContainsKey(node.Client!.Value) ? null : TableRegistry.ScoresFirst);
         run.Brief(
-            new RunBrief(scores.Name, RunStage.AddScores) { IsOfMetricsOnly = !results[0].HasScores, HasFourthPowers = hasPowers });
+            new RunBrief(scores.Name, RunStage.AddScores)
+                { IsOfMetricsOnly = !results[0].HasScores, HasFourthPowers = hasPowers });
         RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
         if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
         {

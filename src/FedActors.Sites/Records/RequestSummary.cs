@@ -82,6 +82,7 @@ internal static class RequestSummary
         return (data.Where is { } filter ? $"rows where {filter}" : "all rows")
             + (request.Rows is { } count ? $" ({count} at present)" : "")
             + (data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "")
+            + (data.TimeColumn is { } time ? $"; the latest rows by {time} are held out" : "")
             + (data.TestShare is { } share ? $"; {100 * share:0.#} % are kept for testing" : "");
     }
 
@@ -94,7 +95,9 @@ internal static class RequestSummary
     {
         bool hasOwnLoop = method.Model.Kind is ModelKind.Flower or ModelKind.Nvflare;
         string work = hasOwnLoop ? "training by the site's own client"
-            : method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
+            : method.SendsGradients ? "one gradient"
+            : $"{(method.Automatic is null ? "" : "between one gradient step and ")}"
+                + $"{Figures.Count(method.Epochs, "epoch")} of local training";
         string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
             ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
         if (method.IsEvaluation)
@@ -164,6 +167,11 @@ internal static class RequestSummary
             yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}"
                 + (run.Protection.IsMasked || !Allows(SiteMetrics.TestScores) ? ""
                     : "; small counts only in a masked sum of at least three sites");
+        }
+
+        if (run.Method.Automatic is { Validates: true } && Allows(SiteMetrics.TestLoss))
+        {
+            yield return $"the mean loss of each round's model on validation rows, about a seventh of the training rows{masked}";
         }
 
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))

@@ -12,6 +12,7 @@ function draw() {
   drawQuality();
   drawChart(lines);
   drawSites();
+  drawTrial();
   drawPace();
   drawRounds(lines);
   drawLog();
