@@ -85,9 +85,9 @@ internal static class StartCommand
             return;
         }
 
-        CentresSummary sites = connection.Ask(client => client.CentresAsync(started.RunId));
+        CentresSummary sites = ClusterResults.AwaitScores(connection, started.RunId);
         ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
-        PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning }, sites.Participation);
+        PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary }, sites.Participation);
         if (directory is not null)
         {
             string model = Path.Combine(directory, "model.safetensors");
@@ -106,7 +106,8 @@ internal static class StartCommand
         else
         {
             Console.Out.WriteLine(Screen.Printable(string.Join(
-                '\n', StatusCommand.RunLines(ended, centres: null, best: null).Concat(ParticipationReport.Lines(shares)))));
+                '\n', StatusCommand.RunLines(ended, centres: null, best: null).Concat(ParticipationReport.Lines(shares))
+                    .Concat(StudyText.Lines(ended.Summary)))));
         }
     }
 
