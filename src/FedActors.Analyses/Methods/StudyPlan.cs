@@ -17,6 +17,9 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
 
+    /// <summary>Whether sites compare the model with their own on their test rows. With folds, they do so on all rows.</summary>
+    public bool ComparesOnTestRows() => TrainsTrees && Validation is null or { Folds: 0, FoldColumn: null };
+
     /// <summary>The run's <c>person-privacy</c>; null if results are exact.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PersonPrivacy? Privacy { get; init; }

@@ -33,6 +33,9 @@ public interface ISiteData
     /// <summary>The threads that may be used to compute an answer.</summary>
     internal IRangeRunner Threads => InlineRangeRunner.Instance;
 
+    /// <summary>Receives the comparison that the site makes after the run; null if it makes none.</summary>
+    internal Action<DeferredComparison>? Defer => null;
+
     /// <summary>Whether the site's policy grants the permission.</summary>
     bool Permits(SitePermissions permission);
 

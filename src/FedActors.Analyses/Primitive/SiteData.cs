@@ -25,6 +25,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
     /// <summary>A callback that receives private results, which never leave the site.</summary>
     public Action<AnalysisResult>? Keep { get; init; }
 
+    public Action<DeferredComparison>? Defer { get; init; }
+
     public ReadOnlySpan<double> this[string column] => columns.TryGetValue(column, out double[]? values) ? values
         : column == Study.GroupColumn ? Enumerable.Range(0, rows).Select(row => (double)row).ToArray()
         : throw new DisclosureException($"the query reads the column \"{column}\", which is not listed in the run's description");

@@ -8,6 +8,9 @@ namespace FedActors.Analyses.Scores;
 /// </summary>
 internal static class OwnModelComparison
 {
+    public const string Kind = "comparison";
+    public const string CutShort = "The own model reached the bound on its work. With more training, it might be better.";
+
     private const string Title = "The federated model compared with this site's own model";
 
     /// <summary>
@@ -46,7 +49,7 @@ internal static class OwnModelComparison
 
         try
         {
-            data.KeepPrivately(result with { Name = $"{name}-comparison", Kind = "comparison" });
+            data.KeepPrivately(result with { Name = $"{name}-comparison", Kind = Kind });
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -54,7 +57,8 @@ internal static class OwnModelComparison
         }
     }
 
-    public static AnalysisResult Of(HeldOut federated, HeldOut own, int[] groups)
+    /// <param name="isSmall">Whether to use Student's t, because a site's test rows are often few.</param>
+    public static AnalysisResult Of(HeldOut federated, HeldOut own, int[] groups, bool isSmall = false)
     {
         if (!own.IsUsable || !federated.IsUsable)
         {
@@ -70,6 +74,8 @@ internal static class OwnModelComparison
             double variance = groups.Index()
                 .AggregateBy(row => row.Item, 0.0, (sum, row) => sum + first.Influence[row.Index] - second.Influence[row.Index])
                 .Sum(group => group.Value * group.Value);
+            int units = Math.Min(first.UnitsMax, groups.Distinct().Count());
+            variance *= isSmall ? Math.Pow(Distributions.Student95(units - 1) / Distributions.Normal95, 2) : 1;
             Interval difference = ScoreIntervals.Normal(first.Value - second.Value, variance);
             int sign = first.Direction * (difference.Lower > 0 ? 1 : difference.Upper < 0 ? -1 : 0);
             signs.Add(sign);
@@ -96,12 +102,15 @@ internal static class OwnModelComparison
         _ => "Neither model is clearly better on this site's rows.",
     };
 
-    private static AnalysisResult Without(string reason) => new(Title) { Method = reason };
+    public static AnalysisResult Without(string reason) => new(Title) { Method = reason };
 
     /// <param name="Direction">1 if higher values are better, otherwise -1.</param>
     /// <param name="Influence">Each row's contribution to the error, scaled so that the squares sum to the variance.</param>
     private sealed record Measure(string Key, string Label, int Direction, double Value, double[] Influence)
     {
+        /// <summary>The rows that limit the degrees of freedom: for the AUC, those of the rarer class.</summary>
+        public int UnitsMax { get; private init; } = Influence.Length;
+
         public static IEnumerable<Measure> All(HeldOut rows) => (rows.Target.Kind switch
         {
             PredictionKind.Probability => [Auc(rows), Mean("brier", "Brier score", -1, rows, rows.SquaredError)],
@@ -144,7 +153,10 @@ internal static class OwnModelComparison
 
             double auc = placements.Where((_, row) => rows.Outcomes[row] == 1).Average();
             double Scale(int row) => Math.Sqrt(rows.Outcomes[row] == 1 ? cases * (cases - 1) : others * (others - 1));
-            return new("auc", "AUC", 1, auc, [.. placements.Select((placement, row) => (placement - auc) / Scale(row))]);
+            return new("auc", "AUC", 1, auc, [.. placements.Select((placement, row) => (placement - auc) / Scale(row))])
+            {
+                UnitsMax = (int)Math.Min(cases, others),
+            };
         }
 
         private static Measure? Concordance(PairCounts pairs)

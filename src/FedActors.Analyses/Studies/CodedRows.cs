@@ -44,7 +44,7 @@ internal sealed class CodedRows
         Data = new SiteData(rows.Length, columns)
         {
             Site = position, CellMin = site.CellMin, IsMasked = site.IsMasked, Permissions = site.Permissions, Keep = site.Keep,
-            Threads = site.Threads, CountsOverAllSites = site.CountsOverAllSites,
+            Threads = site.Threads, CountsOverAllSites = site.CountsOverAllSites, Defer = site.Defer,
         };
     }
 

@@ -21,6 +21,9 @@ internal sealed record StudySite(string Name)
     /// <summary>A callback that receives private results, which never leave the site.</summary>
     public Action<AnalysisResult>? Keep { get; init; }
 
+    /// <inheritdoc cref="ISiteData.Defer"/>
+    public Action<DeferredComparison>? Defer { get; init; }
+
     /// <summary>
     /// Returns the rows on which the site answers a query, or throws <see cref="QueryRefusedException"/>. If null, the site
     /// uses all rows.

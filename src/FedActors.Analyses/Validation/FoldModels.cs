@@ -19,33 +19,12 @@ internal sealed record FoldModels(byte[] First, IReadOnlyList<FoldModel?> Folds,
 internal sealed record FoldModel(byte[] Weights, int Rounds);
 
 /// <summary>
-/// The settings with which a site trains a model on its own data, for comparison with the federated model. The site uses the
-/// run's local training settings and learning-rate schedule, as in federated averaging with a single site and without clipping
-/// or compression.
+/// The run's settings for a site's own model. <see cref="NetworkAlone"/> uses only the random seed and the class weights. Nodes
+/// of earlier releases train with all of them.
 /// </summary>
 internal sealed record TrainingAlone(ulong Seed, LocalTraining Local, LearningRateSchedule Schedule)
 {
     public static TrainingAlone Of(RunOptions run) => new(run.Seed, Plain(run.Local), run.ServerSchedule);
-
-    /// <exception cref="AnalysisException">Training failed.</exception>
-    public float[] Train(ITrainer trainer, float[] model, int rounds, CancellationToken cancellation)
-    {
-        LocalTraining local = Plain(Local);
-        local = local with { LearningRate = Math.Min(local.LearningRate, trainer.LearningRateMax(local)) };
-        var update = new float[model.Length];
-        for (int round = 1; round <= rounds; round++)
-        {
-            var task = new TrainingTask(Seed, new RoundNumber(round), new ClientId(0), local);
-            if (trainer.Train(task, model, update, cancellation) is TrainingOutcome.Failed failed)
-            {
-                throw new AnalysisException(failed.Reason);
-            }
-
-            System.Numerics.Tensors.TensorPrimitives.MultiplyAdd(update, (float)Schedule.At(round), model, model);
-        }
-
-        return model;
-    }
 
     private static LocalTraining Plain(LocalTraining local) => new()
     {

@@ -22,7 +22,7 @@ internal sealed class TrainedFolds
     public TrainedFolds(ModelSpec spec, ExampleSet examples, int[]? groups, FoldTerms terms, int heldOutMin = 1)
     {
         (_spec, _examples, _groups) = (spec, examples, groups ?? [.. Enumerable.Range(0, examples.Count)]);
-        double[] outcomes = OutcomesOf(examples);
+        double[] outcomes = LocalNetwork.OutcomesOf(examples);
         ulong[] contents = [.. outcomes.Select((outcome, row) => RowFingerprints.Hash(
             MemoryMarshal.Cast<float, char>(examples.Features.Slice(row * examples.FeatureCount, examples.FeatureCount)),
             BitConverter.DoubleToUInt64Bits(outcome)))];
@@ -55,35 +55,15 @@ internal sealed class TrainedFolds
     {
         int[] folds =
             [.. Enumerable.Range(0, models.Folds.Count).Where(fold => models.Folds[fold] is not null && _folds.Contains(fold))];
-        HeldOut By(Func<int, float[]> modelOf) => HeldOut.Of(Target, [.. folds.Select(fold => Predict(modelOf(fold), fold))]);
+        var network = LocalNetwork.Of(_spec, FoldModels.Unpack(models.First));
+        HeldOut By(Func<int, float[]> modelOf) => HeldOut.Of(
+            Target, [.. folds.Select(fold => network.Predict(modelOf(fold), _examples.Subset(RowsOf(fold, isHeldOut: true))))]);
         HeldOut federated = By(fold => FoldModels.Unpack(models.Folds[fold]!.Weights));
         int[] groups = [.. folds.SelectMany(fold => RowsOf(fold, isHeldOut: true)).Select(row => _groups[row])];
-        OwnModelComparison.Keep(site, "model", federated, groups, _ => By(fold =>
-            models.Alone.Train(new ManagedTrainer(_spec, Without(fold)), FoldModels.Unpack(models.First),
-                models.Folds[fold]!.Rounds, cancellation)));
+        OwnModelComparison.Keep(site, "model", federated, groups, warnings => By(fold =>
+            new NetworkAlone(network, models.Alone.Seed, models.Alone.Local.ClassWeights, cancellation)
+                .Train(Without(fold), [.. RowsOf(fold, isHeldOut: false).Select(row => _groups[row])], warnings)));
         return (federated with { People = People.Of(groups) }).Predictable();
-    }
-
-    private static double[] OutcomesOf(ExampleSet examples) => [.. Enumerable.Range(0, examples.Count).Select(row =>
-        examples.IsClassification ? examples.Labels[row]
-            : (examples.Targets[row] * examples.TargetDeviation) + examples.TargetMean)];
-
-    private Predicted Predict(float[] weights, int fold)
-    {
-        ExampleSet rows = _examples.Subset(RowsOf(fold, isHeldOut: true));
-        var model = new TrainedModel(_spec, new ModelVector(_spec.Shape, weights), new ModelCard());
-        var scores = new double[rows.Count * model.AnswerCount];
-        using (var scorer = new Scorer(model))
-        {
-            scorer.Score(rows.Features, scores);
-        }
-
-        return new Predicted(Target.Kind switch
-        {
-            PredictionKind.Mean => Array.ConvertAll(scores, score => (score * rows.TargetDeviation) + rows.TargetMean),
-            PredictionKind.Probability => [.. scores.Where((_, at) => at % 2 == 1)],
-            _ => scores,
-        }, OutcomesOf(rows));
     }
 
     private int[] RowsOf(int fold, bool isHeldOut) =>

@@ -9,6 +9,8 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
     // so the wait has a timeout.
     private static readonly TimeSpan ScoresMax = TimeSpan.FromSeconds(5), Interval = TimeSpan.FromMilliseconds(250);
 
+    private readonly UpComparisons _comparisons = new(federation, stop);
+
     /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
     public void Show(RunStatus run, bool isStaying)
     {
@@ -20,6 +22,7 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
             if (run is { IsFailing: false, IsDeleted: false, Committed: > 0 })
             {
                 Save(run);
+                _comparisons.Show(run.RunId, isStaying);
             }
         }
         catch (Exception error) when ((isStaying || run.Outcome != "finished")

@@ -35,7 +35,7 @@ internal sealed class TrainingSteps(TrainingJob job, RunLog log, Action<string> 
         {
             case RunStep.Validate: _addValidation = job.Validate(report, stop); break;
             case RunStep.Train: _trained = job.Train(log, stop); break;
-            case RunStep.Score: _scored = _trained!.Score(); break;
+            case RunStep.Score: _scored = LocalComparisons.AddTo(_trained!.Score(), _trained, job.Options, stop); break;
         }
 
         return _trained?.End;

@@ -63,6 +63,14 @@ internal static class RunEnding
         {
             ValidationText.Lines(validation).Concat(SiteComparisons.Lines(summary.Comparisons ?? [])).Append("").ToList().ForEach(Say);
         }
+        else if (summary.Comparisons is { } comparisons)
+        {
+            SiteComparisons.Lines(comparisons).Append("").ToList().ForEach(Say);
+        }
+        else if (summary.ComparisonNote is { } omitted)
+        {
+            Say(omitted);
+        }
 
         if (summary.UploadedBytes + summary.DownloadedBytes > 0)
         {

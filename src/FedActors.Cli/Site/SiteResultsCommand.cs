@@ -37,8 +37,8 @@ internal static class SiteResultsCommand
     ];
 
     private static string None(string? run, IReadOnlyList<SiteResult> all) => all.Count == 0
-        ? "This site has no local results. A run with validation.folds compares the federated model with one trained on this "
-            + "site alone."
+        ? "This site has no local results. After a run of a built-in model, or with validation.folds, the node compares the "
+            + "federated model with one trained on this site alone."
         : $"Run {run} has no local result at this site. Runs with local results: "
             + $"{string.Join(", ", all.Select(each => each.Run).Distinct())}.";
 }

@@ -46,7 +46,7 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         {
             RecordDigest = $"{last!.Hash}", Finished = DateTimeOffset.UtcNow,
         };
-        return Show(SummaryOf(options, outcome.End, ended).And("directory", directory.Path), study, bytes, result =>
+        return Show(SummaryOf(options, outcome.End, ended).And("directory", directory.Path), study, bytes, stop, result =>
         [
             .. StudyFiles.Write(directory.Path, result, facts, ReportDirectory, options.Data.Csv.Table.MissingWords)
                 .Select(path => $"wrote {path}"),

@@ -23,7 +23,7 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         var summary = SummaryOf(options, outcome.End, ended).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
         return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}")
-            : Show(summary, study, bytes, result =>
+            : Show(summary, study, bytes, stop, result =>
         [
             $"{outcome.End.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; the sites sent "
             + $"{simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0} bytes",

@@ -71,10 +71,12 @@ internal abstract class StudySession : Session
     /// <summary>Prints the result before writing its files, so that the result is not lost if the disk is full.</summary>
     /// <param name="write">Writes the files, and returns lines of text that list them.</param>
     /// <returns>The exit code.</returns>
-    protected int Show(JsonObject summary, LocalStudy study, byte[] bytes, Func<StudyResult, IReadOnlyList<string>> write)
+    protected int Show(
+        JsonObject summary, LocalStudy study, byte[] bytes, StopRequest stop, Func<StudyResult, IReadOnlyList<string>> write)
     {
         StudyResult result = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
-        SiteComparison[] kept = [.. study.Kept.Select(each => new SiteComparison(each.Site, each.Result))];
+        SiteComparison[] kept =
+            [.. study.Kept.Select(each => new SiteComparison(each.Site, each.Result)), .. Compare(study, stop)];
         if (WantsJson)
         {
             Console.Out.WriteLine(JsonOf(summary, result, bytes, kept).ToJsonString());
@@ -96,6 +98,18 @@ internal abstract class StudySession : Session
             ErrorLine.Print($"the result above is complete, but its files could not be written: {error.Message}");
             return ExitCode.Failed;
         }
+    }
+
+    private SiteComparison[] Compare(LocalStudy study, StopRequest stop)
+    {
+        if (study.Deferred.Count == 0)
+        {
+            return [];
+        }
+
+        string? obstacle = LocalComparisons.Obstacle(study.SiteCount);
+        Say(obstacle is null ? LocalComparisons.Progress : LocalComparisons.Omitted(obstacle));
+        return obstacle is null ? LocalComparisons.Run(study.Deferred, study.Threads, stop.Token) : [];
     }
 
     private static JsonObject JsonOf(JsonObject summary, StudyResult result, byte[] bytes, SiteComparison[] kept)

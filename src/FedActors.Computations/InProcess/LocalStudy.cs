@@ -13,6 +13,7 @@ internal sealed class LocalStudy
     private readonly Func<int, string>? _regionOf;
     private readonly IQueryAnswerer[]? _private;
     private readonly ConcurrentDictionary<(int Site, string Name), AnalysisResult> _kept = new();
+    private readonly ConcurrentDictionary<int, DeferredComparison> _deferred = new();
 
     /// <param name="options">The run's options, in which it has already been decided whether secure aggregation is used.</param>
     /// <param name="regionOf">The name of each site's region, indexed by site; null if there are no regions.</param>
@@ -55,6 +56,12 @@ internal sealed class LocalStudy
     public IReadOnlyList<(string Site, AnalysisResult Result)> Kept =>
         [.. _kept.OrderBy(each => each.Key.Name, StringComparer.Ordinal).ThenBy(each => each.Key.Site).Select(each => (_sites[each.Key.Site].Site, each.Value))];
 
+    /// <summary>The comparisons with their own models that the sites can make once the run has ended.</summary>
+    public IReadOnlyList<(string Site, DeferredComparison Compare)> Deferred =>
+        [.. _deferred.OrderBy(each => each.Key).Select(each => (_sites[each.Key].Site, each.Value))];
+
+    public int Threads => _options.ThreadCount;
+
     public long RowsOf(ClientId site) => Math.Max(1, _sites[site.Value].Table.Rows);
 
     public IQueryAnswerer AnswererOf(ClientId site) => _private?[site.Value] ?? new StudyAnswerer(
@@ -64,6 +71,7 @@ internal sealed class LocalStudy
             Threads = new PoolRangeRunner(Math.Max(1, _options.ThreadCount / SiteCount)),
             Permissions = Enum.GetValues<SitePermissions>().Aggregate((all, one) => all | one),
             Keep = result => _kept[(site.Value, result.Name ?? result.Title)] = result,
+            Defer = SiteCount > 1 && _options.Study!.ComparesOnTestRows() ? compare => _deferred[site.Value] = compare : null,
             Explain = error => $"{error.GetType().Name}: {error.Message}",
         });
 }

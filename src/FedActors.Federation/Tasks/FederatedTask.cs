@@ -45,6 +45,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>The examples read from a table. Null if the data is not tabular or this process does not train on it.</summary>
     public TableExamples? Table { get; init; }
 
+    /// <summary>The sites' comparisons with their own models; null unless the model is built in and really trained.</summary>
+    public NetworkComparisons? Comparisons { get; init; }
+
     /// <exception cref="MalformedInputException">The run's strategy is incompatible with the model.</exception>
     public static FederatedTask Of(FederationOptions options, ISiteTrainers sites, ModelVector first)
     {
@@ -149,6 +152,25 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     /// <summary>The sites' names, if each site corresponds to exactly one value of <c>data.csv.key</c>; otherwise null.</summary>
     public IReadOnlyList<string>? Names { get; init; }
+
+    /// <summary>The <c>data.csv.key</c> of each example of <see cref="Test"/>, or null.</summary>
+    public string[]? TestKeys { get; init; }
+
+    /// <summary>The groups of <see cref="Test"/> and of each <see cref="LocalTest"/>; null without groups.</summary>
+    public (int[] Pooled, int[][] Local)? HeldOutGroups { get; init; }
+
+    /// <summary>Returns the examples that a site has held out or, if there are none, its part of the pooled ones.</summary>
+    public (ExampleSet Rows, int[]? Groups) OwnTestOf(int site)
+    {
+        if (LocalTest[site].Count > 0)
+        {
+            return (LocalTest[site], HeldOutGroups?.Local[site]);
+        }
+
+        int[] own = [.. Enumerable.Range(0, Test.Count)
+            .Where(row => Train.Count == 1 || (Names is not null && TestKeys![row] == Names[site]))];
+        return (Test.Subset(own), HeldOutGroups is { Pooled: var groups } ? Array.ConvertAll(own, row => groups[row]) : null);
+    }
 
     public PartitionChart Picture()
     {

@@ -83,6 +83,7 @@ internal static class FederatedTaskFactory
             Card = CardOf(options) with { Schema = examples.Schema },
             Picture = examples.Picture(),
             DataLines = examples.Notes,
+            Comparisons = options.SyntheticTraining ? null : new NetworkComparisons(options, examples),
             Table = options.Data.IsTable ? new TableExamples(spec, examples) : null,
         };
     }

@@ -37,6 +37,9 @@ internal sealed record NodeTask(
     /// <inheritdoc cref="FederatedTask.Table"/>
     public TableExamples? Table { get; init; }
 
+    /// <summary>Prepares the comparison of the exported model with the site's own; null unless the model is built in.</summary>
+    public Func<Strategy, ModelVector, TrainingTask, DeferredComparison>? Compare { get; init; }
+
     /// <summary>
     /// Whether the trainer can safely be given a task that requires example-level privacy: it either adds the required noise or
     /// refuses the task.
@@ -81,6 +84,8 @@ internal sealed record NodeTask(
             Design = federation.DrawsUpdates ? null : federation.Model.Design,
             Rest = task.Rest,
             Table = task.Table,
+            Compare = task.Comparisons is not { } own ? null
+                : (strategy, model, last) => own.Of(part, strategy, model, last.RunSeed, last.Local.ClassWeights),
             Processes = task.Processes,
             // If this node holds all the data, it also holds the pooled test examples.
             Evaluator = task.EvaluatorOf(centre) ?? (isWhole ? task.Evaluator : null),

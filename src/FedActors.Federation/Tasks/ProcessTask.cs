@@ -79,6 +79,7 @@ internal static class ProcessTask
                 DataLines =
                     [.. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains"],
                 Processes = processes,
+                Comparisons = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,
                 Rest = rest,
             };

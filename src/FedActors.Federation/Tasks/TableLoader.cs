@@ -38,11 +38,14 @@ internal static class TableLoader
         }
 
         ExampleSet RowsOf(int[] held) => rows.Examples.Subset(held);
+        int[] GroupsOf(int[] held) => Array.ConvertAll(held, row => rows.Groups![row]);
         bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
         return new SiteExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
         {
             Schema = schema.Deriving(options.Data.Request.Derive),
             Groups = rows.Groups is { } groups ? [.. trained.Select(held => Array.ConvertAll(held, row => groups[row]))] : null,
+            HeldOutGroups = rows.Groups is null ? null : (GroupsOf(test), Array.ConvertAll(kept, GroupsOf)),
+            TestKeys = rows.Keys is null ? null : Array.ConvertAll(test, row => rows.Keys[row]),
             Names = rows.Keys is { } keys && trained.Select(held => held.Select(row => keys[row]).Distinct().ToArray()).ToArray() is var own
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,
             Notes = [.. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [], .. isTested ? OfGroups(table, rows, test) : []],

@@ -17,6 +17,15 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Says why a run has no comparison with the site's own model, unless it has one.</summary>
+    public void KeepNoComparison(string run, string reason, ILogger log)
+    {
+        if (!new SiteResults(Options.State).Has(run, TestComparison.Name))
+        {
+            Keep(run, TestComparison.None(reason), log);
+        }
+    }
+
     /// <summary>
     /// Stores and logs a result that must not leave the site. A failure to store the result does not affect the run.
     /// </summary>
@@ -24,9 +33,10 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
     {
         try
         {
-            if (new SiteResults(Options.State).Keep(run, result))
+            if (new SiteResults(Options.State).Keep(run, result) && result.Kind != TestComparison.PendingKind)
             {
-                string text = $"{result.Title}: {result.Method} This result is not sent to the seed nodes; `fedactors site "
+                string finding = string.Join(' ', (result.Warnings ?? []).Prepend(result.Method));
+                string text = $"{result.Title}: {finding} This result is not sent to the seed nodes; `fedactors site "
                     + $"results --kit {Path.GetFullPath(Options.Kit)}` shows the details";
                 log.Event(LogLevel.Information, "private-result", SafeText.Line(text), ("run", run));
             }

@@ -134,13 +134,15 @@ internal static class NodeProgram
         {
             link?.Begin(transport);
             var exit = new SiteExit(transport, options.Seeds, record, log, TimeProvider.System);
+            var site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null)
+            {
+                Anchors = kit.Anchors,
+            };
+            var comparisons = new ComparisonQueue((run, result) => site.Keep(run, result, log));
             using var lanes = new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
             {
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
-                Site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null)
-                {
-                    Anchors = kit.Anchors,
-                },
+                Site = site, Comparisons = comparisons,
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
             });
             started?.Invoke();

@@ -8,6 +8,9 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
 {
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(1);
 
+    // How long a node that exits with its run goes on training the site's own model. A signal does not wait.
+    private static readonly TimeSpan ComparisonMax = TimeSpan.FromSeconds(5);
+
     private readonly ConcurrentDictionary<string, (RunAdmission Admission, Task Work)> _lanes = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -38,6 +41,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
         }
 
         _closing.Cancel();
+        node.Comparisons.Dispose();
         _site.Flush();
         Task.WaitAll([watching, .. _lanes.Values.Select(lane => lane.Work)]);
         _site.Stop();
@@ -87,6 +91,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
         else if (exits)
         {
             WaitForOthers(exit);
+            Task.WaitAny([node.Comparisons.Idle, node.Process.Requested], ComparisonMax);
             node.Process.Ask(reason, exit);
         }
         else

@@ -12,10 +12,21 @@ internal static class StudyStep
         var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers, node.Log) { Region = brief.Region };
         var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", guard.Approved.IsMasked);
         bool trainsTrees = part.Description!.Study!.TrainsTrees;
+        bool compares = part.Description.Study.ComparesOnTestRows();
+        DeferredComparison? comparison = null;
+        void Defer(DeferredComparison compare)
+        {
+            // The notice is stored before the run can end, so that up knows what to wait for.
+            if (Interlocked.Exchange(ref comparison, compare) is null)
+            {
+                node.Site.Keep(part.Run, TestComparison.Pending, node.Log);
+            }
+        }
+
         var site = new StudySite(brief.Region?.Name ?? node.Kit.Identity.Name)
         {
             CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
-            Keep = result => node.Site.Keep(part.Run, result, node.Log),
+            Keep = result => node.Site.Keep(part.Run, result, node.Log), Defer = compares ? Defer : null,
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
             Admit = guard.Admit, Screen = guard.Screen, CountsOverAllSites = guard.CountsOverAllSites,
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
@@ -42,6 +53,17 @@ internal static class StudyStep
             + $"{(site.IsMasked ? "with" : "without")} secure aggregation across "
             + $"{SafeText.Line(string.Join(", ", brief.Sites!))}", ("run", part.Run));
         using IDisposable batching = node.Site.Ledgers.Memory(options).SaveInBatches(brief.Run);
-        return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
+        HostExit? exit = NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
+        if (comparison is not null)
+        {
+            node.Comparisons.Add(part.Run, comparison);
+        }
+        else if (compares && !node.Process.IsRequested)
+        {
+            node.Site.KeepNoComparison(part.Run, "this site has not received the final model. Sites receive it only if the run "
+                + "finishes and has enough test rows for a score (data.test-share)", node.Log);
+        }
+
+        return exit;
     }
 }

@@ -28,6 +28,9 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
     /// </summary>
     public SiteScores? Scores { get; private set; }
 
+    /// <summary>Receives the run's name, its exported model and the site's last task, before the model is evaluated.</summary>
+    public Action<string, ModelVector, TrainingTask>? Exported { get; init; }
+
     /// <summary>Observes a client effect without blocking.</summary>
     public void Observe(ClientEffect effect)
     {
@@ -104,6 +107,11 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         string run = asked.Terms!.RunId;
         try
         {
+            if (isExported)
+            {
+                Exported?.Invoke(run, model, last.Task);
+            }
+
             CentreReport found = models.Judge(run, round, digest, model, last.Task, _stopping.Token);
             Scores = !isExported ? null : SiteScores.Of(
                 link.Metrics.Allows(SiteMetrics.TestScores) ? found.Scores?.Open() : null,

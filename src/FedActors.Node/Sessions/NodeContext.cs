@@ -15,6 +15,8 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     public required TrainingQueue Training { get; init; }
 
+    public required ComparisonQueue Comparisons { get; init; }
+
     /// <summary>The actor tree that hosts this node's runs.</summary>
     public required ActorTree Tree { get; init; }
 

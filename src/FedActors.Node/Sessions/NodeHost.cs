@@ -11,6 +11,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1), CheckAgain = TimeSpan.FromMilliseconds(250);
 
     private readonly NodeContext _node;
+    private readonly NodeTask? _task;
     private readonly RunGate _gate;
     private readonly HostedRun _run;
 
@@ -29,9 +30,12 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isLeaving, _hasRunEnded;
 
+    // The joined run, if the site compares its model with its own. Cross-validation does that itself, on more rows.
+    private volatile string? _comparedRun;
+
     private NodeHost(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
-        (_node, _gate, _run) = (node, gate, run);
+        (_node, _task, _gate, _run) = (node, task, gate, run);
         bool addsUp = run.Sum is not null;
         _training = task is null ? null : new RunTraining(node, task, gate, needsSlot: !addsUp);
         _answering = run.Queries is { } queries && new QueryWork(queries.Answerer, queries.Approved.IsMasked) is var work
@@ -54,7 +58,8 @@ internal sealed class NodeHost : IAsyncDisposable
                 ? query => followUps!.Answer(query) : null,
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
-        _review = _training is null || run.IsOfFolds ? null : new ModelReview(_training.Models, _link, node.Log, TimeProvider.System);
+        _review = _training is null || run.IsOfFolds ? null
+            : new ModelReview(_training.Models, _link, node.Log, TimeProvider.System) { Exported = Compare };
         _finished = task is null || run.IsOfFolds ? null : NodeClient.FinishedUpdates(node, task);
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
@@ -202,6 +207,8 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             case LinkEvent.Connected { Terms.RunId: var step }:
                 _hasRunEnded = false;
+                _comparedRun = _run.Trains && _task?.Compare is not null
+                    && _gate.Part?.Description is null or { Validation: null, Method.IsEvaluation: false } ? step : null;
                 _node.Admission.Join();
                 _training?.Enter(step);
                 _client.Rename(_gate.Part?.Run ?? step);
@@ -241,10 +248,24 @@ internal sealed class NodeHost : IAsyncDisposable
         _stepEnded.TrySetResult();
     }
 
-    private Task EndReviewAsync()
+    private async Task EndReviewAsync()
     {
         _hasRunEnded = true;
-        return _review?.EndAsync() ?? Task.CompletedTask;
+        string? run = _comparedRun;
+        await (_review?.EndAsync() ?? Task.CompletedTask);
+        if (run is not null)
+        {
+            _node.Site.KeepNoComparison(run, _task!.Evaluator is null ? "this site has no test rows (data.test-share)"
+                : "this site has not received the run's final model", _node.Log);
+        }
+    }
+
+    private void Compare(string run, ModelVector exported, TrainingTask last)
+    {
+        if (_comparedRun is not null)
+        {
+            _node.Comparisons.Add(run, _task!.Compare!(_training!.Models.StrategyOf(last.Local), exported, last));
+        }
     }
 
     private void FinishScript()

@@ -2,7 +2,7 @@ namespace FedActors.Reports.Studies;
 
 /// <summary>
 /// Formats each site's private comparison of the federated model with a model trained only on that site's data. Only a
-/// single-process run can show all comparisons together.
+/// single-process run or <c>up</c> can show all comparisons together.
 /// </summary>
 internal static class SiteComparisons
 {
@@ -22,7 +22,9 @@ internal static class SiteComparisons
         return
         [
             "",
-            $"{sites[0].Result.Title} ({sites[0].Result.Name}; on a cluster, each site sees only its own comparison)",
+            sites[0].Result.Name == TestComparison.Name
+                ? "Was it worth joining? The federated model and each site's own model, on that site's test rows:"
+                : $"{sites[0].Result.Title} ({sites[0].Result.Name}; on a cluster, each site sees only its own comparison)",
             .. first is null ? [] : StudyText.Table([["Site", .. first.Header], .. rows]),
             .. sites.SelectMany(site =>
                 (site.Result.Warnings ?? []).Prepend(site.Result.Method).OfType<string>().Select(text => (site.Site, text)))

@@ -53,6 +53,10 @@ internal sealed record RunSummary
     [JsonIgnore]
     public IReadOnlyList<SiteComparison>? Comparisons { get; init; }
 
+    /// <summary>Why a run of a built-in model has no <see cref="Comparisons"/>.</summary>
+    [JsonIgnore]
+    public string? ComparisonNote { get; init; }
+
     /// <summary>The validation results, in the same JSON format as in the result of an analysis.</summary>
     [JsonPropertyName("validation"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonNode? ValidationJson => JsonSerializer.SerializeToNode(Validation, ResultJson.Default.IReadOnlyListValidationResult);

@@ -14,8 +14,7 @@ internal sealed class SiteResults(string state)
     public bool Keep(string run, AnalysisResult result)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(new SiteResult(run, result), SiteResultJson.Default.SiteResult);
-        string path = Path.Combine(
-            _directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes($"{run}\n{result.Name ?? result.Title}"))}.json");
+        string path = PathOf(run, result.Name ?? result.Title);
         if (File.Exists(path) && DurableFile.ReadAllBytes(path).AsSpan().SequenceEqual(json))
         {
             return false;
@@ -30,6 +29,14 @@ internal sealed class SiteResults(string state)
     /// <exception cref="MalformedInputException">A file is damaged.</exception>
     public IReadOnlyList<SiteResult> All() => !Directory.Exists(_directory) ? []
         : [.. Directory.GetFiles(_directory, "*.json").Select(Read).OrderBy(each => each.Time)];
+
+    /// <exception cref="MalformedInputException">The file is damaged.</exception>
+    public SiteResult? Find(string run, string name) => Has(run, name) ? Read(PathOf(run, name)) : null;
+
+    public bool Has(string run, string name) => File.Exists(PathOf(run, name));
+
+    private string PathOf(string run, string name) =>
+        Path.Combine(_directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes($"{run}\n{name}"))}.json");
 
     private static SiteResult Read(string path)
     {

@@ -1,0 +1,56 @@
+namespace FedActors.Analyses.Scores;
+
+/// <summary>The rules of a <see cref="DeferredComparison"/> that networks and trees share.</summary>
+internal static class TestComparison
+{
+    public const string Name = "test-comparison", PendingKind = "pending-comparison";
+
+    private const int PeopleMin = 10, PeopleOfClassMin = 2;
+
+    /// <summary>What a site stores until its comparison is complete.</summary>
+    public static AnalysisResult Pending { get; } = Named(OwnModelComparison.Without(
+        "The node is still training this site's own model. If the node has ended since, there will be no comparison."))
+        with { Kind = PendingKind };
+
+    public static AnalysisResult None(string reason) => Named(OwnModelComparison.Without($"There is no comparison: {reason}."));
+
+    /// <param name="trained">The outcomes of the site's other rows.</param>
+    /// <param name="tested">The outcomes of the test rows.</param>
+    /// <param name="groups">The group of each test row.</param>
+    /// <param name="predict">Trains the own model, and predicts the test rows with both models. It may add warnings.</param>
+    public static AnalysisResult Of(PredictionTarget target, double[] trained, double[] tested, int[] groups,
+        Func<List<string>, (Predicted Federated, Predicted Own)> predict)
+    {
+        int classes = target.Kind == PredictionKind.Mean ? 0 : Math.Max(2, target.Classes);
+        int known = classes == 0 ? 0 : trained.Distinct().Count(), people = groups.Distinct().Count();
+        int seen = tested.Zip(groups).Distinct().CountBy(row => row.First).Count(each => each.Value >= PeopleOfClassMin);
+        if (known == 1)
+        {
+            return None("this site's training rows all have one class, so it could not have trained a model alone");
+        }
+
+        // Without rows of a second class, the model that never predicts one would win with a narrow interval.
+        if (people < PeopleMin || (classes > 0 && seen < 2))
+        {
+            string found = people < PeopleMin ? $"{people} of the {PeopleMin} {(people < groups.Length ? "people " : "")}needed"
+                : $"two classes need {PeopleOfClassMin} each";
+            return None($"this site has too few test rows ({found}). Hold out more with data.test-share, or compare on all "
+                + "rows of a table with validation.folds = 5");
+        }
+
+        try
+        {
+            List<string> warnings = known == classes ? []
+                : [$"The own model knows only this site's {known} of the {classes} classes, which is an easier task."];
+            (Predicted federated, Predicted own) = predict(warnings);
+            return Named(OwnModelComparison.Of(HeldOut.Of(target, [federated]), HeldOut.Of(target, [own]), groups, isSmall: true))
+                with { Warnings = warnings.Count == 0 ? null : warnings };
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            return None($"a model cannot be trained on this site's rows alone: {error.Message.TrimEnd('.')}");
+        }
+    }
+
+    private static AnalysisResult Named(AnalysisResult result) => result with { Name = Name, Kind = OwnModelComparison.Kind };
+}
