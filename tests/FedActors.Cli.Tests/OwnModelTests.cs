@@ -1,0 +1,56 @@
+using Shared;
+
+namespace FedActors.Cli.Tests;
+
+/// <summary>Where the sites' comparisons with their own models appear, and where they must not.</summary>
+public sealed class OwnModelTests : IDisposable
+{
+    private readonly WorkDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("linear --set run.rounds=10")]
+    [InlineData("trees --set model.trees.count=3")]
+    public void Up_shows_what_each_site_keeps_and_the_seed_node_never_gets(string model)
+    {
+        var random = new Random(1);
+        foreach ((string site, int rows, int slope) in ((string, int, int)[])[("a", 900, 1), ("b", 400, -1), ("c", 70, 1)])
+        {
+            File.WriteAllLines(_directory[$"{site}.csv"], Enumerable.Range(0, rows).Select(_ => random.Next(-50, 50))
+                .Select(x => $"{x},{(slope * x) + random.Next(30)}").Prepend("x,y"));
+        }
+
+        Run($"init --to study a=a.csv b=b.csv c=c.csv --label y --regression --port {FreePorts.Take()} --model {model}");
+        string said = Run("up study --exit-when-run-ends");
+
+        const string Verdict = "own model predicts its rows better";
+        Assert.Contains($"b: This site's {Verdict}", said, StringComparison.Ordinal);
+        Assert.Contains("c: There is no comparison: this site has too few test rows", said, StringComparison.Ordinal);
+        Assert.Contains(Verdict, Run("site results --kit study/kits/b"), StringComparison.Ordinal);
+        Assert.Contains(Verdict, File.ReadAllText(_directory["study/logs/b.log"]), StringComparison.Ordinal);
+        Assert.Equal(
+            [_directory["study/kits/a/state/results"], _directory["study/kits/b/state/results"]],
+            Directory.GetFiles(_directory["study"], "*", SearchOption.AllDirectories)
+                .Where(file => File.ReadAllText(file).Contains("squaredErrorOwn", StringComparison.Ordinal))
+                .Select(Path.GetDirectoryName).Order());
+    }
+
+    [Theory]
+    [InlineData(3, "Was it worth joining?")]
+    [InlineData(13, "not trained for comparison: one process does that for at most 12 sites")]
+    public void A_simulation_compares_unless_it_is_large(int sites, string expected)
+    {
+        File.WriteAllText(_directory["run.conf"],
+            $"model.kind = softmax, run {{ rounds = 2, cohort = 3 }}, data {{ source = synthetic, centres = {sites} }}");
+
+        Assert.Contains(expected, Run("simulate run.conf"), StringComparison.Ordinal);
+    }
+
+    private string Run(string command)
+    {
+        CliOutcome outcome = CliProcess.Run(_directory.Path, command.Split(' '));
+        Assert.True(outcome.Code == 0, outcome.Output + outcome.Errors);
+        return outcome.Output;
+    }
+}
