@@ -59,7 +59,7 @@ class OwnModelTests(InFolder):
     def compare(self, settings: str, folder: str) -> dict[str, Any]:
         Path("run.conf").write_text(f"{RUN}\n{settings}")
         summary = json.loads(command("run", "run.conf", "--out", folder, "--json"))
-        return {each["site"]: each["result"] for each in summary["comparisons"]}
+        return {each["site"]: each for each in summary["comparisons"]}
 
     def check(self, settings: str, reference: Any, ratio_max: float) -> dict[str, Any]:
         import pandas

@@ -3,7 +3,6 @@ using FedActors.Analyses.Methods;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.Scores;
 using FedActors.Analyses.Validation;
-using FedActors.Data.Examples;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
 

@@ -20,6 +20,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>Whether sites compare the model with their own on their test rows. With folds, they do so on all rows.</summary>
     public bool ComparesOnTestRows() => TrainsTrees && Validation is null or { Folds: 0, FoldColumn: null };
 
+    /// <summary>Whether validation rows choose the number of trees.</summary>
+    [JsonIgnore]
+    public bool ChoosesTrees => TrainsTrees && Analyses[0].Settings.ContainsKey("automatic");
+
     /// <summary>The run's <c>person-privacy</c>; null if results are exact.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PersonPrivacy? Privacy { get; init; }

@@ -19,6 +19,9 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
     private long _examplesLeft = network.ExamplesMax;
     private bool _isCutShort;
 
+    /// <summary>Whether the examples are sorted by time, so that the latest ones must choose the stage.</summary>
+    public bool IsInTimeOrder { get; init; }
+
     /// <param name="groups">The group of each example.</param>
     /// <exception cref="AnalysisException">There are too few rows, or training failed.</exception>
     public float[] Train(ExampleSet examples, int[] groups, List<string> warnings)
@@ -54,11 +57,13 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
 
         // A large site validates on less than a fifth, because every stage scores those rows.
         int count = (int)Math.Max(Folds, Math.Min(1000, 2L * StagesMin * rows.Length / Math.Max(1, network.ExamplesMax)));
-        int[] folds = FoldDraw.Of(Array.ConvertAll(rows, row => RowFingerprints.Mix((ulong)row)), groups,
-            examples.IsClassification ? LocalNetwork.OutcomesOf(examples) : null, count, seed);
-        int[] fitted = Array.FindAll(rows, row => folds[row] != folds[0]);
+        int[] folds = IsInTimeOrder ? Array.ConvertAll(rows, row => (int)((long)row * count / rows.Length))
+            : TrainedFolds.Draw(examples, groups, new FoldTerms(count, seed));
+        int last = folds.Max();
+        HashSet<int> held = [.. groups.Where((_, row) => folds[row] == last)];
+        int[] fitted = Array.FindAll(rows, row => !held.Contains(groups[row]));
         return fitted.Length == 0 ? throw new AnalysisException("it needs the rows of at least two people")
-            : (examples.Subset(fitted), examples.Subset(Array.FindAll(rows, row => folds[row] == folds[0])));
+            : (examples.Subset(fitted), examples.Subset(Array.FindAll(rows, row => held.Contains(groups[row]))));
     }
 
     private IEnumerable<float[]> Stages(ExampleSet rows) => network.Linear is { } spec ? ByPenalty(spec, rows) : ByEpoch(rows);

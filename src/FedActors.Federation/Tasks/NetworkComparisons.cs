@@ -30,8 +30,11 @@ internal sealed class NetworkComparisons(FederationOptions options, SiteExamples
                 using TrainerProcesses? process = Start is null ? null : ProcessTask.Start(options, Start);
                 LocalNetwork network = process is null ? Dense(own, seed) : OfTrainer(process);
                 network = network with { ExamplesMax = (long)(share * network.ExamplesMax) };
-                float[] alone = new NetworkAlone(network, seed, weights, cancellation)
-                    .Train(own, examples.Groups?[site] ?? [.. Enumerable.Range(0, own.Count)], warnings);
+                var training = new NetworkAlone(network, seed, weights, cancellation)
+                {
+                    IsInTimeOrder = options.Data.TimeColumn is not null,
+                };
+                float[] alone = training.Train(own, examples.Groups?[site] ?? [.. Enumerable.Range(0, own.Count)], warnings);
                 return (network.Predict(federated, test), network.Predict(alone, test));
             }
 
