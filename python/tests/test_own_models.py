@@ -21,7 +21,7 @@ class OwnModelTests(InFolder):
     def test_a_linear_model_is_as_good_as_scikit_learns_whatever_the_run_sets(self) -> None:
         from sklearn.linear_model import LogisticRegression
 
-        found = self.check("model.kind = softmax, run.rounds = 20, training.learning-rate = 0.02", LogisticRegression(), 1.03)
+        found = self.check("model.kind = softmax, training.automatic = true", LogisticRegression(), 1.03)
         idle = self.compare("model.kind = softmax, run.rounds = 1, training { steps-max = 1, learning-rate = 1e-6 }", "idle")
 
         self.assertIn("The federated model predicts this site's rows better", found["small"]["method"])

@@ -38,7 +38,8 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
     public string[] InitArguments(string folder, string family, string to) =>
     [
         "init", "--to", to, "--model", family == "linear" && !IsRegression ? "softmax" : family,
-        .. Enumerable.Range(0, Sites).Select(site => $"s{site}={Path.Combine(folder, HasImages ? "images" : $"s{site}.csv")}"),
+        .. Enumerable.Range(0, Sites)
+            .Select(site => $"s{site}={Path.Combine(folder, HasImages ? $"s{site}" : $"s{site}.csv")}"),
         .. HasImages ? [] : IsRegression ? ["--label", "outcome", "--regression"] : (string[])["--label", "outcome"],
     ];
 }

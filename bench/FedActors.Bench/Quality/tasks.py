@@ -123,7 +123,8 @@ def write_images(folder: Path, source: str, rows: int, seed: int) -> list[tuple[
     pixels, classes = read("images-idx3", 16).reshape(-1, 28, 28), random.permutation(10)[read("labels-idx1", 8)]
     by_class = numpy.array([random.permutation(numpy.flatnonzero(classes == each))[:3 * rows // 10] for each in range(10)])
     test, train, fresh = (part.ravel() for part in numpy.hsplit(by_class, [rows // 100, rows // 10]))
-    for name, part in {"images/test": test, "images/train": train, "fresh": fresh}.items():
+    for_init = {f"s{site}": train[site::3] for site in range(3)}
+    for name, part in {"images/test": test, "images/train": train, "fresh": fresh, **for_init}.items():
         for image in part:
             place = folder / name / f"c{classes[image]}"
             place.mkdir(parents=True, exist_ok=True)

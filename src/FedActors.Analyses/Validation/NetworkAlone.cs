@@ -10,7 +10,8 @@ namespace FedActors.Analyses.Validation;
 /// <param name="weights">The run's class weights, which are part of the task; null for none.</param>
 internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeights? weights, CancellationToken cancellation)
 {
-    private const int Folds = 5, Patience = 5, StagesMin = 20, BatchSize = 32, StepsMin = 10, LinearSteps = 40;
+    private const int Folds = 5, PatienceMin = 5, PatienceMax = 10, StagesMin = 20;
+    private const int BatchSize = 32, StepsMin = 10, LinearSteps = 40;
     private const double AdamRate = 0.001, GainMin = 0.002;
 
     // The L2 penalties on the summed loss. scikit-learn's default is 1.
@@ -29,13 +30,13 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
         (ExampleSet fitted, ExampleSet validation) = Split(examples, groups);
         float[]? ofClass = weights is null ? null : ClassWeighting.Of(weights, examples, new LocalTraining());
         (float[]? Model, int Stage, double Loss, long Cost) best = (null, 0, double.PositiveInfinity, 0);
-        int stalled = 0;
+        long stalled = 0, patience = Math.Clamp(network.ExamplesMax / StagesMin / fitted.Count, PatienceMin, PatienceMax);
         foreach ((int stage, float[] model) in Stages(fitted).Index())
         {
             double loss = LossOf(model, validation, ofClass);
             stalled = loss < (1 - GainMin) * best.Loss ? 0 : stalled + 1;
             best = loss < best.Loss ? (model, stage, loss, network.ExamplesMax - _examplesLeft) : best;
-            if (stalled == Patience)
+            if (stalled == patience)
             {
                 break;
             }

@@ -61,7 +61,7 @@ internal static class StudyStep
         else if (compares && !node.Process.IsRequested)
         {
             node.Site.KeepNoComparison(part.Run, "this site has not received the final model. Sites receive it only if the run "
-                + "finishes and has enough test rows for a score (data.test-share)", node.Log);
+                + "finishes and holds out test rows (data.test-share)", node.Log);
         }
 
         return exit;
