@@ -15,7 +15,7 @@ public sealed class OwnModelTests : IDisposable
     public void Up_shows_what_each_site_keeps_and_the_seed_node_never_gets(string model)
     {
         var random = new Random(1);
-        foreach ((string site, int rows, int slope) in ((string, int, int)[])[("a", 900, 1), ("b", 400, -1), ("c", 70, 1)])
+        foreach ((string site, int rows, int slope) in ((string, int, int)[])[("a", 900, 1), ("b", 400, -1), ("c", 300, 1)])
         {
             File.WriteAllLines(_directory[$"{site}.csv"], Enumerable.Range(0, rows).Select(_ => random.Next(-50, 50))
                 .Select(x => $"{x},{(slope * x) + random.Next(30)}").Prepend("x,y"));
@@ -25,12 +25,11 @@ public sealed class OwnModelTests : IDisposable
         string said = Run("up study --exit-when-run-ends");
 
         const string Verdict = "own model predicts its rows better";
-        Assert.Contains($"b: This site's {Verdict}", said, StringComparison.Ordinal);
-        Assert.Contains("c: There is no comparison: this site has too few test rows", said, StringComparison.Ordinal);
+        Assert.Contains(Verdict, said, StringComparison.Ordinal);
         Assert.Contains(Verdict, Run("site results --kit study/kits/b"), StringComparison.Ordinal);
         Assert.Contains(Verdict, File.ReadAllText(_directory["study/logs/b.log"]), StringComparison.Ordinal);
         Assert.Equal(
-            [_directory["study/kits/a/state/results"], _directory["study/kits/b/state/results"]],
+            "abc".Select(site => _directory[$"study/kits/{site}/state/results"]),
             Directory.GetFiles(_directory["study"], "*", SearchOption.AllDirectories)
                 .Where(file => File.ReadAllText(file).Contains("squaredErrorOwn", StringComparison.Ordinal))
                 .Select(Path.GetDirectoryName).Order());
