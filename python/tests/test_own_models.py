@@ -10,9 +10,9 @@ from built_program import InFolder, command, needs, needs_program
 
 # The time column makes each site's last rows its test rows.
 RUN = """partition.kind = natural
-data { source = csv, centres = 3, time-column = day, ignored = [day], test-share = 0.75 }
+data { source = csv, centres = 3, time-column = day, ignored = [day], test-share = 0.875 }
 data.csv { file = all.csv, key = site, label = y }"""
-ROWS = {"large": 4000, "other": 1200, "small": 200}
+ROWS = {"large": 8000, "other": 1600, "small": 400}
 
 
 @needs_program
@@ -71,7 +71,7 @@ class OwnModelTests(InFolder):
         ratios = []
         for site, rows in ROWS.items():
             own = self.table.index[self.table.site == site]
-            train, test, figures = own[:rows // 4], own[rows // 4:], found[site]["statistics"]
+            train, test, figures = own[:rows // 8], own[rows // 8:], found[site]["statistics"]
             alone = reference.fit(self.x[train], self.y[train]).predict_proba(self.x[test])[:, 1]
             ratios.append(figures["brierOwn"] / brier_score_loss(self.y[test], alone))
             self.assertEqual(len(test), figures["rows"])
