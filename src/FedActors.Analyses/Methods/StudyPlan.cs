@@ -17,6 +17,9 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
 
+    /// <summary>Whether sites compare the model with their own on their test rows. With folds, they do so on all rows.</summary>
+    public bool ComparesOnTestRows() => TrainsTrees && Validation is null or { Folds: 0, FoldColumn: null };
+
     /// <summary>Whether validation rows choose the number of trees.</summary>
     [JsonIgnore]
     public bool ChoosesTrees => TrainsTrees && Analyses[0].Settings.ContainsKey("automatic");

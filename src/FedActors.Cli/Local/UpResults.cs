@@ -3,6 +3,8 @@ namespace FedActors.Cli.Local;
 /// <summary>Prints the outcome of a run in a local federation, and saves the run's model, result and report.</summary>
 internal sealed class UpResults(LocalFederation federation, ClusterConnection connection, CancellationToken stop)
 {
+    private readonly UpComparisons _comparisons = new(federation, stop);
+
     /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
     public void Show(RunStatus run, bool isStaying)
     {
@@ -15,6 +17,7 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
             if (run is { IsFailing: false, IsDeleted: false, Committed: > 0 })
             {
                 Save(run);
+                _comparisons.Show(run.RunId, isStaying);
             }
         }
         catch (Exception error) when ((isStaying || run.Outcome != "finished")
