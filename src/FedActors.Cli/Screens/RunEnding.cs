@@ -40,11 +40,6 @@ internal static class RunEnding
             Say($"note: {approximate}");
         }
 
-        if (LossTrend.Of([.. log.Rows.Select(row => row.Loss).OfType<double>()]) is { } advice)
-        {
-            Say(advice);
-        }
-
         Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.Stragglers, "straggler")}, {Figures.Count(summary.Dropouts, "dropout")}, " +
             $"{Figures.Count(summary.Joins, "join")}, {Figures.Count(summary.LateUpdates, "late update")}, {summary.Refused} refused, {Figures.Count(summary.FailedAttempts, "failed attempt")}");
         if (summary.Centres is { } centres)
@@ -195,34 +190,5 @@ internal static class RunEnding
         }
 
         return table;
-    }
-}
-
-/// <summary>Detects from the losses whether a run stopped too early or diverged, and suggests settings to change.</summary>
-internal static class LossTrend
-{
-    private const int RoundsMin = 12;
-    private const double StillFalls = 0.95, Rose = 1.5, RoseMin = 0.05;
-
-    /// <summary>Returns advice, or null if the loss has converged or too few rounds were measured.</summary>
-    /// <param name="losses">The measured losses of the committed rounds, in order.</param>
-    public static string? Of(double[] losses)
-    {
-        if (losses.Length < RoundsMin)
-        {
-            return null;
-        }
-
-        // Compare averages, because the loss of a single round depends on which sites were selected.
-        int quarter = losses.Length / 4;
-        double Mean(int back) => losses[^(back * quarter)..^((back - 1) * quarter)].Average();
-        double last = Mean(1), before = Mean(2), least = Math.Min(before, Mean(3));
-        return !double.IsFinite(last) || last > Math.Max(Rose * least, least + RoseMin)
-            ? $"the loss rose from {Figures.Loss(least)} to {Figures.Loss(last)}: either the learning rate is too high (lower "
-                + "training.learning-rate) or the model is overfitting (set run.best-by = loss to keep the best model)"
-            : last < StillFalls * before
-            ? $"the loss was still falling, by {Figures.Percent(1 - (last / before))} in the last {quarter} rounds: more rounds "
-                + "(run.rounds) or epochs (training.epochs) should improve the model"
-            : null;
     }
 }

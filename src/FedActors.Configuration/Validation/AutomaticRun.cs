@@ -21,12 +21,17 @@ internal static class AutomaticRun
         options = options.Chosen.Count > 0 ? options : Started(options with { Chosen = [.. ChosenIn(root, options)] });
         var may = new AutomaticTraining(FamilyOf(options.Model), WhyNotValidated(options))
         {
-            ChoosesOptimizer = options.Chosen.Contains(Optimizer),
-            ChoosesServerRate = options.Chosen.Contains(Schedule),
-            ChoosesLocalRate = options.Chosen.Contains(Rate),
-            ChoosesSteps = options.Chosen.Contains(Epochs),
-            ChoosesDecay = options.Chosen.Contains(Decay),
-            ChoosesEnd = options.Chosen.Contains(Rounds),
+            ChoosesOptimizer = options.Chooses(Optimizer),
+            ChoosesServerRate = options.Chooses(Schedule),
+            ChoosesLocalRate = options.Chooses(Rate),
+            ChoosesSteps = options.Chooses(Epochs),
+            ChoosesDecay = options.Chooses(Decay),
+            ChoosesEnd = options.Chooses(Rounds),
+        };
+        may = may with
+        {
+            SumsGradients = may is { IsLinear: true, ChoosesSteps: true, ChoosesLocalRate: true } && options.Chooses(Batch)
+                && options.Run.Local is { Optimizer: LocalOptimizer.Sgd, Momentum: 0 },
         };
         LocalTraining local = options.Run.Local with { Automatic = new(may.WhyNotValidated is null, may.ChoosesLocalRate) };
         return options with { Run = options.Run with { Automatic = may, Local = local } };
@@ -54,13 +59,10 @@ internal static class AutomaticRun
 
     private static FederationOptions Started(FederationOptions options)
     {
-        T Either<T>(string path, T chosen, T stated) => options.Chosen.Contains(path) ? chosen : stated;
+        T Either<T>(string path, T chosen, T stated) => options.Chooses(path) ? chosen : stated;
 
         LocalTraining local = options.Run.Local;
-        bool isLinear = FamilyOf(options.Model) is not (ModelFamily.Network or ModelFamily.Own);
-        bool isAdam = local.Optimizer == LocalOptimizer.Adam;
-        int batch = Either(Batch, isLinear && !isAdam && options.Chosen.Contains(Epochs) ? 0 : 32, local.BatchSize);
-        double rate = isAdam ? 0.001 : options.Model.Kind == ModelKind.Resnet18 ? 0.0002 : isLinear && batch == 0 ? 0.1 : Knob.Of("E", 0.002);
+        double rate = local.Optimizer == LocalOptimizer.Adam ? 0.001 : options.Model.Kind == ModelKind.Resnet18 ? 0.0002 : 0.002;
         return options with
         {
             TableDefaults = [.. options.TableDefaults.Where(path => !options.Chooses(path))],
@@ -70,7 +72,7 @@ internal static class AutomaticRun
                 RoundsMax = Either(Rounds, RoundsMax, options.Run.RoundsMax),
                 Local = local with
                 {
-                    Epochs = Either(Epochs, EpochsMax, local.Epochs), BatchSize = batch,
+                    Epochs = Either(Epochs, EpochsMax, local.Epochs), BatchSize = Either(Batch, 32, local.BatchSize),
                     LearningRate = Either(Rate, rate, local.LearningRate),
                 },
             },

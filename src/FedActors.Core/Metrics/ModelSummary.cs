@@ -23,6 +23,13 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     /// <summary>A clause that explains why there is no pooled score; null if there is one.</summary>
     public string? Unavailable { get; init; }
 
+    /// <summary>Says that training overfitted, diverged or stopped too soon; null if it did none of that.</summary>
+    public string? TrainingWarning { get; init; }
+
+    /// <summary>Adds a warning about the training, for which a run without test rows also gets a summary.</summary>
+    public static ModelSummary? Warned(ModelSummary? summary, string? warning) => warning is null ? summary
+        : (summary ?? None("the sites hold no test rows of their own")) with { TrainingWarning = warning };
+
     public static ModelSummary None(string reason) => new([], []) { Unavailable = reason };
 
     public SummaryScore? Find(SummaryMetric metric) => Scores.FirstOrDefault(score => score.Metric == metric);

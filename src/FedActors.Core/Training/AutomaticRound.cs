@@ -14,6 +14,9 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     private const int AnnealRoundsMin = 100;
 
+    // The server rescales a gradient, so this only keeps updates within the usual clipping norms.
+    private const double GradientStep = 0.1;
+
     private readonly AutomaticTraining _may = options.Automatic!;
 
     /// <summary>The round at which annealing ends.</summary>
@@ -24,32 +27,36 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     public double ServerRate => !_may.ChoosesServerRate ? 1 : control.Rate
         * (control.AnnealsAfter is { } from ? Math.Min(1, 2.0 * Math.Max(1, LastRound + 1 - round) / Math.Max(1, LastRound - from)) : 1);
 
-    public LocalTraining Local => options.Local with
-    {
-        Epochs = _may.ChoosesSteps ? Math.Min(Steps, options.Local.Epochs) : options.Local.Epochs,
-        StepsMax = _may.ChoosesSteps ? Steps : options.Local.StepsMax,
-        LearningRate = options.Local.LearningRate * (_may.ChoosesLocalRate && !IsExact ? control.Rate * Haste : 1),
-        Automatic = new AutomaticTask(control.AnnealsAfter is null, _may.ChoosesLocalRate),
-    };
+    /// <remarks>A node of an earlier release ignores the gradient step. An epoch at this rate comes close to it.</remarks>
+    public LocalTraining Local => IsExact
+        ? options.Local with
+        {
+            Epochs = 1, LearningRate = GradientStep / Pass,
+            Automatic = new(control.AnnealsAfter is null, MayLowerRate: false) { GradientStep = GradientStep },
+        }
+        : options.Local with
+        {
+            Epochs = _may.ChoosesSteps ? Math.Min(Steps, options.Local.Epochs) : options.Local.Epochs,
+            StepsMax = _may.ChoosesSteps ? Steps : options.Local.StepsMax,
+            LearningRate = options.Local.LearningRate * (_may.ChoosesLocalRate ? control.Rate * Haste : 1),
+            Automatic = new(control.AnnealsAfter is null, _may.ChoosesLocalRate),
+        };
 
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 
     private int Steps => !_may.ChoosesSteps ? options.Local.StepsOn(control.SiteRows)
-        : _may.IsLinear && options.Local.BatchSize == 0
-        ? options.RoundsMax >= GradientRoundsMin ? 1 : Math.Min(options.Local.Epochs, 5 * GradientRoundsMin / options.RoundsMax)
         : (int)Math.Max(Math.Max(2, Knob.Of("K", 1) * Math.Sqrt(Pass)), Pass * Math.Min(5, Passes / options.RoundsMax));
 
     /// <summary>Whether the sum is the gradient of a convex loss over all rows, however they are divided.</summary>
-    private bool IsExact => _may.IsLinear && options.Local.BatchSize == 0 && Steps == 1;
+    private bool IsExact => _may.SumsGradients && options.RoundsMax >= GradientRoundsMin;
 
     /// <summary>The factor on the local rate. A low rate keeps unlike sites from drifting, but needs many rounds.</summary>
-    private double Haste => options.Local.Optimizer == LocalOptimizer.Adam ? 1 : Math.Clamp(
-        (double)NetworkRoundsMin * NetworkRoundsMin / options.RoundsMax / options.RoundsMax, 1,
-        _may.IsLinear && options.Local.BatchSize == 0 ? 3 : 25);
+    private double Haste => options.Local.Optimizer == LocalOptimizer.Adam ? 1
+        : Math.Clamp((double)NetworkRoundsMin * NetworkRoundsMin / options.RoundsMax / options.RoundsMax, 1, 25);
 
     public AveragedAdam.Terms ServerTerms(ModelShape shape, double gain)
     {
-        double work = Local.LearningRate * LocalWork.Of(Steps, options.Local);
+        double work = IsExact ? GradientStep : Local.LearningRate * LocalWork.Of(Steps, options.Local);
         double decay = _may.ChoosesDecay ? control.Decay * PriorOf(shape) / control.Rows : 0;
         int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
         return IsExact

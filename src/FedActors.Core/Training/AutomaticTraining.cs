@@ -28,6 +28,9 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
 
     public bool ChoosesEnd { get; init; }
 
+    /// <summary>Whether the sites of a linear model may send the gradient of all their rows.</summary>
+    public bool SumsGradients { get; init; }
+
     public bool IsLinear => Family is ModelFamily.LinearRegression or ModelFamily.LinearClassifier;
 
     /// <summary>Says what the run chooses, and from what.</summary>

@@ -110,6 +110,7 @@ internal static class LocalRound
     {
         const double FactorMax = 4, Exponent = 0.75;
         if ((task.IsCutShort || task.Enough.IsCancellationRequested) && steps > 0 && task.StepsExpected > steps
+            && task.Local.Automatic?.GradientStep is null
             && strategy is { SharedVectors.Count: 0, SharedNumbers.Count: 0, HasGlobalModel: true })
         {
             var factor = (float)Math.Min(FactorMax, Math.Pow((double)task.StepsExpected / steps, Exponent));

@@ -42,6 +42,8 @@ internal sealed record UnscoredRun(
             CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
         RunSummary summary = Model is null || QualityOf(test!, sites) is not { } quality ? Summary
             : Summary with { Quality = quality with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
+        string? warning = Model is null ? null : Log.WarningFor(Run, summary.Quality);
+        summary = summary with { Quality = ModelSummary.Warned(summary.Quality, warning) };
         return summary.Measured(test?.Metrics(Task.ClassNames), "test")
             .With(sites with
             {

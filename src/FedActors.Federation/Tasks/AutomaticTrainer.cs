@@ -20,9 +20,7 @@ internal sealed class AutomaticTrainer(
 
     public long Examples => _whole.Examples;
 
-    /// <remarks>A single step cannot diverge, and a rate of the site's own would distort its weight in the gradient.</remarks>
-    public double LearningRateMax(LocalTraining local) =>
-        local is { Automatic.MayLowerRate: true, StepsMax: 1, BatchSize: 0 } ? double.PositiveInfinity : _whole.LearningRateMax(local);
+    public double LearningRateMax(LocalTraining local) => _whole.LearningRateMax(local);
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {

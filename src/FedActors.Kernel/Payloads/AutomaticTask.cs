@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace FedActors.Core.Payloads;
 
 /// <summary>What automatic training asks of a site besides its training settings.</summary>
@@ -12,6 +14,12 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
 
     /// <summary>A site holds out one in this many rows.</summary>
     internal const int Folds = 7;
+
+    /// <summary>
+    /// If set, the site takes one step of this length along the mean gradient of its batches, instead of a step for each.
+    /// </summary>
+    [Range(double.Epsilon, double.MaxValue)]
+    public double? GradientStep { get; init; }
 
     /// <summary>Large sites hold out a smaller share, so that validating costs no more than a round's training.</summary>
     internal static int FoldsFor(long rows) => Math.Max(Folds, (int)(Math.Sqrt(rows) / 15));

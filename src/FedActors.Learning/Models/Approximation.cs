@@ -15,8 +15,8 @@ internal static class Approximation
         }
 
         const string Cause =
-            "this model is approximate: it averages gradient steps, so its coefficients can differ from those of one "
-            + "regression over all rows, especially if the sites differ.";
+            "this model is approximate: it is trained to predict, so its coefficients can differ from those of one "
+            + "unpenalised regression over all rows.";
         string outcome = label.Name.All(letter => char.IsAsciiLetter(letter) || letter == '_') ? label.Name : $"`{label.Name}`";
         return label.Classes.Count > 2
             ? $"{Cause} For an outcome with two classes, analysis {{ kind = glm, family = binomial }} gives the exact fit"

@@ -56,7 +56,8 @@ internal sealed unsafe class LocalRun : IDisposable
     /// possible only with plain SGD.
     /// </summary>
     private bool IsDirect =>
-        _local is { GradientOnly: false, Optimizer: LocalOptimizer.Sgd, Momentum: 0 } && _batchSize <= ChunkRows;
+        _local is { GradientOnly: false, Optimizer: LocalOptimizer.Sgd, Momentum: 0 } && _local.Automatic?.GradientStep is null
+        && _batchSize <= ChunkRows;
 
     public void Dispose() => _scratch.Dispose();
 
@@ -69,7 +70,9 @@ internal sealed unsafe class LocalRun : IDisposable
         }
 
         Evaluation? received = _local.EvaluateFirst ? Evaluate(cancellation) : null;
-        return _local.GradientOnly ? Gradient(model, update, received, cancellation) : Steps(model, update, received, cancellation);
+        return _local.GradientOnly ? Gradient(model, update, received, cancellation)
+            : _local.Automatic?.GradientStep is { } length ? OneStep(length, model, update, received, cancellation)
+            : Steps(model, update, received, cancellation);
     }
 
     private Evaluation Evaluate(CancellationToken cancellation)
@@ -112,6 +115,36 @@ internal sealed unsafe class LocalRun : IDisposable
                 $"cannot compute a gradient: the loss of the received model is {lossSum / _batchSize}",
                 "Check that the features and the model are finite.")
         with { HasDiverged = true };
+    }
+
+    /// <summary>Steps along the mean gradient of one epoch's batches, or of as many as the task has time for.</summary>
+    private TrainingOutcome OneStep(
+        double length, ReadOnlySpan<float> model, Span<float> update, Evaluation? received, CancellationToken cancellation)
+    {
+        if (_batchSize < _examples)
+        {
+            _batch.Shuffle();
+        }
+
+        new Span<float>(_gradient, _plan.CopyLength).Clear();
+        (double lossSum, int seen, int batches) = (0, 0, 0);
+        for (; seen < _examples && !IsEnough(batches); batches++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            int rows = Math.Min(_chunkRows, _examples - seen);
+            (lossSum, seen) = (lossSum + Chunk(seen, rows, 1, _gradient, 1), seen + rows);
+        }
+
+        fixed (float* destination = update)
+        {
+            _plan.Unpack(_gradient, destination);
+        }
+
+        TensorPrimitives.Multiply(update, (float)(-length / seen), update);
+        TensorPrimitives.MultiplyAdd(model, (float)(-length * _local.WeightDecay), update, update);
+        return double.IsFinite(lossSum) && TensorPrimitives.IsFiniteAll<float>(update)
+            ? new TrainingOutcome.Trained(_examples, batches, lossSum / seen, received)
+            : Diverged("the gradient is not finite", 1, batches);
     }
 
     private TrainingOutcome Steps(

@@ -15,7 +15,7 @@ internal static class SummarySection
     {
         var text = SummaryText.Of(summary);
         page.Paragraph(text.Lead);
-        page.Warnings(text.Warning is { } warning ? [StudyNumbers.Capitalised(warning)] : []);
+        page.Warnings([.. text.Warnings.Select(StudyNumbers.Capitalised)]);
         foreach (ResultTable table in text.Tables)
         {
             page.Table(table.Title, table.Header,

@@ -39,7 +39,7 @@ internal static class StudyText
     /// <summary>Returns the lines that say how good a model is, after an empty one; none without a summary.</summary>
     public static IEnumerable<string> Lines(ModelSummary? summary) => summary is not null && SummaryText.Of(summary) is var text
         ? ["", SummaryText.Title, .. Paragraph(text.Lead), .. text.Tables.SelectMany(table => Lines(table, table.Title)),
-            .. text.Notes.SelectMany(Paragraph), .. text.Warning is null ? [] : new[] { $"warning: {text.Warning}" }]
+            .. text.Notes.SelectMany(Paragraph), .. text.Warnings.Select(warning => $"warning: {warning}")]
         : [];
 
     /// <summary>Aligns cells in columns: the first column left, the others right.</summary>

@@ -12,6 +12,8 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     private readonly List<TimelineBar> _bars = [];
     private readonly List<(int Round, int Attempt, string Reason)> _failures = [];
     private readonly Dictionary<ClientId, double> _invited = [];
+    private readonly List<RoundMetrics> _metrics = [];
+    private RoundRecord? _last;
     private RoundPlan? _plan;
     private Instant _origin;
     private double _earlierSeconds;
@@ -63,7 +65,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>
     /// The best committed model, or null if the run does not track the best model or no model has been evaluated.
     /// </summary>
-    public BestModel? Best { get; private set; }
+    public BestModel? Best => _last?.Best;
 
     /// <summary>The table row of the round that produced the final model.</summary>
     private ReportedRound? Reported => _rows.FindLast(row => Best is null || row.Round == Best.Round.Value);
@@ -117,7 +119,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
                 Members = live?.Sites.Values.Count(site => site.Presence.Count(at => at <= Seconds) % 2 == 1) ?? Members,
             });
             Participation.Enter(record);
-            Best = record.Best;
+            Keep(record);
             _stragglers += record.Stragglers.Count;
             _dropouts += record.Dropouts.Count;
             _refused += record.Refused.Count;
@@ -160,7 +162,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
                 {
                     // After a failover, the new aggregator may report a round a second time.
                     Participation.Enter(committed.Record);
-                    Best = committed.Record.Best;
+                    Keep(committed.Record);
                 }
 
                 _plan = null;
@@ -170,6 +172,10 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Changed?.Invoke(happened);
         Heard?.Invoke(now, happened);
     }
+
+    /// <inheritdoc cref="TrainingWarning.Of"/>
+    public string? WarningFor(RunOptions run, ModelSummary? test) =>
+        _last is null ? null : TrainingWarning.Of(run, _last, (from, count) => _metrics.Skip(from - 1).Take(count), test);
 
     public RunSummary Summarise(string scenario, RunOptions options, RunEnd end, long events, int threads) => new()
     {
@@ -225,6 +231,12 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         {
             _invited[slot.Client] = Seconds;
         }
+    }
+
+    private void Keep(RoundRecord record)
+    {
+        _last = record;
+        _metrics.Add(record.Metrics);
     }
 
     private void OnSlotEnded(RunEvent.SlotEnded ended)

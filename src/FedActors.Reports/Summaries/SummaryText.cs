@@ -2,7 +2,8 @@ namespace FedActors.Reports.Summaries;
 
 /// <summary>The wording of a <see cref="ModelSummary"/>, which the console, the reports and the dashboard share.</summary>
 /// <param name="Lead">What the main score means, for a reader who is no statistician.</param>
-internal sealed record SummaryText(string Lead, IReadOnlyList<ResultTable> Tables, IReadOnlyList<string> Notes, string? Warning)
+internal sealed record SummaryText(
+    string Lead, IReadOnlyList<ResultTable> Tables, IReadOnlyList<string> Notes, IReadOnlyList<string> Warnings)
 {
     public const string Title = "How good is the model?";
 
@@ -10,9 +11,10 @@ internal sealed record SummaryText(string Lead, IReadOnlyList<ResultTable> Table
 
     public static SummaryText Of(ModelSummary summary)
     {
+        string[] warnings = [.. new[] { WarningOf(summary), summary.TrainingWarning }.OfType<string>()];
         if (summary.Scores is not [var main, ..])
         {
-            return new($"There is no pooled test score: {summary.Unavailable}.", [], [], null);
+            return new($"There is no pooled test score: {summary.Unavailable}.", [], [], warnings);
         }
 
         string rarity = summary.RareEvent is not { } rare ? ""
@@ -27,7 +29,7 @@ internal sealed record SummaryText(string Lead, IReadOnlyList<ResultTable> Table
         return new(
             $"It was scored on {Basis(summary)}, which it was not trained on.{rarity} {Meaning(main)}{verdict}",
             hasCutOffs ? [ScoresOf(summary), CutOffsOf(summary.RareEvent!, summary.Rows!.Value)] : [ScoresOf(summary)],
-            [.. notes.OfType<string>()], WarningOf(summary));
+            [.. notes.OfType<string>()], warnings);
     }
 
     /// <summary>Describes the scored rows, as in "150 test rows of 3 sites".</summary>

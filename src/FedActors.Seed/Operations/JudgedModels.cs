@@ -53,10 +53,10 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         }
     }
 
-    /// <summary>Logs a warning if the run's model is no better than a constant prediction.</summary>
-    public static void WarnOfConstant(ILogger log, string run, CentresSummary? centres)
+    /// <summary>Logs the warnings of the run's summary.</summary>
+    public static void WarnOfWeakness(ILogger log, string run, CentresSummary? centres)
     {
-        if (centres?.Summary is { } summary && SummaryText.Of(summary).Warning is { } warning)
+        foreach (string warning in centres?.Summary is { } summary ? SummaryText.Of(summary).Warnings : [])
         {
             log.Event(LogLevel.Warning, "weak-model", $"run {run}: {warning}", ("run", run));
         }
@@ -64,7 +64,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
 
     public void Say(string run, CentresSummary? centres)
     {
-        WarnOfConstant(log, run, centres);
+        WarnOfWeakness(log, run, centres);
         if (centres is { NamedMetrics: { } named, NamedMetricsRound: { } evaluated } && evaluated == centres.ExportedRound)
         {
             NamedTold?.Invoke(evaluated, named);

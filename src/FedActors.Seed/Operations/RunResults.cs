@@ -102,7 +102,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             {
                 IsScoring = isScoring,
                 Summary = !hasEnded || isScoring || last is null || options is not { Study: null } ? null
-                    : ClusterSummary.Of(options, summary, final, total, classes),
+                    : Warned(ClusterSummary.Of(options, summary, final, total, classes), options.Run, last),
                 Leak = leak, Approximate = Approximation.Of(card),
                 SeriesWarning = SeriesWarnings.Load(runs.Store, run),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),
@@ -177,12 +177,16 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return;
         }
 
-        JudgedModels.WarnOfConstant(log, run, centres);
+        JudgedModels.WarnOfWeakness(log, run, centres);
         if (centres?.Leak is { } leak)
         {
             _leaks.Log(run, leak);
         }
     }
+
+    private ModelSummary? Warned(ModelSummary? summary, RunOptions run, RoundRecord last) => ModelSummary.Warned(
+        summary, TrainingWarning.Of(
+            run, last, (from, count) => runs.Journal().Read(last.RunId, from, count).Select(record => record.Metrics), summary));
 
     private JudgedModels JudgedModelsOf(RunProgress led) => new(Centres, log, OthersMax)
     {

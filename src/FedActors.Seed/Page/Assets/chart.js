@@ -76,7 +76,7 @@ function drawLegend(whole, own) {
   const value = points => (data.isApproximate ? '≈ ' : '') + metricText(points.findLast(point => point[0] <= round)?.[1]);
   const entry = (key, name, points) =>
     holding(element('li'), element('i', null, { class: `key ${key}` }), `${name} `, element('b', points ? value(points) : ''));
-  const nameOf = line => line.on === 'best' || line.on === 'seed' || isPartial(line) ? capitalised(sourceOf(line))
+  const nameOf = line => ['best', 'seed', 'validation'].includes(line.on) || isPartial(line) ? capitalised(sourceOf(line))
     : line.on === 'train' ? 'All sites, training rows' : 'All sites, test rows';
   const named = own.filter(line => line.isPicked || own.length === 1);
   $('lines').replaceChildren(

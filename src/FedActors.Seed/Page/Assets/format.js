@@ -51,9 +51,10 @@ function duration(seconds) {
 
 const timeOf = date => date.toDateString() === new Date().toDateString() ? date.toLocaleTimeString() : date.toLocaleString();
 
+const validationLoss = 'validation-loss';
 const metricTitles = new Map(Object.entries({
   accuracy: 'Accuracy', loss: 'Loss', auc: 'AUC', precision: 'Precision', recall: 'Recall', f1: 'F1',
-  'mean-absolute-error': 'Mean absolute error', r2: 'R²',
+  'mean-absolute-error': 'Mean absolute error', r2: 'R²', [validationLoss]: 'Validation loss',
 }));
 // A script's metrics keep their own names.
 const titleOf = metric => metricTitles.get(metric) ?? metric ?? '';

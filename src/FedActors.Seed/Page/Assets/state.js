@@ -72,7 +72,7 @@ function paceOf(site) {
 
 const sources = {
   seed: 'on the seed node\'s test rows', train: 'on the sites\' training rows', best: 'median of the sites, on their test rows',
-  sites: 'on the sites\' test rows',
+  sites: 'on the sites\' test rows', validation: 'on the sites\' validation rows',
 };
 // The pooled value omits regions and sites whose policy withholds their metrics.
 const isPartial = line => line.on === 'sites' && data.judgedBy > 0 && data.judgedBy < data.siteCount;
@@ -94,7 +94,8 @@ function burstEnds(points) {
 function runLines() {
   const isOfSeed = data.run?.measuredOn === 'test', lines = [];
   const isMedian = data.best?.by === measure && !data.sitesHidden && !data.isPooled;
-  if (judged.length) lines.push({ on: isMedian ? 'best' : 'sites', points: isMedian || data.isPooled ? judged : burstEnds(judged) });
+  const on = measure === validationLoss ? 'validation' : isMedian ? 'best' : 'sites';
+  if (judged.length) lines.push({ on, points: isMedian || data.isPooled ? judged : burstEnds(judged) });
   // Sites evaluate the model that a round starts from, which is that of the previous round.
   const lag = isOfSeed || measure?.startsWith('train_') ? 0 : 1;
   const points = rounds.numbers.map((round, i) => [round - lag, rounds.values[i]])

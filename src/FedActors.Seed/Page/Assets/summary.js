@@ -135,7 +135,8 @@ function* modelFacts(lines) {
   if (own) yield [`${titleOf(measure)} at this site`, about + metricText(own[1]), `round ${grouped(own[0])}, on its test rows`];
   if (!data.best) return;
   const { by, round, value } = data.best;
-  const source = data.run.measuredOn === 'test' ? 'seed' : data.sitesHidden || !metricTitles.has(by) ? 'sites' : 'best';
+  const source = by === validationLoss ? 'validation'
+    : data.run.measuredOn === 'test' ? 'seed' : data.sitesHidden || !metricTitles.has(by) ? 'sites' : 'best';
   yield ['Best model', `round ${grouped(round)}`, `${titleOf(by)} ${metricText(value, by)}, ${sources[source]}`];
 }
 
@@ -172,13 +173,13 @@ function drawFacts(lines) {
 function drawQuality() {
   $('quality').hidden = !data.quality;
   if (!data.quality) return;
-  const { lead, warning, tables, notes } = data.quality, soft = text => text ? element('p', text, { class: 'soft' }) : '';
+  const { lead, warnings, tables, notes } = data.quality, soft = text => text ? element('p', text, { class: 'soft' }) : '';
   const row = (name, cells, attributes) => holding(element('tr'), ...cells.map(cell => element(name, cell, attributes)));
   const grid = table => holding(element('div', null, { class: 'scroll' }), holding(
     element('table', null, { 'aria-label': table.title }), holding(element('thead'), row('th', table.header, { scope: 'col' })),
     holding(element('tbody'), ...table.rows.map(cells => row('td', cells)))));
   $('quality').lastChild.replaceChildren(
-    element('p', lead), warning ? holding(element('p'), element('strong', `Warning: ${warning}`)) : '',
+    element('p', lead), ...warnings.map(warning => holding(element('p'), element('strong', `Warning: ${warning}`))),
     ...tables.flatMap(table => [grid(table), soft(table.note)]), ...notes.map(soft));
 }
 

@@ -1,0 +1,67 @@
+namespace FedActors.Reports.Summaries;
+
+/// <summary>Judges a finished run's training from its losses: whether it overfitted, diverged or stopped too soon.</summary>
+internal static class TrainingWarning
+{
+    private const int FallRoundsMin = 3, RiseRoundsMin = 12, WindowMax = 16, TestRowsMin = 20;
+    private const double StillFalls = 0.95, StillFallsValidated = 0.98, Rose = 1.5, RoseMin = 0.05;
+
+    // An overfitted model's test loss is this multiple of its training loss, and the gap is this share of a constant's loss.
+    private const double OverfitRatio = 3, OverfitGap = 0.05;
+
+    /// <summary>Returns the warning, or null if nothing is wrong or the run has disclosed no losses.</summary>
+    /// <param name="read">Returns the metrics of some rounds, given the first round and their number.</param>
+    /// <param name="test">The exported model's scores; null if there are none.</param>
+    public static string? Of(RunOptions run, RoundRecord last, Func<int, int, IEnumerable<RoundMetrics>> read, ModelSummary? test)
+    {
+        // Compare means, because the loss of a single round depends on which sites were selected.
+        int rounds = last.Round.Value, quarter = Math.Max(1, rounds / 4), window = Math.Min(quarter, WindowMax);
+        RoundMetrics[][] windows = [.. Enumerable.Range(0, Math.Min(3, rounds))
+            .Select(back => read(rounds - (back * quarter) - window + 1, window).ToArray())];
+        double?[] Means(Func<RoundMetrics, double?> loss) => [.. windows.Select(each => each.Average(loss))];
+
+        RunEndReason? end = run.CreateRules().EndAfter(last)?.Reason;
+        bool mayBeEarly = rounds >= FallRoundsMin && end is not (RunEndReason.NoImprovement or RunEndReason.TargetReached);
+        if (last.Control is { AnnealsAfter: null, History: { } history })
+        {
+            return NamedMetrics.Join(
+                mayBeEarly ? Falling(Means(each => each.ValidationLoss), StillFallsValidated, quarter) : null,
+                history.Absent.Count == 0 ? null : $"{Figures.Count(history.Absent.Count, "site")} stopped reporting a validation "
+                    + "loss, so the best model was chosen by the others and may suit the absent rows less.");
+        }
+
+        double?[] losses = Means(each => each.Loss);
+        bool keepsEarlier = last.Best?.Round.Value < rounds - quarter;
+        return NamedMetrics.Join(
+            last.Control is { LacksValidation: true } ? $"{TrainingController.NoValidation}." : null,
+            keepsEarlier || end == RunEndReason.NoImprovement ? null : Overfit(Means(each => each.TrainLoss)[0], test, run)
+                ?? (rounds >= RiseRoundsMin ? Rising(losses) : null) ?? (mayBeEarly ? Falling(losses, StillFalls, quarter) : null));
+    }
+
+    private static string? Overfit(double? train, ModelSummary? test, RunOptions run)
+    {
+        (double? loss, double? lower, double? constant) = test?.Find(SummaryMetric.Rmse) is { } error
+            ? (error.Estimate * error.Estimate, error.Lower * error.Lower, error.Constant * error.Constant)
+            : test?.Find(SummaryMetric.LogLoss) is { } log ? (log.Estimate, log.Lower, log.Constant ?? 1) : (null, null, null);
+
+        // A user's code may train on another loss than the one that is scored.
+        return !run.Local.WantsMetrics && test?.Rows >= TestRowsMin && loss > OverfitRatio * train
+            && (lower ?? loss) - train > OverfitGap * constant
+            ? $"the model has overfitted: its loss is {Figures.Loss(train)} while each site trains on its own rows, but "
+                + $"{Figures.Loss(loss)} on the test rows. "
+                + (run.Automatic is null ? "Set training.automatic = true, or train less." : "Train less, or use a smaller model.")
+            : null;
+    }
+
+    private static string? Rising(double?[] losses) => losses is [{ } last, { } before, { } earlier]
+        && Math.Min(before, earlier) is var least && !(last <= Math.Max(Rose * least, least + RoseMin))
+        ? $"the loss rose from {Figures.Loss(least)} to {Figures.Loss(last)}: either the learning rate is too high (lower "
+            + "training.learning-rate) or the model is overfitting (training.automatic keeps the best model)."
+        : null;
+
+    private static string? Falling(double?[] losses, double ratio, int rounds) =>
+        losses is [{ } last, > 0 and var before, ..] && last < ratio * before
+            ? $"the model was still improving: its loss was still falling, by {Figures.Percent(1 - (last / before))} in the last "
+                + $"{Figures.Count(rounds, "round")}. Raise run.rounds, or the budget that ended the run."
+            : null;
+}
