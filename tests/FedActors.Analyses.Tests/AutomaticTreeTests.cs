@@ -118,6 +118,16 @@ public sealed class AutomaticTreeTests
     }
 
     [Fact]
+    public void Trees_that_never_beat_the_constant_are_not_added()
+    {
+        var table = BoostTable.Untidy(6, 50, 2);
+        var search = new TreeCountSearch(new TreeProblem(Automatic(table), table.Study));
+
+        Assert.Equal(1, search.Update(new(1, 40), [0.60, 0.63, 0.62, 0.61]).Trees);
+        Assert.Equal(3, search.Update(new(1, 40), [0.60, 0.63, 0.62, 0.59]).Trees);
+    }
+
+    [Fact]
     public void A_site_refuses_a_trial_that_the_plan_does_not_include()
     {
         var table = BoostTable.Untidy(6, 50, 2);

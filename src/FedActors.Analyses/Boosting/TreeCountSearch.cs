@@ -67,7 +67,8 @@ internal sealed class TreeCountSearch(TreeProblem problem)
     /// <param name="losses">The validation loss after 0, 1, 2, ... iterations.</param>
     public TreeChoice Update(TreeChoice choice, double[] losses)
     {
-        int grown = losses.Length - 1, best = grown > choice.Trees && losses[grown] < losses[choice.Trees] ? grown : choice.Trees;
+        // A new model keeps its first tree, even if no tree beats the constant prediction.
+        int grown = losses.Length - 1, best = Math.Max(choice.Trees, Array.IndexOf(losses, losses.Min()));
         bool hasSettled = grown >= Patience && losses.Min() >= (1 - Tolerance) * losses[..^Patience].Min();
         return choice with
         {

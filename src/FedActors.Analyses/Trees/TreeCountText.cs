@@ -19,7 +19,7 @@ internal static class TreeCountText
     public static string? Explain(TreeChoice? choice) => choice is not { Stop: { } stop, Losses: { } losses } ? null
         : (choice.Trials == 1 ? $"A trial model had its lowest loss on {choice.ValidationRows} validation rows"
             : $"{choice.Trials} trial models, each with about {choice.ValidationRows} validation rows, had their lowest loss")
-            + $" after {Counted(choice.Trees)}, and stopped after {losses.Length - 1} "
+            + $" after {Counted(Array.IndexOf(losses, losses.Min()))}, and stopped after {losses.Length - 1} "
             + $"because {(stop == TreeStop.Limit ? "that is the limit" : "the loss no longer fell")}. "
             + "The final model also learnt from the validation rows. No test row influenced the number of trees.";
 
