@@ -37,8 +37,8 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "CellMin Classes Columns GivesSums IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
-            + "RowsPerPerson",
+            "CellMin Classes Columns GivesSums GrowsTrial IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy "
+            + "RowsMagnitude RowsPerPerson SeriesColumn",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",

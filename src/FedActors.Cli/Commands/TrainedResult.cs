@@ -18,7 +18,9 @@ internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
             }
 
             run = waits ? ClusterResults.AwaitEnd(connection, run.RunId) : run;
-            return ClusterResults.AwaitScores(connection, run.RunId).Summary is { } summary ? new(run, summary) : null;
+            CentresSummary sites = ClusterResults.AwaitScores(connection, run.RunId);
+            ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
+            return sites.Summary is { } summary ? new(run, summary) : null;
         }
         catch (ProblemException error) when (!error.Problem.Retryable)
         {

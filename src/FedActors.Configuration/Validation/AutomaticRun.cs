@@ -30,8 +30,9 @@ internal static class AutomaticRun
         };
         may = may with
         {
-            SumsGradients = may is { IsLinear: true, ChoosesSteps: true, ChoosesLocalRate: true } && options.Chooses(Batch)
-                && options.Run.Local is { Optimizer: LocalOptimizer.Sgd, Momentum: 0 },
+            SumsGradients = may is { ChoosesSteps: true, ChoosesLocalRate: true } && options.Chooses(Batch)
+                && options.Run.Local is { Optimizer: LocalOptimizer.Sgd, Momentum: 0 }
+                && options.Model is { IsOfProcess: false, Normalisation: not Normalisation.Batch },
         };
         LocalTraining local = options.Run.Local with { Automatic = new(may.WhyNotValidated is null, may.ChoosesLocalRate) };
         return options with { Run = options.Run with { Automatic = may, Local = local } };

@@ -15,7 +15,7 @@ internal static class PacedRun
 
         // A linear model reaches the pooled fit only if every site's gradient counts in every round.
         bool carries = run.IsAutoPaced && !root.HasValue("run.late") && CanCarry(options) && !HasSimulatedLimits(root)
-            && run.Automatic is not { SumsGradients: true };
+            && run.Automatic is not { SumsGradients: true, IsLinear: true };
         return options with
         {
             Run = run with

@@ -8,7 +8,7 @@ namespace FedActors.Core.Strategies;
 /// A. Defazio et al., "The road less scheduled", NeurIPS 2024, with the mean update as the gradient. The server keeps the
 /// hidden model's lead over the average. Decision record 41 gives the reasons for the constants.
 /// </remarks>
-/// <param name="isAdaptive">False to scale all parameters alike, which needs no second moment.</param>
+/// <param name="isAdaptive">False to keep the scale of the sites' updates, which the user's learning rate has set.</param>
 /// <param name="terms">The values of one round; null for the instance that only describes the strategy.</param>
 internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = null) : Strategy
 {

@@ -10,7 +10,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private const double Passes = 20;
 
     // With fewer rounds than these, local training must do more of the work.
-    private const int GradientRoundsMin = 30, NetworkRoundsMin = 100;
+    private const int LinearRoundsMin = 30, NetworkRoundsMin = 100;
 
     private const int AnnealRoundsMin = 100;
 
@@ -27,11 +27,11 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     public double ServerRate => !_may.ChoosesServerRate ? 1 : control.Rate
         * (control.AnnealsAfter is { } from ? Math.Min(1, 2.0 * Math.Max(1, LastRound + 1 - round) / Math.Max(1, LastRound - from)) : 1);
 
-    /// <remarks>A node of an earlier release ignores the gradient step. An epoch at this rate comes close to it.</remarks>
-    public LocalTraining Local => IsExact
+    /// <remarks>A node of an earlier release ignores the gradient step. Its steps at this rate come close to it.</remarks>
+    public LocalTraining Local => SumsGradients
         ? options.Local with
         {
-            Epochs = 1, LearningRate = GradientStep / Pass,
+            Epochs = 1, StepsMax = _may.IsLinear ? 0 : Steps, LearningRate = GradientStep / (_may.IsLinear ? Pass : Steps),
             Automatic = new(control.AnnealsAfter is null, MayLowerRate: false) { GradientStep = GradientStep },
         }
         : options.Local with
@@ -47,8 +47,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private int Steps => !_may.ChoosesSteps ? options.Local.StepsOn(control.SiteRows)
         : (int)Math.Max(Math.Max(2, Knob.Of("K", 1) * Math.Sqrt(Pass)), Pass * Math.Min(5, Passes / options.RoundsMax));
 
-    /// <summary>Whether the sum is the gradient of a convex loss over all rows, however they are divided.</summary>
-    private bool IsExact => _may.SumsGradients && options.RoundsMax >= GradientRoundsMin;
+    private bool SumsGradients => _may.SumsGradients && options.RoundsMax >= (_may.IsLinear ? LinearRoundsMin : NetworkRoundsMin);
 
     /// <summary>The factor on the local rate. A low rate keeps unlike sites from drifting, but needs many rounds.</summary>
     private double Haste => options.Local.Optimizer == LocalOptimizer.Adam ? 1
@@ -56,13 +55,13 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     public AveragedAdam.Terms ServerTerms(ModelShape shape, double gain)
     {
-        double work = IsExact ? GradientStep : Local.LearningRate * LocalWork.Of(Steps, options.Local);
+        double work = SumsGradients ? GradientStep : Local.LearningRate * LocalWork.Of(Steps, options.Local);
         double decay = _may.ChoosesDecay ? control.Decay * PriorOf(shape) / control.Rows : 0;
         int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
-        return IsExact
+        return SumsGradients && _may.IsLinear
             ? new(shape, round, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
             : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : Knob.Of("B", 0.9), 0.01,
-                inputs => NetworkRate(inputs, layers), gain, decay);
+                inputs => NetworkRate(inputs, layers), SumsGradients ? 0 : gain, decay);
     }
 
     /// <summary>The changes of all weights add up in the output, so wide layers and deep networks get lower rates.</summary>

@@ -28,7 +28,7 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
 
     public bool ChoosesEnd { get; init; }
 
-    /// <summary>Whether the sites of a linear model may send the gradient of all their rows.</summary>
+    /// <summary>Whether sites may send the mean gradient of their batches, with which unlike sites cannot drift apart.</summary>
     public bool SumsGradients { get; init; }
 
     public bool IsLinear => Family is ModelFamily.LinearRegression or ModelFamily.LinearClassifier;
@@ -38,7 +38,7 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
     {
         (bool Is, string Name)[] choices =
         [
-            (ChoosesOptimizer, Family == ModelFamily.Own ? "the server's momentum" : "the server's optimiser"),
+            (ChoosesOptimizer, !ChoosesLocalRate ? "the server's momentum" : "the server's optimiser"),
             (ChoosesServerRate, "the server's rate"), (ChoosesLocalRate, "the local rate"), (ChoosesSteps, "the local steps"),
             (ChoosesDecay, "the weight decay"), (ChoosesEnd, "the number of rounds"),
         ];

@@ -6,9 +6,9 @@ namespace FedActors.Core.Training;
 /// </summary>
 internal sealed class TrainingController(RunOptions options)
 {
-    public const string NoValidation = "automatic training received no validation loss, so it trains on all rows for a fixed "
-        + "number of rounds and cannot notice overfitting. A site reports that loss if it has at least four times "
-        + "node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region";
+    public const string NoValidation = "automatic training received no validation loss for several rounds, so it trains on "
+        + "all rows for a fixed number of rounds and cannot notice overfitting. A site reports that loss if it has at least four "
+        + "times node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region";
 
     // Ratios of two validation losses.
     private const double Progress = 0.995, Overfit = 1.05, Diverged = 2;
@@ -42,7 +42,8 @@ internal sealed class TrainingController(RunOptions options)
                 Rows = rows,
                 SiteRows = (long)(squares / rows),
                 Seen = [.. control.Seen.Concat(joined.Select(slot => slot.Client.Value)).Take(SeenMax)],
-                AnnealsAfter = control.AnnealsAfter is null ? null : done,
+                JoinedAt = done > 0 ? done : null,
+                AnnealsAfter = control.AnnealsAfter is not null && _may.ChoosesEnd ? done : control.AnnealsAfter,
             };
         }
 
@@ -67,6 +68,11 @@ internal sealed class TrainingController(RunOptions options)
             if (!isComplete)
             {
                 control = control with { Pending = sum };
+            }
+            else if (sum.Sites.Count == 0 && control.Plateaus > 0)
+            {
+                // The loss had already stopped falling, so the best model is worth more than further blind training.
+                control = control with { Plateaus = control.Plateaus + 1 };
             }
             else if (sum.Sites.Count == 0)
             {
@@ -99,8 +105,8 @@ internal sealed class TrainingController(RunOptions options)
         { AnnealsAfter: { } from } control
             when record.Round.Value >= new AutomaticRound(options, control, record.Round.Value).LastRound =>
             control is { LacksValidation: false, History: not null }
-                ? (RunEndReason.NoImprovement, $"the model was validated until round {from}, and then fitted to the training "
-                    + "and validation rows together")
+                ? 2 * from >= options.RoundsMax ? null : (RunEndReason.NoImprovement,
+                    "the validation loss had stopped falling, and the model was then fitted to the validation rows too")
                 : (RunEndReason.RoundsDone, $"the {record.Round} rounds of a run without validation rows are committed"),
         _ => null,
     };
@@ -113,8 +119,7 @@ internal sealed class TrainingController(RunOptions options)
     {
         if (control.History is not { } past)
         {
-            // The initial model is no candidate, so the next loss is the best so far.
-            return control with { History = new([.. sites.Take(SeenMax)], [], loss, loss, double.MaxValue, loss) };
+            return control with { History = new([.. sites.Take(SeenMax)], [], loss, loss, loss, loss) };
         }
 
         int[] known = [.. past.Sites.Union(past.Absent)];
@@ -124,10 +129,10 @@ internal sealed class TrainingController(RunOptions options)
             return control;
         }
 
-        // No model from before a site's first update may stay the best. Otherwise, the other sites explain the difference.
+        // The change of sites is taken to explain the whole difference from the last loss.
         double shift = past.Last > 0 ? loss / past.Last : 1;
-        double Shifted(double earlier) => hasNew || earlier >= past.Last ? loss : earlier * shift;
-        return (hasNew ? Refreshed(control, round) : control with { WaitsSince = round }) with
+        double Shifted(double earlier) => earlier >= past.Last ? loss : earlier * shift;
+        return (hasNew ? Refreshed(control, round) with { JoinedAt = round } : control) with
         {
             History = past with
             {
@@ -141,8 +146,11 @@ internal sealed class TrainingController(RunOptions options)
     private TrainingControl Follow(TrainingControl control, double loss, int round, int took, int dimension)
     {
         ValidationHistory past = control.History!;
-        bool hasFallen = loss < Progress * past.Mark || round == 2;
-        double best = round == 1 ? past.Best : Math.Min(past.Best, loss);
+
+        // Neither the initial model nor one that has hardly learnt from a new site may stay the best.
+        bool isEarly = round <= 2 || round - control.JoinedAt <= PatienceMin;
+        bool hasFallen = isEarly || loss < Progress * past.Mark;
+        double best = isEarly ? loss : Math.Min(past.Best, loss);
         control = control with { History = past with { Last = loss, Best = best, Mark = hasFallen ? loss : past.Mark } };
 
         // A lower rate shows its effect at once, whereas noise can hide slow progress at the full rate for long.

@@ -30,7 +30,7 @@ internal sealed class AutomaticTrainer(
         }
 
         Divided? divided = asked.Validates ? DividedFor(task) : null;
-        double? loss = divided?.Validation?.Evaluate(model.ToArray()).MeasuredLoss;
+        double? loss = divided?.LossOf(model.ToArray());
         (ITrainer trainer, string? notice) = (divided?.Trainer ?? _whole, divided?.Notice);
         TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
         for (int retry = 0; retry < RetriesMax && asked.MayLowerRate && HasDiverged(outcome, update); retry++)
@@ -60,21 +60,38 @@ internal sealed class AutomaticTrainer(
     private static bool HasDiverged(TrainingOutcome outcome, ReadOnlySpan<float> update) => outcome is TrainingOutcome.Failed failed
         ? failed.HasDiverged : Math.Abs(TensorPrimitives.MaxMagnitude(update)) > ChangeMax;
 
-    /// <summary>
-    /// The split does not depend on the run's random seed. Otherwise a seed node could compare the losses of many splits,
-    /// and solve for single rows.
-    /// </summary>
     private Divided DividedFor(TrainingTask task)
     {
         if (_divided is null)
         {
-            var split = ValidationSplit.Of(examples, groups, isInTimeOrder, task.ValidationMin ?? DataSetRules.CellMinDefault);
-            _divided = split.HeldOut.Length == 0 ? new(_whole, null, split.Notice)
-                : new(trainerOn(examples.Subset(split.Train)), evaluatorOn(examples.Subset(split.HeldOut)), split.Notice);
+            int least = task.ValidationMin ?? DataSetRules.CellMinDefault;
+            var split = ValidationSplit.Of(examples, groups, isInTimeOrder, least);
+            Part[] parts = PartsOf(split.HeldOut, task.Local, least);
+            _divided = parts.Length > 0 ? new(trainerOn(examples.Subset(split.Train)), parts, split.Notice)
+                : new(_whole, [], split.Notice ?? "no validation rows are held out, because class weights single out a few rows");
         }
 
         return _divided;
     }
 
-    private sealed record Divided(ITrainer Trainer, IEvaluator? Validation, string? Notice);
+    /// <summary>Groups the rows by their weight in the training loss, so that validation measures the same loss.</summary>
+    /// <param name="least">The threshold, which applies to the effective number of rows.</param>
+    private Part[] PartsOf(int[] rows, LocalTraining local, int least)
+    {
+        float[]? weights = local.ClassWeights is { } stated && ManagedTrainer.FlawOf(local, examples) is null
+            ? ClassWeighting.Of(stated, examples, local) : null;
+        double WeightOf(int row) => weights?[examples.Labels[row]] ?? 1;
+        double total = rows.Sum(WeightOf);
+        return total == 0 || total * total < least * rows.Sum(row => WeightOf(row) * WeightOf(row)) ? []
+            : [.. rows.GroupBy(WeightOf)
+                .Select(same => new Part(same.Key * same.Count() / rows.Length, evaluatorOn(examples.Subset([.. same]))))];
+    }
+
+    private sealed record Part(double Weight, IEvaluator Rows);
+
+    private sealed record Divided(ITrainer Trainer, Part[] Validation, string? Notice)
+    {
+        public double? LossOf(float[] model) => Validation.Length == 0 ? null
+            : Validation.Aggregate((double?)0, (sum, part) => sum + (part.Weight * part.Rows.Evaluate(model).MeasuredLoss));
+    }
 }

@@ -33,6 +33,9 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>The last round in which the loss fell noticeably, the rates changed, or a site joined.</summary>
     public int WaitsSince { get; init; }
 
+    /// <summary>The last round in which a late site joined or reported its first validation loss; null if none has.</summary>
+    public int? JoinedAt { get; init; }
+
     /// <summary>How often the rates were lowered since the loss last fell noticeably.</summary>
     public int Plateaus { get; init; }
 }

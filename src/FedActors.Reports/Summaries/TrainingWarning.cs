@@ -4,10 +4,13 @@ namespace FedActors.Reports.Summaries;
 internal static class TrainingWarning
 {
     private const int FallRoundsMin = 3, RiseRoundsMin = 12, WindowMax = 16, TestRowsMin = 20;
-    private const double StillFalls = 0.95, StillFallsValidated = 0.98, Rose = 1.5, RoseMin = 0.05;
+    private const double StillFalls = 0.95, StillFallsHeldOut = 0.98, Rose = 1.5, RoseMin = 0.05;
 
     // An overfitted model's test loss is this multiple of its training loss, and the gap is this share of a constant's loss.
     private const double OverfitRatio = 3, OverfitGap = 0.05;
+
+    // If every round is tested, this rise over the lowest test loss is enough.
+    private const double OverfitRise = 1.1;
 
     /// <summary>Returns the warning, or null if nothing is wrong or the run has disclosed no losses.</summary>
     /// <param name="read">Returns the metrics of some rounds, given the first round and their number.</param>
@@ -24,25 +27,38 @@ internal static class TrainingWarning
         bool mayBeEarly = rounds >= FallRoundsMin && end is not (RunEndReason.NoImprovement or RunEndReason.TargetReached);
         if (last.Control is { AnnealsAfter: null, History: { } history })
         {
+            int silent = history.Sites.Count >= ValidationPool.ManySites ? 0 : last.Control.Seen.Except(history.Sites).Count();
             return NamedMetrics.Join(
-                mayBeEarly ? Falling(Means(each => each.ValidationLoss), StillFallsValidated, quarter) : null,
-                history.Absent.Count == 0 ? null : $"{Figures.Count(history.Absent.Count, "site")} stopped reporting a validation "
-                    + "loss, so the best model was chosen by the others and may suit the absent rows less.");
+                last.Control.JoinedAt is null ? null : Overfit(Means(each => each.TrainLoss)[0], test, run),
+                mayBeEarly ? Falling(Means(each => each.ValidationLoss), StillFallsHeldOut, quarter) : null,
+                silent == 0 ? null : $"{silent} of {last.Control.Seen.Count} sites reported no validation loss at the end, so the "
+                    + "other sites' rows chose the model. A site reports none if it is absent or runs an earlier release; "
+                    + "otherwise its node's log has the reason.");
         }
 
         double?[] losses = Means(each => each.Loss);
+        double falls = last.Metrics.EvaluatedLoss is null ? StillFalls : StillFallsHeldOut;
         bool keepsEarlier = last.Best?.Round.Value < rounds - quarter;
         return NamedMetrics.Join(
             last.Control is { LacksValidation: true } ? $"{TrainingController.NoValidation}." : null,
             keepsEarlier || end == RunEndReason.NoImprovement ? null : Overfit(Means(each => each.TrainLoss)[0], test, run)
-                ?? (rounds >= RiseRoundsMin ? Rising(losses) : null) ?? (mayBeEarly ? Falling(losses, StillFalls, quarter) : null));
+                ?? (rounds < RiseRoundsMin ? null : Rising(losses) ?? Overfit([[.. read(1, window)], .. windows[1..]], windows[0]))
+                ?? (mayBeEarly ? Falling(losses, falls, quarter) : null));
     }
+
+    private static string? Overfit(RoundMetrics[][] earlier, RoundMetrics[] latest) =>
+        earlier.SelectMany(each => each).MinBy(each => each.EvaluatedLoss) is { EvaluatedLoss: > 0 and var lowest } best
+        && latest.All(each => each.EvaluatedLoss > OverfitRise * lowest && each.TrainLoss < best.TrainLoss)
+        && latest is [.., var last]
+            ? $"the model has overfitted: its test loss rose from {Figures.Loss(lowest)} to {Figures.Loss(last.EvaluatedLoss)} "
+                + "while its training loss fell. Train less, or let training.automatic keep the best model."
+            : null;
 
     private static string? Overfit(double? train, ModelSummary? test, RunOptions run)
     {
-        (double? loss, double? lower, double? constant) = test?.Find(SummaryMetric.Rmse) is { } error
-            ? (error.Estimate * error.Estimate, error.Lower * error.Lower, error.Constant * error.Constant)
-            : test?.Find(SummaryMetric.LogLoss) is { } log ? (log.Estimate, log.Lower, log.Constant ?? 1) : (null, null, null);
+        SummaryScore? score = test?.Find(SummaryMetric.Rmse) ?? test?.Find(SummaryMetric.LogLoss);
+        double? AsLoss(double? value) => score?.Metric == SummaryMetric.Rmse ? value * value : value;
+        (double? loss, double? lower, double constant) = (AsLoss(score?.Estimate), AsLoss(score?.Lower), AsLoss(score?.Constant) ?? 1);
 
         // A user's code may train on another loss than the one that is scored.
         return !run.Local.WantsMetrics && test?.Rows >= TestRowsMin && loss > OverfitRatio * train

@@ -185,7 +185,9 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
     }
 
     private ModelSummary? Warned(ModelSummary? summary, RunOptions run, RoundRecord last) => ModelSummary.Warned(
-        summary, TrainingWarning.Of(
+        summary?.WithNote(run.IsEvaluation || last is not { Metrics.Loss: null, Control: null or { History: null } } ? null
+            : "The rounds disclosed no losses, so overfitting and an early end could not be checked."),
+        TrainingWarning.Of(
             run, last, (from, count) => runs.Journal().Read(last.RunId, from, count).Select(record => record.Metrics), summary));
 
     private JudgedModels JudgedModelsOf(RunProgress led) => new(Centres, log, OthersMax)

@@ -124,10 +124,11 @@ public sealed class AutomaticTrainingTests : IDisposable
 
     [Theory]
     [InlineData("has overfitted", Network, "training.automatic=false", "partition.kind=iid", "run.rounds=40")]
-    [InlineData("still improving", "training={ automatic = false, learning-rate = 0.002 }", "run.rounds=3")]
+    [InlineData("while each site trains", Network, "training.automatic=false", "partition.kind=iid", "run.rounds=150")]
+    [InlineData("still improving", "training={ automatic = false, epochs = 1, learning-rate = 0.02 }", "run.rounds=3")]
     [InlineData("still improving", Network, "run.time-budget=0.9s")]
     [InlineData("received no validation loss", Network, "data.csv.test-share=0.98")]
-    [InlineData("1 site stopped reporting", Network, "fleet.sites=[{ name = s4, outages = [\"2s..\"] }]")]
+    [InlineData("1 of 5 sites reported no validation loss", Network, "fleet.sites=[{ name = s4, outages = [\"2s..\"] }]")]
     public void A_doubtful_run_ends_with_a_warning(string warning, params string[] settings) =>
         Assert.Contains(warning, Play(settings).Summary.Quality!.TrainingWarning);
 
