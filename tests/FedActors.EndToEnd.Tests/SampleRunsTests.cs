@@ -26,7 +26,7 @@ public sealed class SampleRunsTests : IDisposable
         Copy("Banks", "budget", "scorecard.conf", "trees.conf");
         AssertAsOnPage("Banks", await RunAsync("samples/Banks/run"),
             "accuracy 75.8 %, loss 0.5000", "AUC 0.804", "epsilon 3.2053", "1.720 (1.682 to 1.758)", "0.811 (0.805 to 0.817)",
-            "0.822 (0.804 to 0.839)");
+            "0.822    0.804 to 0.839");
         AssertAsOnPage("Banks", await RunAsync($"PORT={FreePorts.Take()} samples/Banks/budget"), "will not train in round 11: it would exceed this site's example-level privacy budget");
     }
 

@@ -134,7 +134,7 @@ const scenes = {
   },
   async 'an ended run says how good its model is'() {
     const tables = [{ title: 'Scores', header: ['score', 'model'], rows: [['AUC', '0.512']] }];
-    Object.assign(seed, { quality: { lead: 'It was scored.', warning: 'the model is weak.', tables, notes: [] } });
+    Object.assign(seed, { quality: { lead: 'It was scored.', warnings: ['the model is weak.'], tables, notes: [] } });
     await look();
     says('#quality', 'Warning: the model is weak.');
     says('#quality', '0.512');
