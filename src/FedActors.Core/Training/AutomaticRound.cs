@@ -45,7 +45,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 
     private int Steps => !_may.ChoosesSteps ? options.Local.StepsOn(control.SiteRows)
-        : (int)Math.Max(Math.Max(2, Knob.Of("K", 1) * Math.Sqrt(Pass)), Pass * Math.Min(5, Passes / options.RoundsMax));
+        : (int)Math.Max(Math.Max(2, Math.Sqrt(Pass)), Pass * Math.Min(5, Passes / options.RoundsMax));
 
     private bool SumsGradients => _may.SumsGradients && options.RoundsMax >= (_may.IsLinear ? LinearRoundsMin : NetworkRoundsMin);
 
@@ -60,7 +60,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
         return SumsGradients && _may.IsLinear
             ? new(shape, round, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
-            : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : Knob.Of("B", 0.9), 0.01,
+            : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : 0.9, 0.01,
                 inputs => NetworkRate(inputs, layers), SumsGradients ? 0 : gain, decay);
     }
 
@@ -68,7 +68,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private double NetworkRate(int inputs, int layers)
     {
         double root = Math.Sqrt(Math.Max(16, inputs));
-        return WarmUp((int)Knob.Of("W", 3)) * Knob.Of("R", 1) * Math.Clamp(9.0 / Math.Max(1, layers * layers * layers), 0.25, 2) / (root * Math.Sqrt(root));
+        return WarmUp(3) * Math.Clamp(9.0 / Math.Max(1, layers * layers * layers), 0.25, 2) / (root * Math.Sqrt(root));
     }
 
     private double WarmUp(int rounds) => Math.Min(1, (double)round / rounds);
@@ -84,7 +84,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         {
             ModelFamily.LinearRegression => 2 * unexplained,
             ModelFamily.LinearClassifier => shape.Tensors[0].Dimensions[0] == 2 ? 2 : 1,
-            _ => control.AnnealsAfter is null ? Knob.Of("D", 7) * Math.Sqrt(unexplained) : 20,
+            _ => control.AnnealsAfter is null ? 7 * Math.Sqrt(unexplained) : 20,
         };
     }
 }

@@ -74,7 +74,7 @@ internal sealed class TrainingAggregation : IAggregation
         ModelVector next = _ports.ClosesInPlace ? model
             : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         _isModelOverwritten = _ports.ClosesInPlace;
-        (double norm, double? gain) = Step(plan, sum, model, next);
+        (double norm, double? gain) = Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
         double rounded = norm;
         CodedUpdate? step = before is null ? null
             : ModelStep.Round(_options.Download, before, next, _options.Seed, plan.Round, out rounded);
@@ -96,14 +96,15 @@ internal sealed class TrainingAggregation : IAggregation
     }
 
     /// <summary>Takes the server's step. Returns its norm and, if automatic training has chosen the optimiser, its gain.</summary>
-    private (double Norm, double? Gain) Step(RoundPlan plan, IClosedSum sum, ModelVector model, ModelVector next)
+    /// <param name="own">The strategy's server vectors, which are updated in place.</param>
+    public static (double Norm, double? Gain) Step(
+        RunOptions options, Strategy strategy, RoundPlan plan, IClosedSum sum, ModelVector model, Span<float> next, Span<float> own)
     {
-        (Strategy strategy, ServerRound round) = (_ports.Strategy, _options.ServerRoundOf(plan.Round, sum.Count));
-        Span<float> own = _memory.Begin();
+        ServerRound round = options.ServerRoundOf(plan.Round, sum.Count);
         double? gain = null;
         if (plan.Control is { } control)
         {
-            var chosen = new AutomaticRound(_options, control, plan.Round.Value);
+            var chosen = new AutomaticRound(options, control, plan.Round.Value);
             round = round with { RateFactor = round.RateFactor * chosen.ServerRate };
             if (strategy is AveragedAdam adam)
             {
@@ -113,7 +114,7 @@ internal sealed class TrainingAggregation : IAggregation
         }
 
         return (RoundClose.Run(
-            strategy, sum, model.Values, next.Values, plan.Denominator, round, own, plan.Local.SendsModel, model.Shape), gain);
+            strategy, sum, model.Values, next, plan.Denominator, round, own, plan.Local.SendsModel, model.Shape), gain);
     }
 
     public void Keep(RoundRecord committed)

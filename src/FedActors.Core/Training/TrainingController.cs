@@ -170,7 +170,7 @@ internal sealed class TrainingController(RunOptions options)
             : isFlat ? control with
             {
                 Rate = control.Plateaus < PlateausMax ? Lowered(control.Rate) : control.Rate,
-                Decay = Math.Min(64, control.Decay * (overfits ? Knob.Of("O", 3) : 1)),
+                Decay = Math.Min(64, control.Decay * (overfits ? 3 : 1)),
                 Plateaus = Math.Min(PlateausMax, control.Plateaus + 1),
                 WaitsSince = round,
             }

@@ -150,8 +150,7 @@ internal sealed class ContributionMeter(
     private ModelVector? Close(RoundPlan plan, ModelSum sum, ModelVector current, float[] next)
     {
         ModelVector? own = _own?.Copy();
-        var round = run.ServerRoundOf(plan.Round, sum.Count);
-        RoundClose.Run(strategy, sum, current.Values, next, plan.Denominator, round, own is null ? default : own.Values, shape: current.Shape);
+        TrainingAggregation.Step(run, strategy, plan, sum, current, next, own is null ? default : own.Values);
         return own;
     }
 }

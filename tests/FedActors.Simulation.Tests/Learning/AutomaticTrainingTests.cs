@@ -72,6 +72,25 @@ public sealed class AutomaticTrainingTests : IDisposable
     }
 
     [Fact]
+    public void Every_rounds_contributions_can_be_measured()
+    {
+        RunSummary run = ScenarioRun.Run(Load(), new RunLog(() => 0), CancellationToken.None, wantsContributions: true).Summary;
+
+        Assert.Equal(0, run.Centres!.RoundsMissed ?? 0);
+        Assert.All(run.Centres.Rows, site => Assert.NotEqual(0, site.LossGain!.Value));
+    }
+
+    [Fact]
+    public void Validation_uses_the_class_weights_of_training()
+    {
+        // The unweighted loss is lowest before the model has learnt the weights.
+        RunSummary run = Play(Network, "training.class-weights=[1, 8]").Summary;
+
+        Assert.InRange(run.Best!.Round, 5, 999);
+        Assert.InRange(run.Metrics!.Auc!.Value, Play().Summary.Metrics!.Auc!.Value - 0.03, 1);
+    }
+
+    [Fact]
     public void A_site_that_joins_just_before_the_end_is_in_the_model()
     {
         Played Joining(double seconds) => Play(Network, "run.members-min=4", $"fleet.sites=[{{ name = s4, joins = {seconds:0.00}s }}]");
