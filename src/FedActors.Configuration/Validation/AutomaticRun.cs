@@ -3,7 +3,7 @@ namespace FedActors.Configuration.Validation;
 /// <summary>The configuration rules of <c>training.automatic</c> for models that are trained in rounds.</summary>
 internal static class AutomaticRun
 {
-    private const string Rounds = "run.rounds", Schedule = "strategy.schedule";
+    private const string Rounds = "run.rounds", Late = "run.late", Schedule = "strategy.schedule";
     private const string Optimizer = "strategy.name", ServerRate = "strategy.server-learning-rate", Epochs = "training.epochs";
     private const string Batch = "training.batch-size", Rate = "training.learning-rate", Decay = "training.weight-decay";
 
@@ -26,6 +26,7 @@ internal static class AutomaticRun
             ChoosesLocalRate = options.Chooses(Rate),
             ChoosesSteps = options.Chooses(Epochs),
             ChoosesDecay = options.Chooses(Decay),
+            ChoosesWaiting = options.Chooses(Late),
             ChoosesEnd = options.Chooses(Rounds),
         };
         may = may with
@@ -51,6 +52,7 @@ internal static class AutomaticRun
             (Optimizer, server),
             (Schedule, Unset(Schedule, ServerRate)),
             (Epochs, local && Unset(Epochs, "training.steps-max")),
+            (Late, local && Unset(Late, Epochs, "training.steps-max")),
             (Batch, local && Unset(Batch)),
             (Rate, local && Unset(Rate)),
             (Decay, local && Unset(Decay) && options is { Model.From: null, Run.Local.Optimizer: LocalOptimizer.Sgd }),

@@ -13,9 +13,7 @@ internal static class PacedRun
             throw root.Error(path, problem);
         }
 
-        // A linear model reaches the pooled fit only if every site's gradient counts in every round.
-        bool carries = run.IsAutoPaced && !root.HasValue("run.late") && CanCarry(options) && !HasSimulatedLimits(root)
-            && run.Automatic is not { SumsGradients: true, IsLinear: true };
+        bool carries = run.IsAutoPaced && !root.HasValue("run.late") && CanCarry(options) && !HasSimulatedLimits(root);
         return options with
         {
             Run = run with

@@ -26,6 +26,9 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
 
     public bool ChoosesDecay { get; init; }
 
+    /// <summary>Whether the run may make automatic pacing wait for slow sites.</summary>
+    public bool ChoosesWaiting { get; init; }
+
     public bool ChoosesEnd { get; init; }
 
     /// <summary>Whether sites may send the mean gradient of their batches, with which unlike sites cannot drift apart.</summary>

@@ -89,6 +89,14 @@ internal sealed class TrainingController(RunOptions options)
             }
         }
 
+        bool hasSlowed = control is not { AnnealsAfter: null, Plateaus: 0 } || (control.Pending is null && control.WaitsSince < round);
+        if (hasSlowed && _may.ChoosesWaiting && !control.AwaitsAll)
+        {
+            // So far, a slow site has validated other models than the rest, and their pooled loss may be out of any model's reach.
+            bool wasAhead = record.Accepted.Any(update => update.Key.Round != plan.Round);
+            control = control with { AwaitsAll = true, JoinedAt = wasAhead ? round : control.JoinedAt };
+        }
+
         // A run that is cut off while it improves exports its last model, which no site has validated yet.
         bool keepsLast = control.AnnealsAfter is not null || StoppingCriteria.TargetMet(options, record) is not null
             || (round >= options.RoundsMax && control.History?.Last <= control.History?.Best);

@@ -21,6 +21,12 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>The round since which sites train on all rows and the rate falls to zero; null while the run validates.</summary>
     public int? AnnealsAfter { get; init; }
 
+    /// <summary>
+    /// Whether rounds wait for every responsive site. A slow site that counts only in some rounds biases the model, which
+    /// matters once the loss no longer falls quickly.
+    /// </summary>
+    public bool AwaitsAll { get; init; }
+
     /// <summary>Whether the run asked for validation losses in vain.</summary>
     public bool LacksValidation { get; init; }
 
@@ -33,7 +39,7 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>The last round in which the loss fell noticeably, the rates changed, or a site joined.</summary>
     public int WaitsSince { get; init; }
 
-    /// <summary>The last round in which a late site joined or reported its first validation loss; null if none has.</summary>
+    /// <summary>The last round in which a site joined, first reported its loss or caught up; null if none has.</summary>
     public int? JoinedAt { get; init; }
 
     /// <summary>How often the rates were lowered since the loss last fell noticeably.</summary>

@@ -31,6 +31,8 @@ internal sealed class RoundPacer(RunMachine run)
 
     private bool Carries => Options.Late == LateUpdatePolicy.Carry && run.Committed.Next.Value < Options.RoundsMax;
 
+    private bool RunsAhead => Carries && run.Setting.Control is not { AwaitsAll: true };
+
     private TimeSpan TrainingMax => Options.DeadlineMax * TrainingShareMax;
 
     /// <summary>
@@ -43,10 +45,10 @@ internal sealed class RoundPacer(RunMachine run)
         SiteSpeed?[] speeds = [.. plan.Slots.Select(SpeedOf)];
         SiteSpeed[] known = [.. speeds.OfType<SiteSpeed>()];
         TimeSpan? pace = known.Length == 0 || 2 * known.Length < speeds.Length ? null
-            : Bounded(PaceOf(known, Carries ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
+            : Bounded(PaceOf(known, RunsAhead ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
         double seconds = (pace ?? TrainingMax).TotalSeconds, work = pace is null ? 0 : WorkIn(known, seconds);
         double rows = known.Sum(site => site.Rows);
-        _behind.UnionWith(Enumerable.Range(0, speeds.Length).Where(slot => Carries && speeds[slot]?.Shortest > seconds));
+        _behind.UnionWith(Enumerable.Range(0, speeds.Length).Where(slot => RunsAhead && speeds[slot]?.Shortest > seconds));
         if (pace is { } due)
         {
             CheckAt(plan.StartedAt, plan.StartedAt + due);
@@ -131,7 +133,8 @@ internal sealed class RoundPacer(RunMachine run)
             ClientId client = plan.Slots[slot].Client;
             bool isNew = run.Sites.Find(client) is not { Counted: > 0 };
             return lacksQuorum || Options.Freedom == PacingFreedom.Wait || (elapsed < pace * Grace && !_behind.Contains(slot))
-                || (elapsed < PatienceFor(client) && (!Carries || (IsResponsive(now, client) && (lacksData || isNew))));
+                || (elapsed < PatienceFor(client)
+                    && (!Carries || (IsResponsive(now, client) && (lacksData || isNew || !RunsAhead))));
         }
     }
 

@@ -45,6 +45,7 @@ public sealed class AutomaticTrainingTests : IDisposable
     [InlineData(Network, "faults.vanish={ probability = 0.2, returns-after = 1s }")]
     [InlineData(Network, Masks, Clipped, "faults.vanish={ probability = 0.05, returns-after = 1s }", "run.attempts-max=50")]
     [InlineData(Network, "fleet.sites=[{ name = s4, speed = 30 }]")]
+    [InlineData(Network, "fleet.sites=[{ name = s4, upload = 10000 }]")]
     [InlineData(Network, "fleet.sites=[{ name = s4, joins = 6s }]", "run.members-min=4")]
     [InlineData(Network, "compression.values=int4")]
     [InlineData(Network, "run.cohort=3")]
