@@ -91,6 +91,20 @@ public sealed class AutomaticTreeTests
     }
 
     [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void An_unmasked_run_warns_if_most_sites_score_no_validation_rows(int scoring, bool warns)
+    {
+        var table = BoostTable.Untidy(3, 600, 2);
+        var problem = new TreeProblem(Automatic(table), table.Study with { Sites = ["a", "b", "c"], IsMasked = false });
+
+        BoostOutcome outcome = table.Train(problem.Options, problem.Study, Sites(table, scoring));
+
+        Assert.Equal(warns, (TreeResult.Of(problem, outcome, test: null).Warnings ?? [])
+            .Any(warning => warning.Contains($"only {scoring} of 3 sites")));
+    }
+
+    [Theory]
     [InlineData(2, "they all have the same class")]
     [InlineData(3, "A class has no validation row")]
     public void A_class_without_validation_rows_is_reported(int classes, string expected)

@@ -107,25 +107,29 @@ public sealed class ModelSummaryTests
     [InlineData(0, 6)]
     [InlineData(3, 6)]
     [InlineData(4, 4)]
-    public void Trees_pool_sites_below_the_threshold_only_if_there_are_three_of_them(int large, int pooled)
+    [InlineData(4, 4, 7, false)]
+    [InlineData(4, 7, 7, true)]
+    public void Trees_pool_sites_below_the_threshold_only_if_three_of_them_allow_it(
+        int large, int pooled, int all = 6, bool allows = true)
     {
         const int CellMin = 20;
-        var table = BoostTable.Untidy(seed: 1, rows: 600, classes: 0);
-        Study study = table.Study with { Sites = ["a", "b", "c", "d", "e", "f"], CellMin = CellMin };
-        ISiteData[] sites = [.. Enumerable.Range(0, 6).Select(site =>
+        var table = BoostTable.Untidy(seed: 1, rows: 100 * all, classes: 0);
+        Study study = table.Study with { Sites = [.. Enumerable.Range(0, all).Select(site => $"s{site}")], CellMin = CellMin };
+        ISiteData[] sites = [.. Enumerable.Range(0, all).Select(site =>
         {
             ISiteData rows = table.Site(Enumerable.Range(100 * site, site < large ? 100 : 24));
             return new SiteData(
                 rows.Rows, table.Columns.ToDictionary(column => column.Name, column => rows[column.Name].ToArray()))
             {
                 Site = site, CellMin = CellMin, IsMasked = true, Permissions = SitePermissions.TestScores,
+                CountsOverAllSites = allows,
             };
         })];
         var training = new TreeTraining(new TreeProblem(table.Options with { TestShare = 0.5 }, study));
 
         ModelSummary summary = LocalComputation.Run(Computation.Of(training, TreeTrainingJson.Default), sites).Training!.Summary!;
 
-        Assert.Equal((pooled, 6, SummaryMetric.Rmse), (summary.Sites, summary.SitesInRun, summary.Scores[0].Metric));
+        Assert.Equal((pooled, all, SummaryMetric.Rmse), (summary.Sites, summary.SitesInRun, summary.Scores[0].Metric));
     }
 
     private static ModelSummary Summarise(IEnumerable<(double Risk, bool IsCase)> rows, int rare = 1)

@@ -46,6 +46,24 @@ public sealed class OwnModelTests : IDisposable
         Assert.Contains(expected, Run("simulate run.conf"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("model.kind = linear, run { rounds = 2, cohort = 3 }")]
+    [InlineData("model { kind = trees, trees.count = 2 }")]
+    public void A_comparison_says_if_only_the_federated_model_was_pretrained(string model)
+    {
+        File.WriteAllLines(_directory["rows.csv"],
+            Enumerable.Range(0, 600).Select(row => $"{"abc"[row % 3]},{row % 41},{(row % 41) + (row % 17)}").Prepend("ward,x,y"));
+        File.WriteAllText(_directory["run.conf"], $$"""
+            {{model}}, partition.kind = natural
+            data { source = csv, centres = 3, label = y, regression = true, test-share = 0.3 }
+            data.csv { file = rows.csv, key = ward }
+            """);
+
+        const string Warning = "started from model.from";
+        Assert.DoesNotContain(Warning, Run("run run.conf --out a"), StringComparison.Ordinal);
+        Assert.Contains(Warning, Run("run run.conf --out b --set model.from=a/model.safetensors"), StringComparison.Ordinal);
+    }
+
     private string Run(string command)
     {
         CliOutcome outcome = CliProcess.Run(_directory.Path, command.Split(' '));

@@ -107,6 +107,22 @@ public sealed class PrivateRunTests : IDisposable
             Acceptance.Waiting, _sites.Review(training, "a", [.. rules, "node.policy.approval=manual"]).Decision().Decision);
     }
 
+    [Fact]
+    public void Example_privacy_is_refused_with_a_time_column_of_the_run_or_of_the_site()
+    {
+        const string Cause = "one added row can move", Training = """
+            training.example-privacy.noise-multiplier = 1
+            data { source = declared, label = died }
+            data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }
+            """;
+        FederationOptions run = FederationReader.ReadText(Training, "run.conf");
+
+        Assert.True(_sites.Review(run).IsAccepted);
+        Assert.Contains(Cause, $"{_sites.Review(run, "a", "data.time-column=days").Refusal}");
+        Assert.Contains(Cause, Assert.ThrowsAny<Exception>(
+            () => FederationReader.ReadText($"{Training}\ndata.time-column = days", "run.conf")).Message);
+    }
+
     [Theory]
     [InlineData(2, 1, false)]
     [InlineData(2, 2, true)]

@@ -28,8 +28,9 @@ internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? S
 
 /// <summary>A model that grows without one fold of the training rows.</summary>
 /// <param name="Rows">The number of validation rows in that fold, at all sites.</param>
+/// <param name="Sites">The number of sites that score those rows.</param>
 /// <param name="Training">The model's progress, or null until the bin edges are known.</param>
-internal sealed record Trial(int Fold, long Rows, TrainingState? Training = null);
+internal sealed record Trial(int Fold, long Rows, int Sites, TrainingState? Training = null);
 
 internal sealed record TrialQuery(int Fold, LevelQuery Level);
 

@@ -47,7 +47,7 @@ internal sealed class TreeCountSearch(TreeProblem problem)
             if (!isExposed && labels.Rows - rows >= Math.Max(RowsMin, problem.LeafRowsMin)
                 && trials.Sum(trial => trial.Rows) < RowsWanted && trials.Count < trialsMax)
             {
-                trials.Add(new(fold, rows));
+                trials.Add(new(fold, rows, (int)sites));
             }
         }
 
@@ -57,7 +57,10 @@ internal sealed class TreeCountSearch(TreeProblem problem)
     /// <summary>Begins the search, or falls back if there is no trial.</summary>
     public TreeChoice Start(LabelCensus labels, Trial[] trials) =>
         trials is [] ? FallBack(labels, HasTrial ? TreeStop.FewRows : TreeStop.OlderNode)
-        : new(problem.Options.From is null ? 1 : 0, (long)trials.Average(trial => trial.Rows)) { Trials = trials.Length };
+        : new(problem.Options.From is null ? 1 : 0, (long)trials.Average(trial => trial.Rows))
+        {
+            Trials = trials.Length, Sites = trials.Max(trial => trial.Sites),
+        };
 
     /// <param name="present">The classes that have a validation row.</param>
     public TreeChoice CheckClasses(TreeChoice choice, LabelCensus labels, HashSet<int> present) => present.Count == 1

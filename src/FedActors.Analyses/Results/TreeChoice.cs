@@ -8,6 +8,9 @@ internal sealed record TreeChoice(int Trees, long ValidationRows)
     /// <summary>The number of trial models; 0 in a fall-back.</summary>
     public int Trials { get; init; }
 
+    /// <summary>The most sites that score one trial model; 0 in a fall-back.</summary>
+    public int Sites { get; init; }
+
     /// <summary>Why the number is final; null while the search continues.</summary>
     public TreeStop? Stop { get; init; }
 

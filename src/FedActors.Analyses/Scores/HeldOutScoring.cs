@@ -46,7 +46,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
     /// <summary>
     /// Whether sites with fewer rows than their threshold may contribute. They do if there are three of them, because
-    /// subtracting the other sites' scores from the total leaves their sum. One more round counts them.
+    /// subtracting the other sites' scores from the total leaves their sum. One more round counts them. Each must
+    /// apply its threshold over all sites, because it trusts the seed node's count.
     /// </summary>
     public bool PoolsSmallSites { get; init; }
 
@@ -161,7 +162,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     private HeldOut Offered(HeldOut all, ISiteData data, HeldOutQuery query)
     {
         int cellMin = data.IsMasked && !query.IsExposed ? 1 : data.CellMin;
-        int peopleMin = PoolsSmallSites && query.HasSmallSites ? cellMin : data.CellMin;
+        int peopleMin = PoolsSmallSites && query.HasSmallSites && data.CountsOverAllSites ? cellMin : data.CellMin;
         bool isAllowed = data.Permits(SitePermissions.TestScores) && all.People.All >= peopleMin && all.IsUsable
             && (cellMin == 1 || !all.ClassSizes.Any(size => IsFew(size, cellMin)));
         return isAllowed ? all with { CellMin = all.People.RowsMin(cellMin) } : HeldOut.None(target);

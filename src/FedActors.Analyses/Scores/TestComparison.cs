@@ -5,6 +5,9 @@ internal static class TestComparison
 {
     public const string Name = "test-comparison", PendingKind = "pending-comparison";
 
+    public const string HeadStart = "The federated model started from model.from and the own model from scratch, so a lead may "
+        + "come from that start and not from the other sites.";
+
     private const int PeopleMin = 10, PeopleOfClassMin = 2;
 
     /// <summary>What a site stores until its comparison is complete.</summary>

@@ -42,6 +42,10 @@ internal static class TreeCountText
                     + "model.trees.learning-rate, or set a higher model.trees.count.",
                 _ => null,
             },
+            choice is { Sites: > 0 } && 2 * choice.Sites <= problem.Study.Sites.Count
+                ? $"The validation rows of only {choice.Sites} of {problem.Study.Sites.Count} sites chose the number of trees, "
+                    + "which may not suit the others. A site needs \"test-scores\" in node.policy.metrics, and enough rows for "
+                    + "its node.policy.cell-min." : null,
             choice is { LacksClass: true }
                 ? "A class has no validation row, so only the others decided the number of trees." : null,
             choice is { Losses: not null } && problem.Options.From is not null

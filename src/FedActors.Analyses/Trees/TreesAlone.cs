@@ -30,6 +30,7 @@ internal static class TreesAlone
     private static TreeModel Train(
         TreeProblem problem, ISiteData rows, double share, List<string> warnings, CancellationToken cancellation)
     {
+        warnings.AddRange(problem.Options.From is null ? [] : [TestComparison.HeadStart]);
         double perIteration = 2.0 * Math.Max(RowsCountedMin, rows.Rows) * problem.Features.Count * problem.Outputs;
         int count = (int)Math.Min(CountMax, share * WorkMax / perIteration);
         TreeOptions run = problem.Options, options = new(run.Label, run.IsRegression)

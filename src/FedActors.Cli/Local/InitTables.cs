@@ -92,6 +92,7 @@ internal static class InitTables
         }
 
         ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
+        ErrorLine.Warn(rows.OverlapWarning is { } overlap ? [$"{data.Csv.File}: {overlap}."] : []);
         return needs is null ? rows.Table.Lines.Length : StudyTable.Read(rows, run.Study!, needs).AllRows;
     }
 }

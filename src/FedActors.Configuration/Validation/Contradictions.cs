@@ -391,6 +391,9 @@ internal static partial class Contradictions
         Refuse(root, isPrivate && options.DrawsUpdates, "training.example-privacy.noise-multiplier",
             "example-level privacy is enabled, but updates are synthetic (model.kind = none or training.synthetic = true), so "
             + "there are no examples to protect; remove this setting.");
+        Refuse(root, isPrivate && options.Data.TimeColumn is not null, "data.time-column",
+            "one added row can move other rows between training and testing, which training.example-privacy does not account "
+            + "for. Remove one of the two settings.");
         ConfigSection section = root.Section("training.example-privacy");
         bool isTree = section.Choice("mechanism", ExampleMechanism.Sgd) == ExampleMechanism.Ftrl;
         Refuse(root, isTree && !isPrivate, "training.example-privacy.mechanism",

@@ -45,6 +45,9 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The column that suggests a time series although test rows are random; otherwise null.</summary>
     public string? SeriesColumn => _series?.Value;
 
+    /// <summary>The warning that groups defeat the time split, or null. It is also one of the <see cref="Notes"/>.</summary>
+    public string? OverlapWarning { get; private set; }
+
     /// <summary>The people behind the selected rows.</summary>
     public People People => field ??= PeopleOf(Table.Lines);
 
@@ -258,11 +261,21 @@ internal sealed class SiteRows : IDisposable
             bool MayRead(string name) => !DataRequest.Names([.. table.Options.Owners(), table.Options.Label!], name)
                 && (!DataRequest.Names(table.Options.Ignored, name)
                     || (DataRequest.Names(named, name) && DataRequest.Names(table.Options.Unused, name)));
-            return new SiteRows(source, ownsSource: true, table, data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes)
+            var rows = new SiteRows(source, ownsSource: true, table,
+                data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes)
             {
                 Offered = offered, Derived = derived, TimeColumn = time, _whole = whole,
                 _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,
             };
+            if (time is not null && rows.People.Repeat
+                && new TimeSplit(rows.TimesOf(table.Lines)!, rows.People).Overlaps(csv.TestShare))
+            {
+                rows.OverlapWarning = "most test rows are earlier than the last training row, because groups are held out whole. "
+                    + "The scores describe new groups, not later times. If the groups are not people, remove data.csv.group";
+                notes.Add($"warning: {rows.OverlapWarning}");
+            }
+
+            return rows;
         }
         catch
         {

@@ -24,6 +24,14 @@ internal sealed class TimeSplit
         _keys = [.. times.Select((_, row) => (last[people[row]], people.Repeat ? people[row] : 0))];
     }
 
+    /// <summary>Whether most held-out rows are earlier than the last of the other rows, as when groups run in parallel.</summary>
+    public bool Overlaps(double share)
+    {
+        (int[] earlier, int[] latest) = Divide(Enumerable.Range(0, _times.Length), share);
+        double last = earlier.Select(row => _times[row]).DefaultIfEmpty().Max();
+        return 2 * latest.Count(row => _times[row] < last) > latest.Length;
+    }
+
     public int[] InOrder(IEnumerable<int> rows) => [.. rows.OrderBy(row => _keys[row]).ThenBy(row => _times[row])];
 
     /// <summary>

@@ -26,6 +26,8 @@ internal sealed class NetworkComparisons(FederationOptions options, SiteExamples
             (ExampleSet own, (ExampleSet test, int[]? groups)) = (examples.Train[site], examples.OwnTestOf(site));
             (Predicted, Predicted) Predict(List<string> warnings)
             {
+                warnings.AddRange(options.Model.From is null ? [] : [TestComparison.HeadStart]);
+
                 // The run's own trainer processes end with the run.
                 using TrainerProcesses? process = Start is null ? null : ProcessTask.Start(options, Start);
                 LocalNetwork network = process is null ? Dense(own, seed) : OfTrainer(process);

@@ -114,6 +114,14 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
                 : rules.Policy?.JudgeName(run);
         }
 
+        if (description.Protection.ExamplePrivacy is not null
+            && (description.Data.TimeColumn ?? options.Federation.Data.TimeColumn) is not null)
+        {
+            return new PolicyRefusal("example-privacy",
+                $"run {run}: with data.time-column, one added row can move other rows between training and testing, which "
+                + "training.example-privacy does not account for. Remove data.time-column");
+        }
+
         return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
             ? new PolicyRefusal("example-privacy",
                 $"run {run}: training.example-privacy is not set, but node.example-privacy.epsilon-max requires it")
@@ -132,8 +140,6 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             _ when !options.Rules.AnswersPrivately => null,
             { Data: not { Where: null, Derive: null } } when options.Rules.Approval != ApprovalMode.Manual =>
                 "in training, data.where and data.derive disclose exact counts, so they need node.policy.approval = manual",
-            { Data.TimeColumn: not null } when options.Rules.Approval != ApprovalMode.Manual =>
-                "in training, data.time-column discloses exact counts, so it needs node.policy.approval = manual",
             { Schema: null or { IsPart: true } } when RunData.FollowsSchema(options) && options.Federation.Data.IsTable =>
                 RunRefusal.NeedsSchema,
             _ => null,

@@ -179,6 +179,15 @@ internal sealed class SiteExit(
         return (new NodeTask(trainer, trainer.Shape), release);
     }
 
+    /// <summary>
+    /// Returns the scores if they may enter the masked sum. In an unmasked run, the seed node can subtract the other sites'
+    /// reports from the total, so small counts enter it only if the site applies its threshold over all sites.
+    /// </summary>
+    public static SiteScores? Summable(SiteRun part, SiteScores? scores) =>
+        part is { Description.Protection.IsMasked: false, Rules.CellMinScope: ThresholdScope.Site }
+        && scores?.Counts is { } counts && !ReferenceEquals(ScoreDisclosure.Limit(counts, part.Rules.RowsMin), counts)
+            ? null : scores;
+
     /// <summary>Prepares the site's contribution to the masked sum of a run's test scores.</summary>
     public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, SiteScores scores, bool hasPowers)
     {

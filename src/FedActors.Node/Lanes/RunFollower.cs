@@ -309,7 +309,7 @@ internal sealed class RunFollower(
         };
         (_end, SiteScores? scores) =
             NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
-        (_evaluated, _hasServed) = ((part, scores), true);
+        (_evaluated, _hasServed) = ((part, SiteExit.Summable(part, scores)), true);
     }
 
     /// <summary>

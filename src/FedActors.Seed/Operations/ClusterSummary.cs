@@ -5,7 +5,7 @@ internal static class ClusterSummary
 {
     private const string Causes = "A site gives none if it has no test rows, was absent when the run ended, or does not list "
         + "\"test-scores\" in node.policy.metrics, or if the model has diverged. Counts below node.policy.cell-min need a masked "
-        + "sum of three sites, or a higher data.test-share";
+        + "sum of three sites with node.policy.cell-min-scope = all-sites, or a higher data.test-share";
 
     /// <param name="reports">The sites' unmasked reports on the exported model.</param>
     /// <returns>Null if the sites hold no test rows of their own, as with generated and published data.</returns>
@@ -78,7 +78,7 @@ internal static class ClusterSummary
         long rows = known.Sum(site => site.Rows ?? 0);
         double right = known.Sum(site => site.Accuracy * site.Rows) ?? 0;
         const string Cause = "A site gives those counts if its node.policy.metrics lists \"test-scores\". Counts below its "
-            + "node.policy.cell-min need a masked sum of three sites.";
+            + "node.policy.cell-min need a masked sum of three sites with node.policy.cell-min-scope = all-sites.";
         return rows == 0 ? null : (ModelSummaries.OfAccuracy(right / rows, rows).WithNote(Cause), known.Length);
     }
 }

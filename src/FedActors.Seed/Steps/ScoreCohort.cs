@@ -26,10 +26,14 @@ internal static class ScoreCohort
         int exported)
     {
         var reported = reports.Where(site => site.Report.Round == exported).ToDictionary();
-        var scored = sites.Where(site => site.Value.HasScores).ToDictionary();
-        var large = scored.Where(site => site.Value.HasEnoughRows ?? reported.ContainsKey(site.Key)).ToDictionary();
+        bool IsExact(ClientId site) => reported.GetValueOrDefault(site)?.Scores is { Detail: ScoreDetail.Exact };
+
+        // A node of an earlier release would add its small counts whatever its cell-min-scope is.
+        var scored = sites.Where(site => site.Value.HasScores && (site.Value.HasEnoughRows is not null || IsExact(site.Key)))
+            .ToDictionary();
+        var large = scored.Where(site => site.Value.HasEnoughRows != false).ToDictionary();
         Dictionary<ClientId, JudgedModel> cohort = scored.Count - large.Count >= SecAggSetting.CohortMin ? scored : large;
-        bool isKnown = cohort.Keys.All(site => reported.GetValueOrDefault(site)?.Scores is { Detail: ScoreDetail.Exact });
-        return isKnown || cohort.Count < SecAggSetting.CohortMin ? [] : cohort;
+        bool addsNothing = cohort.Keys.All(IsExact) || cohort.Count < reported.Values.Count(report => report.Scores is not null);
+        return addsNothing || cohort.Count < SecAggSetting.CohortMin ? [] : cohort;
     }
 }

@@ -131,7 +131,11 @@ internal sealed class ScoreStep : IRunStep
             throw new IOException($"summing the scores ended early: {end.Detail}");
         }
 
-        if (results[0].HasScores && run.Options.Run.Encryption is not null)
+        if (run.Options.Run.Encryption is null)
+        {
+            ForgetClassCounts(run, cohort.Keys);
+        }
+        else if (results[0].HasScores)
         {
             SummedScores summed = ScoreDigits.Read(totals.Values)
                 ?? throw new IOException("the scores that the sites contributed are inconsistent");
@@ -145,6 +149,18 @@ internal sealed class ScoreStep : IRunStep
                 $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, summed with secure "
                 + "aggregation",
                 ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
+        }
+    }
+
+    /// <summary>
+    /// Deletes the reported counts by class if a summed site has withheld its own, which are the total minus the others.
+    /// </summary>
+    private static void ForgetClassCounts(RunScope run, IEnumerable<ClientId> summed)
+    {
+        var reports = run.Store.Reports.Of(run.Name).Where(site => site.Report.Scores is { Classes: > 0 }).ToDictionary();
+        foreach ((ClientId site, CentreReport report) in summed.All(reports.ContainsKey) ? [] : reports)
+        {
+            run.Store.Reports.Keep(run.Name, site, report with { Scores = null });
         }
     }
 

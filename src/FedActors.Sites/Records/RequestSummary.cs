@@ -165,8 +165,10 @@ internal static class RequestSummary
         if (!isPrivate && Allows(SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores))
         {
             yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}"
-                + (run.Protection.IsMasked || !Allows(SiteMetrics.TestScores) ? ""
-                    : "; small counts only in a masked sum of at least three sites");
+                + (run.Protection.IsMasked || request.CellMin <= 1 || !Allows(SiteMetrics.TestScores) ? ""
+                    : "; if node.policy.cell-min-scope is all-sites, also small test counts in a masked sum of at least three "
+                        + "sites, from which the seed node or an operator can work them out by subtracting the other sites' "
+                        + "unmasked reports");
         }
 
         if (run.Method.Automatic is { Validates: true } && Allows(SiteMetrics.TestLoss))

@@ -73,6 +73,18 @@ public sealed class TimeSplitTests
             table.Load($"label = died\n{settings}").Notes.Any(note => note.Contains("data.time-column = \"when\"")));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Groups_that_span_the_whole_period_get_a_warning(bool areParallel)
+    {
+        using var table = new Wards(Enumerable.Range(0, 200)
+            .Select(row => $"{(areParallel ? row % 20 : row)},{row % 7},{row % 2},m{row / 20}").Prepend("when,age,died,name"));
+
+        Assert.Equal(areParallel, table.Load("label = died, time-column = when, csv.group = name").Notes
+            .Any(note => note.Contains("warning: most test rows are earlier")));
+    }
+
     private static Wards Table(Func<int, string> timeOf, bool isShuffled = true) => new(Enumerable.Range(0, 100)
         .Select(at => isShuffled ? at * 37 % 100 : at)
         .Select(row => $"{timeOf(row)},{100 + row},{(row % 2 == 0 ? "no" : "yes")},{"abc"[row % 3]}")

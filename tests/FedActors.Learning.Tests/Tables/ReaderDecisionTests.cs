@@ -119,7 +119,10 @@ public sealed class ReaderDecisionTests : IDisposable
     [InlineData("customer", "tier1,tier2,tier3", false)]
     [InlineData("mobile", "freely,with aid,bedbound", false)]
     [InlineData("patient", "Anna Huber,Bo Lee", true)]
-    [InlineData("patient", "P001,P002", false)]
+    [InlineData("patient", "P001,P002", true)]
+    [InlineData("subject_id", "S01,S02", true)]
+    [InlineData("client_id", "C01,C02", false)]
+    [InlineData("ward_id", "W01,W02", false)]
     [InlineData("customer_id", "abc1,abc2", false)]
     [InlineData("client_id", "C01,C02,C03,C04,C05,C06,C07,C08,C09,C10,C11,C12", true)]
     [InlineData("user_id", "a1@abc.org,b2@abc.org", true)]
@@ -131,6 +134,15 @@ public sealed class ReaderDecisionTests : IDisposable
 
         Assert.Equal(isSkipped, Column(name, cells).Columns[0].PassedOver is not null);
         Assert.Null(Column(name, cells, new() { Named = [name] }).Columns[0].PassedOver);
+    }
+
+    [Fact]
+    public void A_few_patients_with_many_rows_are_skipped_with_advice_that_works()
+    {
+        string[] cells = [.. Enumerable.Range(0, 400).Select(row => $"P00{1 + (row % 8)}")];
+
+        Assert.Contains("data.csv.categorical", Column("patient_id", cells).Columns[0].PassedOver);
+        Assert.Null(Column("patient_id", cells, new() { Categorical = ["patient_id"] }).Columns[0].PassedOver);
     }
 
     private TableProfile Column(string name, IEnumerable<string> cells, TableOptions? options = null) =>

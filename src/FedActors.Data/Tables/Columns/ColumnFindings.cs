@@ -107,6 +107,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
                 : present >= DifferentMin && categories.Length == present ? "every value is different"
                 : categories.Length > CodesMax && categories.Length * 2 > present ? "nearly every value is different"
                 : Identifiers.TellWhose(column.Name, categories) ? "it identifies a person or other subject"
+                    + (Identifiers.AreFrequentCodes(categories) ? " (to use it, list it in data.csv.categorical)" : "")
                 : categories.Length > CodesMax && Identifiers.AreNumbers(categories, present) ?
                     "its values look like identifiers, each occurring in only a few rows"
                 : null,

@@ -63,7 +63,8 @@ internal static partial class Identifiers
                 : values.Any(value => Wording.YesOrNo(value.Value) is null);
         }
 
-        return whose.Success && !AreFrequentCodes(values)
+        // A client or a customer can be a company, but a patient is always a person.
+        return whose.Success && (whose.Groups["person"].Success || !AreFrequentCodes(values))
             && (values.Count > ValuesMax || values.All(value => value.Value.Length > 2 && value.Value.Any(char.IsAsciiDigit))
             || (whose.Groups["patient"].Success && values.Any(value => value.Value.ContainsAny(' ', ','))));
     }
@@ -88,7 +89,7 @@ internal static partial class Identifiers
     /// <summary>
     /// Whether a few codes, such as C01 to C05 under client_id, each cover many rows. Names and addresses are not codes.
     /// </summary>
-    private static bool AreFrequentCodes(IReadOnlyCollection<CategoryCount> values) =>
+    public static bool AreFrequentCodes(IReadOnlyCollection<CategoryCount> values) =>
         values.Count > 0 && AreFewAndFrequent(values)
         && values.All(value => value.Count >= RowsOfEachMax && !value.Value.Contains('@') && !FullName().IsMatch(value.Value)
             && value.Value.Any(char.IsAsciiDigit));
@@ -115,7 +116,7 @@ internal static partial class Identifiers
 
     // Column names such as "visit" or "stay" count as identifiers only with a suffix such as "id", because otherwise they may
     // be durations.
-    [GeneratedRegex("^((?<noun>((?<patient>patient|pat|paciente|paziente|pacjent)|subject|proband|participant|person"
+    [GeneratedRegex("^((?<noun>((?<person>(?<patient>patient|pat|paciente|paziente|pacjent)|subject|proband|participant|person)"
         + "|customer|kunde|client|klient|employee|mitarbeiter|student|user|cliente)(en|in|innen|n|r)?)"
         + "(id|identifier|nr|no|num|number|nummer|code|key|uuid)?"
         + "|(member|mitglied|mitglieds|insured|versicherten|personal|dossier|case|fall|encounter|visit|stay|hadm)(id|identifier|nr|no|num|number|nummer|code|key|uuid))$")]
