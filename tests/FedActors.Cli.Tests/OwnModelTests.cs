@@ -24,6 +24,7 @@ public sealed class OwnModelTests : IDisposable
         Run($"init --to study a=a.csv b=b.csv c=c.csv --label y --regression --port {FreePorts.Take()} --model {model}");
         string said = Run("up study --exit-when-run-ends");
 
+        Assert.Matches(@"RMSE +[\d.]+ +[\d.]+ to [\d.]+", said);
         const string Verdict = "own model predicts its rows better";
         Assert.Contains(Verdict, said, StringComparison.Ordinal);
         Assert.Contains(Verdict, Run("site results --kit study/kits/b"), StringComparison.Ordinal);

@@ -68,7 +68,8 @@ internal static class ScoresEntry
     /// metrics. Earlier releases treat an entry with more than three space-separated fields as having no scores.
     /// </summary>
     public static string Write(CentreReport report) => (report.Scores is { } scores
-        ? string.Create(CultureInfo.InvariantCulture, $"{scores.Classes} {scores.Outputs} {scores.Sums} ;{scores.Detail};{report.Rows}")
+        ? string.Create(CultureInfo.InvariantCulture,
+            $"{scores.Classes} {scores.Outputs} {scores.Sums} {scores.FourthPowers};{scores.Detail};{report.Rows}")
         : string.Create(CultureInfo.InvariantCulture, $";;{report.Rows}"))
         + (report.Metrics is { } metrics ? $";{Convert.ToBase64String(JsonSerializer.SerializeToUtf8Bytes(metrics, EntryJson.Default.IReadOnlyListNamedMetric))}" : "");
 
@@ -77,10 +78,11 @@ internal static class ScoresEntry
         string[] parts = value.Split(';');
         return report with
         {
-            Scores = parts[0].Split(' ') is not [var classes, var outputs, var sums, ..] ? null
+            Scores = parts[0].Split(' ') is not [var classes, var outputs, var sums, .. var rest] ? null
                 : new PackedScores(int.Parse(classes, CultureInfo.InvariantCulture), int.Parse(outputs, CultureInfo.InvariantCulture), sums)
                 {
                     Detail = parts is [_, var detail, ..] ? Enum.Parse<ScoreDetail>(detail) : ScoreDetail.Exact,
+                    FourthPowers = rest is [{ Length: > 0 } powers] ? double.Parse(powers, CultureInfo.InvariantCulture) : null,
                 },
             Rows = parts is [_, _, { Length: > 0 } rows, ..] ? long.Parse(rows, CultureInfo.InvariantCulture) : null,
             Metrics = parts is [_, _, _, var metrics, ..] ? JsonSerializer.Deserialize(Convert.FromBase64String(metrics), EntryJson.Default.IReadOnlyListNamedMetric) : null,
