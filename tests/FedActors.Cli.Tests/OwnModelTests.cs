@@ -24,6 +24,7 @@ public sealed class OwnModelTests : IDisposable
         Run($"init --to study a=a.csv b=b.csv c=c.csv --label y --regression --port {FreePorts.Take()} --model {model}");
         string said = Run("up study --exit-when-run-ends");
 
+        Assert.Matches(@"RMSE +[\d.]+ +[\d.]+ to [\d.]+", said);
         const string Verdict = "own model predicts its rows better";
         Assert.Contains(Verdict, said, StringComparison.Ordinal);
         Assert.Contains(Verdict, Run("site results --kit study/kits/b"), StringComparison.Ordinal);
@@ -44,6 +45,24 @@ public sealed class OwnModelTests : IDisposable
             $"model.kind = softmax, run {{ rounds = 2, cohort = 3 }}, data {{ source = synthetic, centres = {sites} }}");
 
         Assert.Contains(expected, Run("simulate run.conf"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("model.kind = linear, run { rounds = 2, cohort = 3 }")]
+    [InlineData("model { kind = trees, trees.count = 2 }")]
+    public void A_comparison_says_if_only_the_federated_model_was_pretrained(string model)
+    {
+        File.WriteAllLines(_directory["rows.csv"],
+            Enumerable.Range(0, 600).Select(row => $"{"abc"[row % 3]},{row % 41},{(row % 41) + (row % 17)}").Prepend("ward,x,y"));
+        File.WriteAllText(_directory["run.conf"], $$"""
+            {{model}}, partition.kind = natural
+            data { source = csv, centres = 3, label = y, regression = true, test-share = 0.3 }
+            data.csv { file = rows.csv, key = ward }
+            """);
+
+        const string Warning = "started from model.from";
+        Assert.DoesNotContain(Warning, Run("run run.conf --out a"), StringComparison.Ordinal);
+        Assert.Contains(Warning, Run("run run.conf --out b --set model.from=a/model.safetensors"), StringComparison.Ordinal);
     }
 
     private string Run(string command)
