@@ -134,7 +134,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         using CancellationTokenSource enough = new(limit), cancelled = new(patience);
         LocalTraining work = _run.Automatic is null ? _run.Local
             : new AutomaticRound(_run, new(trainer.Examples, trainer.Examples, []) { AnnealsAfter = 0 }, round: 1).Local;
-        var asked = new TrainingTask(_run.Seed, new RoundNumber(1), centre, work with { ClipNorm = ClipNorm }) { Enough = enough.Token };
+        var asked =
+            new TrainingTask(_run.Seed, new RoundNumber(1), centre, work with { ClipNorm = ClipNorm }) { Enough = enough.Token };
         var local = new LocalCentre(trainer) { Strategies = site.Options.Strategy.Catalogue };
         try
         {

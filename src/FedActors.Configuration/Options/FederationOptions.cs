@@ -36,7 +36,9 @@ internal sealed record FederationOptions
     /// <summary>Whether the run chooses the training settings that its file leaves unset.</summary>
     public bool IsAutomatic { get; init; }
 
-    /// <summary>The paths of the settings that an automatic run chooses. A stored run lists them, because it states every value.</summary>
+    /// <summary>
+    /// The paths of the settings that an automatic run chooses. A stored run lists them, because it states every value.
+    /// </summary>
     public IReadOnlyList<string> Chosen { get; init; } = [];
 
     /// <summary>Whether the run chooses this setting, or the section that contains it.</summary>

@@ -44,7 +44,8 @@ internal static class AutomaticRun
         bool Unset(params string[] paths) => !paths.Any(root.HasValue);
 
         // Another server step expects the usual local training, so the local settings are chosen only with the optimiser.
-        bool server = Unset(Optimizer, ServerRate) && !IsPrivate(options) && options is { Run.Rule: null, Model.IsAdapted: false };
+        bool server = Unset(Optimizer, ServerRate) && !IsPrivate(options)
+            && options is { Run.Rule: null, Model.IsAdapted: false };
         bool local = server && !options.Model.IsKnownToSites;
         (string Path, bool IsChosen)[] settings =
         [
@@ -69,7 +70,8 @@ internal static class AutomaticRun
         return options with
         {
             TableDefaults = [.. options.TableDefaults.Where(path => !options.Chooses(path))],
-            Strategy = options.Strategy with { Schedule = Either(Schedule, new StrategyOptions().Schedule, options.Strategy.Schedule) },
+            Strategy =
+                options.Strategy with { Schedule = Either(Schedule, new StrategyOptions().Schedule, options.Strategy.Schedule) },
             Run = options.Run with
             {
                 RoundsMax = Either(Rounds, RoundsMax, options.Run.RoundsMax),

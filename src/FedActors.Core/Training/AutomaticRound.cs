@@ -25,7 +25,8 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     /// <summary>The factor on the server's step. It falls to zero in the second half of annealing.</summary>
     public double ServerRate => !_may.ChoosesServerRate ? 1 : control.Rate
-        * (control.AnnealsAfter is { } from ? Math.Min(1, 2.0 * Math.Max(1, LastRound + 1 - round) / Math.Max(1, LastRound - from)) : 1);
+        * (control.AnnealsAfter is { } from
+            ? Math.Min(1, 2.0 * Math.Max(1, LastRound + 1 - round) / Math.Max(1, LastRound - from)) : 1);
 
     /// <remarks>A node of an earlier release ignores the gradient step. Its steps at this rate come close to it.</remarks>
     public LocalTraining Local => SumsGradients

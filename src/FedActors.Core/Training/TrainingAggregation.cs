@@ -95,10 +95,13 @@ internal sealed class TrainingAggregation : IAggregation
         };
     }
 
-    /// <summary>Takes the server's step. Returns its norm and, if automatic training has chosen the optimiser, its gain.</summary>
+    /// <summary>
+    /// Takes the server's step. Returns its norm and, if automatic training has chosen the optimiser, its gain.
+    /// </summary>
     /// <param name="own">The strategy's server vectors, which are updated in place.</param>
     public static (double Norm, double? Gain) Step(
-        RunOptions options, Strategy strategy, RoundPlan plan, IClosedSum sum, ModelVector model, Span<float> next, Span<float> own)
+        RunOptions options, Strategy strategy, RoundPlan plan, IClosedSum sum, ModelVector model, Span<float> next,
+        Span<float> own)
     {
         ServerRound round = options.ServerRoundOf(plan.Round, sum.Count);
         double? gain = null;

@@ -89,10 +89,12 @@ internal sealed class TrainingController(RunOptions options)
             }
         }
 
-        bool hasSlowed = control is not { AnnealsAfter: null, Plateaus: 0 } || (control.Pending is null && control.WaitsSince < round);
+        bool hasSlowed = control is not { AnnealsAfter: null, Plateaus: 0 }
+            || (control.Pending is null && control.WaitsSince < round);
         if (hasSlowed && _may.ChoosesWaiting && !control.AwaitsAll)
         {
-            // So far, a slow site has validated other models than the rest, and their pooled loss may be out of any model's reach.
+            // So far, a slow site has validated other models than the rest, and their pooled loss may be out of any model's
+            // reach.
             bool wasAhead = record.Accepted.Any(update => update.Key.Round != plan.Round);
             control = control with { AwaitsAll = true, JoinedAt = wasAhead ? round : control.JoinedAt };
         }
@@ -100,7 +102,8 @@ internal sealed class TrainingController(RunOptions options)
         // A run that is cut off while it improves exports its last model, which no site has validated yet.
         bool keepsLast = control.AnnealsAfter is not null || StoppingCriteria.TargetMet(options, record) is not null
             || (round >= options.RoundsMax && control.History?.Last <= control.History?.Best);
-        return record with { Control = control, Metrics = metrics, Best = options.Goal is not null ? record.Best : keepsLast ? null : best };
+        return record with { Control = control, Metrics = metrics,
+            Best = options.Goal is not null ? record.Best : keepsLast ? null : best };
     }
 
     /// <summary>Returns why the run ends after this record, or null if it continues.</summary>
@@ -182,7 +185,8 @@ internal sealed class TrainingController(RunOptions options)
                 Plateaus = Math.Min(PlateausMax, control.Plateaus + 1),
                 WaitsSince = round,
             }
-            : loss > Diverged * Math.Max(past.First, best) && loss > Overfit * past.Last ? control with { Rate = Lowered(control.Rate) }
+            : loss > Diverged * Math.Max(past.First, best) && loss > Overfit * past.Last
+                ? control with { Rate = Lowered(control.Rate) }
             : control;
     }
 

@@ -44,7 +44,8 @@ internal static class ValidationPool
     public static ValidationSum Add(TrainingControl control, ValidationSum[] parts, int asked, out bool isComplete)
     {
         IReadOnlyList<int> awaited = control.History?.Sites ?? [];
-        bool Covers(ValidationSum sum) => sum.Sites.Count >= ManySites || (sum.Sites.Count > 0 && !awaited.Except(sum.Sites).Any());
+        bool Covers(ValidationSum sum) => sum.Sites.Count >= ManySites
+            || (sum.Sites.Count > 0 && !awaited.Except(sum.Sites).Any());
 
         ValidationSum alone = Sum(parts, 1), pending = control.Pending ?? Sum([], 0);
         if (isComplete = Covers(alone))

@@ -65,5 +65,6 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
         DurableFile.Replace(PathOf(runId), file => (Rest?.Join(trained, notes) ?? trained with { Notes = notes }).Write(file.Write));
     }
 
-    public Strategy StrategyOf(LocalTraining local) => local.Strategy is { } terms ? centre.Strategies.Create(terms) : LocalRound.Plain;
+    public Strategy StrategyOf(LocalTraining local) => local.Strategy is { } terms ? centre.Strategies.Create(terms)
+        : LocalRound.Plain;
 }

@@ -57,7 +57,8 @@ internal sealed class AutomaticTrainer(
         return trained with { Examples = weight, Metrics = metrics.OrNull(), Notice = notice };
     }
 
-    private static bool HasDiverged(TrainingOutcome outcome, ReadOnlySpan<float> update) => outcome is TrainingOutcome.Failed failed
+    private static bool HasDiverged(TrainingOutcome outcome, ReadOnlySpan<float> update) =>
+        outcome is TrainingOutcome.Failed failed
         ? failed.HasDiverged : Math.Abs(TensorPrimitives.MaxMagnitude(update)) > ChangeMax;
 
     private Divided DividedFor(TrainingTask task)

@@ -64,7 +64,8 @@ internal static class FederatedTaskFactory
         ModelVector first = FirstModel(options, spec);
         ModelPart? part = PartOf(options.Model, first);
         first = part?.First() ?? first;
-        ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part)
+        ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest,
+            secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part)
         {
             Groups = examples.Groups, IsInTimeOrder = options.Data.TimeColumn is not null,
         };

@@ -277,7 +277,8 @@ internal sealed partial class CertificateAuthority
 
             // A short certificate cannot take back the renewals that its key already has, so the kit states them.
             bool isRenewed = signsAhead(order) && (terms.NotAfter - terms.NotBefore >= IssueOrder.DefaultLifetime
-                || index.Of(terms.Name).Any(each => each.PublicKey == publicKey && each.Advance is not null && each.IsInForce(Now)));
+                || index.Of(terms.Name).Any(each => each.PublicKey == publicKey && each.Advance is not null
+                    && each.IsInForce(Now)));
             using X509Certificate2 certificate =
                 CertificateMaker.Member(root, key, terms with { RenewedUntil = isRenewed ? Horizon(index) : null });
             var entry = new IssuedCertificate

@@ -34,7 +34,8 @@ internal sealed class ReportPage(ReportContents contents)
             DrawCurves("Validation loss", row => row.ValidationLoss, value => Figures.Loss(value), isShare: false, "");
         }
 
-        if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by) && by != MetricGoal.Validation.Name)
+        if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by)
+            && by != MetricGoal.Validation.Name)
         {
             DrawCurves(MetricText.Title(by), row => row.Measure, value => MetricText.Score(value), isShare: false,
                 "This metric was not recorded for individual rounds.",

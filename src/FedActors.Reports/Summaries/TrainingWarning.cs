@@ -31,7 +31,8 @@ internal static class TrainingWarning
             return NamedMetrics.Join(
                 last.Control.JoinedAt is null ? null : Overfit(Means(each => each.TrainLoss)[0], test, run),
                 mayBeEarly ? Falling(Means(each => each.ValidationLoss), StillFallsHeldOut, quarter) : null,
-                silent == 0 ? null : $"{silent} of {last.Control.Seen.Count} sites reported no validation loss at the end, so the "
+                silent == 0 ? null
+                    : $"{silent} of {last.Control.Seen.Count} sites reported no validation loss at the end, so the "
                     + "other sites' rows chose the model. A site reports none if it is absent or runs an earlier release; "
                     + "otherwise its node's log has the reason.");
         }
@@ -42,7 +43,8 @@ internal static class TrainingWarning
         return NamedMetrics.Join(
             last.Control is { LacksValidation: true } ? $"{TrainingController.NoValidation}." : null,
             keepsEarlier || end == RunEndReason.NoImprovement ? null : Overfit(Means(each => each.TrainLoss)[0], test, run)
-                ?? (rounds < RiseRoundsMin ? null : Rising(losses) ?? Overfit([[.. read(1, window)], .. windows[1..]], windows[0]))
+                ?? (rounds < RiseRoundsMin ? null
+                    : Rising(losses) ?? Overfit([[.. read(1, window)], .. windows[1..]], windows[0]))
                 ?? (mayBeEarly ? Falling(losses, falls, quarter) : null));
     }
 
@@ -58,14 +60,16 @@ internal static class TrainingWarning
     {
         SummaryScore? score = test?.Find(SummaryMetric.Rmse) ?? test?.Find(SummaryMetric.LogLoss);
         double? AsLoss(double? value) => score?.Metric == SummaryMetric.Rmse ? value * value : value;
-        (double? loss, double? lower, double constant) = (AsLoss(score?.Estimate), AsLoss(score?.Lower), AsLoss(score?.Constant) ?? 1);
+        (double? loss, double? lower, double constant) =
+            (AsLoss(score?.Estimate), AsLoss(score?.Lower), AsLoss(score?.Constant) ?? 1);
 
         // A user's code may train on another loss than the one that is scored.
         return !run.Local.WantsMetrics && test?.Rows >= TestRowsMin && loss > OverfitRatio * train
             && (lower ?? loss) - train > OverfitGap * constant
             ? $"the model has overfitted: its loss is {Figures.Loss(train)} while each site trains on its own rows, but "
                 + $"{Figures.Loss(loss)} on the test rows. "
-                + (run.Automatic is null ? "Set training.automatic = true, or train less." : "Train less, or use a smaller model.")
+                + (run.Automatic is null ? "Set training.automatic = true, or train less."
+                    : "Train less, or use a smaller model.")
             : null;
     }
 

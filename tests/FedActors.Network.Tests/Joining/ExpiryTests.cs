@@ -32,11 +32,13 @@ public sealed class ExpiryTests
         await using Consortium all = await StartUnpublished(signsAhead: true, "berlin");
         CertificateAuthority authority = all.Federation.Authority;
         all.Pass(1);
-        IssuedKit renewed = authority.Renew(new RenewOrder { Name = "berlin", Lifetime = TimeSpan.FromDays(7), SignsAhead = true });
+        IssuedKit renewed =
+            authority.Renew(new RenewOrder { Name = "berlin", Lifetime = TimeSpan.FromDays(7), SignsAhead = true });
         Assert.NotNull(renewed.Carried);
 
         all.Pass(15);
-        Assert.Equal("valid", authority.Read().Newest(all.Clock.Now).Single(each => each.Name == "berlin").StateAt(all.Clock.Now));
+        Assert.Equal("valid",
+            authority.Read().Newest(all.Clock.Now).Single(each => each.Name == "berlin").StateAt(all.Clock.Now));
         authority.Rotate(TimeSpan.FromDays(3650));
         Assert.Contains("berlin", Assert.Throws<ArgumentException>(() => authority.RetireRoot(isForced: false)).Message);
     }

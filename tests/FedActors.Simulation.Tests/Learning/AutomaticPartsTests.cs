@@ -32,7 +32,8 @@ public sealed class AutomaticPartsTests
             int[] held = [.. split.HeldOut.Select(row => people[row]).Distinct()];
             Assert.Empty(held.Intersect(split.Train.Select(row => people[row])));
             Assert.True(held.Length == 0 || held.Length >= least);
-            Assert.True(isTimed ? split.HeldOut.All(row => row > split.Train[^1]) : !labels.Except(split.Train.Select(row => labels[row])).Any());
+            Assert.True(isTimed ? split.HeldOut.All(row => row > split.Train[^1])
+                : !labels.Except(split.Train.Select(row => labels[row])).Any());
             Assert.Equal(labels.Except(split.HeldOut.Select(row => labels[row])).Any(), split.Notice is not null);
             divided += Math.Sign(held.Length);
         }
@@ -49,7 +50,8 @@ public sealed class AutomaticPartsTests
         List<double> losses = [];
         for (int round = 0; round < 100; round++)
         {
-            ValidationSum sum = ValidationPool.Add(control, [.. sites.Where(_ => random.NextDouble() < 0.7)], 6, out bool isComplete);
+            ValidationSum sum =
+                ValidationPool.Add(control, [.. sites.Where(_ => random.NextDouble() < 0.7)], 6, out bool isComplete);
             control = control with { Pending = isComplete ? null : sum };
             losses.AddRange(isComplete ? [sum.Total / sum.Weight] : []);
         }
@@ -66,7 +68,8 @@ public sealed class AutomaticPartsTests
         float[] values = [.. Enumerable.Range(0, 64).Select(row => 100f * row)];
         var spec = ModelSpec.LinearRegression(1);
         var trainer = new TrainedSites(spec, [ExampleSet.Regression(values, 1, values, 1)], [], null, null).TrainerOf(new(0));
-        var task = new TrainingTask(1, new(1), new(0), new() { Epochs = 5, LearningRate = 0.002, Automatic = new(false, isChosen) });
+        var task =
+            new TrainingTask(1, new(1), new(0), new() { Epochs = 5, LearningRate = 0.002, Automatic = new(false, isChosen) });
         var update = new float[2];
 
         TrainingOutcome outcome = trainer.Train(task, new float[2], update, CancellationToken.None);
@@ -84,7 +87,8 @@ public sealed class AutomaticPartsTests
     {
         string? said = TrainingWarning.Of(
             RunSettings.Defaults, Contracts.Records.Make(rounds, new Epoch(1), null),
-            (from, count) => Enumerable.Range(from, count).Select(round => new RoundMetrics(Math.Pow(factor, round))), test: null);
+            (from, count) => Enumerable.Range(from, count).Select(round => new RoundMetrics(Math.Pow(factor, round))),
+                test: null);
 
         Assert.Equal(expected is null, said is null);
         Assert.Contains(expected ?? "", said ?? "");

@@ -94,7 +94,8 @@ public sealed class AutomaticTrainingTests : IDisposable
     [Fact]
     public void A_site_that_joins_just_before_the_end_is_in_the_model()
     {
-        Played Joining(double seconds) => Play(Network, "run.members-min=4", $"fleet.sites=[{{ name = s4, joins = {seconds:0.00}s }}]");
+        Played Joining(double seconds) =>
+            Play(Network, "run.members-min=4", $"fleet.sites=[{{ name = s4, joins = {seconds:0.00}s }}]");
         Played without = Joining(9999), late = Joining(without.Rows[^3].StartedSeconds);
 
         Assert.InRange(late.Summary.CommittedRounds, without.Summary.CommittedRounds + 40, 999);
@@ -110,7 +111,8 @@ public sealed class AutomaticTrainingTests : IDisposable
         string[] waiting = [setting, "run.deadline=1h", "run.uploads-min=5"];
         Played calm = Play(waiting), broken = Play([.. waiting, Failover, "threads=3"]);
 
-        Assert.Equal(calm.Rows.Select(row => (row.NextModel, row.ValidationLoss)), broken.Rows.Select(row => (row.NextModel, row.ValidationLoss)));
+        Assert.Equal(calm.Rows.Select(row => (row.NextModel, row.ValidationLoss)),
+            broken.Rows.Select(row => (row.NextModel, row.ValidationLoss)));
         Assert.True(broken.Summary.VirtualSeconds > calm.Summary.VirtualSeconds + 1);
     }
 
@@ -119,10 +121,12 @@ public sealed class AutomaticTrainingTests : IDisposable
     {
         Scenario scenario = Load(Network, "run.rounds=120", "training={ epochs = 2, learning-rate = 0.03, batch-size = 50 }");
         List<LocalTraining> tasks = [];
-        var log = new RunLog(() => 0) { Changed = news => tasks.AddRange(news is RunEvent.RoundStarted next ? [next.Plan.Local] : []) };
+        var log =
+            new RunLog(() => 0) { Changed = news => tasks.AddRange(news is RunEvent.RoundStarted next ? [next.Plan.Local] : []) };
 
         Assert.Equal(120, ScenarioRun.Run(scenario, log, CancellationToken.None).Summary.CommittedRounds);
-        Assert.Equal([(2, 0.03, 50, 0)], tasks.Select(task => (task.Epochs, task.LearningRate, task.BatchSize, task.StepsMax)).Distinct());
+        Assert.Equal([(2, 0.03, 50, 0)],
+            tasks.Select(task => (task.Epochs, task.LearningRate, task.BatchSize, task.StepsMax)).Distinct());
         foreach (var options in new[] { scenario.Options, Load().Options })
         {
             Assert.All([EffectiveConfiguration.Json(options), ChangedSettings.AsText(options)],
@@ -137,7 +141,8 @@ public sealed class AutomaticTrainingTests : IDisposable
     {
         Scenario automatic = Load(settings), manual = Load([.. settings, "training.automatic=false"]);
 
-        Assert.Equal((manual.Run.Local, manual.Run.RoundsMax), (automatic.Run.Local with { Automatic = null }, automatic.Run.RoundsMax));
+        Assert.Equal((manual.Run.Local, manual.Run.RoundsMax),
+            (automatic.Run.Local with { Automatic = null }, automatic.Run.RoundsMax));
         Assert.Contains(automatic.DataLines, line => line.Contains("the privacy budget does not pay"));
         Assert.Equal([null], Play(settings).Rows.Select(row => row.ValidationLoss).Distinct());
     }
