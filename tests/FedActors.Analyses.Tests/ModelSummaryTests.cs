@@ -127,7 +127,8 @@ public sealed class ModelSummaryTests
         })];
         var training = new TreeTraining(new TreeProblem(table.Options with { TestShare = 0.5 }, study));
 
-        ModelSummary summary = LocalComputation.Run(Computation.Of(training, TreeTrainingJson.Default), sites).Training!.Summary!;
+        ModelSummary summary = LocalComputation.Run(
+            Computation.Of(training, TreeTrainingJson.Default), sites, CancellationToken.None).Training!.Summary!;
 
         Assert.Equal((pooled, all, SummaryMetric.Rmse), (summary.Sites, summary.SitesInRun, summary.Scores[0].Metric));
     }
