@@ -45,8 +45,8 @@ internal static class DataSetSettings
             + "disabled; set it to 1 to turn it off. With data.csv.group, it counts people. See docs/SITES.md.")
         .Set("cell-min-scope", OneOf<ThresholdScope>(), o => o.CellMinScope,
             "Where masked analyses and trees count rows for cell-min. \"site\": a subgroup or an exclusion needs enough rows at "
-            + "this site. \"all-sites\": it needs enough rows over all sites, which trusts the seed node's count. See "
-            + "docs/DATA-PROTECTION.md.")
+            + "this site. \"all-sites\": it needs enough rows over all sites, which trusts the seed node's count and "
+            + "lets small test counts into an unmasked run's pooled score. See docs/DATA-PROTECTION.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")

@@ -82,10 +82,13 @@ public sealed class InitImagesTests : IDisposable
     }
 
     [Fact]
-    public void A_residual_network_gets_a_lower_learning_rate()
+    public void A_residual_network_gets_a_lower_learning_rate_unless_the_run_chooses_it()
     {
-        Run("init --to study a=a --model resnet18");
+        Run("init --to study a=a --model resnet18 --set training.automatic=false");
+        Run("init --to chosen a=a --model resnet18");
 
+        Assert.Contains("training.automatic = true", File.ReadAllText(_directory["chosen/run.conf"]));
+        Assert.DoesNotContain("learning-rate", File.ReadAllText(_directory["chosen/run.conf"]));
         Assert.Contains("training.learning-rate = 0.003", File.ReadAllText(_directory["study/run.conf"]));
     }
 

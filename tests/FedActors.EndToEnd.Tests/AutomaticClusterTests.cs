@@ -20,11 +20,14 @@ public sealed class AutomaticClusterTests
         string files = PatientTables.Write(cluster, 4, (_, patient) =>
             patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
         string[] policies =
-            ["approval=manual", "cell-min=5", "cell-min=60", "metrics=[examples, steps, columns, column-sums]"];
+        [
+            "approval = manual", "cell-min = 5", "cell-min = 60",
+            "runs = [hospitals, hidden], metrics = [examples, steps, columns, column-sums]",
+        ];
         string kit = cluster.Operator();
         Site seed = cluster.Seed();
         Site[] nodes = [.. policies.Select((policy, site) => cluster.Node(
-            site, [.. PatientTables.Data(string.Format(CultureInfo.InvariantCulture, files, site)), $"node.policy.{policy}"]))];
+            site, [.. PatientTables.Data(string.Format(CultureInfo.InvariantCulture, files, site)), $"node.policy={{{policy}}}"]))];
         string Steward(params string[] words) =>
             OperatorCommand.Run(["site", .. words, "--kit", cluster.KitOf("node-0"), "--set", "node.policy.approval=manual"]);
         void Approve(string run)

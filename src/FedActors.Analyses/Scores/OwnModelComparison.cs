@@ -76,7 +76,10 @@ internal static class OwnModelComparison
                 .Sum(group => group.Value * group.Value);
             int units = Math.Min(first.UnitsMax, groups.Distinct().Count());
             variance *= isSmall ? Math.Pow(Distributions.Student95(units - 1) / Distributions.Normal95, 2) : 1;
-            Interval difference = ScoreIntervals.Normal(first.Value - second.Value, variance);
+
+            // The scores for which higher is better lie between 0 and 1.
+            double most = first.Direction > 0 ? 1 : double.PositiveInfinity;
+            Interval difference = ScoreIntervals.Normal(first.Value - second.Value, variance, -most, most);
             int sign = first.Direction * (difference.Lower > 0 ? 1 : difference.Upper < 0 ? -1 : 0);
             signs.Add(sign);
             rows.Add([first.Label, ScoreIntervals.Text(first.Value), ScoreIntervals.Text(second.Value),

@@ -133,8 +133,8 @@ internal static class TrainingSettings
             "Recorded automatically in the store: the names of the settings that training.automatic chooses.")
         .OmittedIfUsual().CountsNever().In(Stored)
         // A run can be extended, so whether it chooses its end is no part of its identity.
-        .OnlyIdentity("chosen",
-            o => string.Join(' ', o.Chosen.Except(["run.rounds"]))).CountsWhen(o => o.Run.Automatic is not null)
+        .OnlyIdentity("chosen", o => string.Join(' ', o.Chosen.Except(["run.rounds"])))
+        .CountsWhen(o => o.Run.Automatic is not null)
         .With(Local, o => o.Run.Local, (o, v) => o with { Run = o.Run with { Local = v } })
         .Set("parameters", Texts, o => o.Model.Trained, (o, v) => o with { Model = o.Model with { Trained = v } },
             "The names of the tensors to train, such as [\"head.*\"] or [\"*.lora_a\", \"*.lora_b\"]; [] trains all tensors. "

@@ -27,6 +27,7 @@ internal static class AutomaticRun
             ChoosesSteps = options.Chooses(Epochs),
             ChoosesDecay = options.Chooses(Decay),
             ChoosesWaiting = options.Chooses(Late),
+            IsPretrained = options.Model is { From: not null, IsKnownToSites: false },
             ChoosesEnd = options.Chooses(Rounds),
         };
         may = may with

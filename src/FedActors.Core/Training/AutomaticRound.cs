@@ -14,6 +14,9 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     private const int AnnealRoundsMin = 100;
 
+    // Fewer validation rows can favour an overfitted network by chance.
+    private const int ValidationRowsMin = 50;
+
     // The server rescales a gradient, so this only keeps updates within the usual clipping norms.
     private const double GradientStep = 0.1;
 
@@ -85,7 +88,8 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         {
             ModelFamily.LinearRegression => 2 * unexplained,
             ModelFamily.LinearClassifier => shape.Tensors[0].Dimensions[0] == 2 ? 2 : 1,
-            _ => control.AnnealsAfter is null ? 7 * Math.Sqrt(unexplained) : 20,
+            _ => control.AnnealsAfter is null && control.Rows >= ValidationRowsMin * AutomaticTask.Folds
+                ? 7 * Math.Sqrt(unexplained) : 20,
         };
     }
 }

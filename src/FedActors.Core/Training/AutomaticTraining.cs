@@ -34,6 +34,9 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
     /// <summary>Whether sites may send the mean gradient of their batches, with which unlike sites cannot drift apart.</summary>
     public bool SumsGradients { get; init; }
 
+    /// <summary>Whether the run starts from a given model, which may have been trained on the validation rows.</summary>
+    public bool IsPretrained { get; init; }
+
     public bool IsLinear => Family is ModelFamily.LinearRegression or ModelFamily.LinearClassifier;
 
     /// <summary>Says what the run chooses, and from what.</summary>
@@ -54,6 +57,7 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
         return $"automatic training chooses {chosen}"
             + (Family == ModelFamily.Own ? ", and leaves your model's local training as it is" : "")
             + (WhyNotValidated is null ? "; the sites hold out validation rows"
+                    + (IsPretrained ? ", which cannot show overfitting if the model in model.from was trained on them" : "")
                 : $"; it cannot stop early or choose the best model, because {WhyNotValidated}");
     }
 }

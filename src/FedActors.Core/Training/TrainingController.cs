@@ -102,8 +102,10 @@ internal sealed class TrainingController(RunOptions options)
         // A run that is cut off while it improves exports its last model, which no site has validated yet.
         bool keepsLast = control.AnnealsAfter is not null || StoppingCriteria.TargetMet(options, record) is not null
             || (round >= options.RoundsMax && control.History?.Last <= control.History?.Best);
-        return record with { Control = control, Metrics = metrics,
-            Best = options.Goal is not null ? record.Best : keepsLast ? null : best };
+        return record with
+        {
+            Control = control, Metrics = metrics, Best = options.Goal is not null ? record.Best : keepsLast ? null : best,
+        };
     }
 
     /// <summary>Returns why the run ends after this record, or null if it continues.</summary>
@@ -160,7 +162,10 @@ internal sealed class TrainingController(RunOptions options)
 
         // Neither the initial model nor one that has hardly learnt from a new site may stay the best.
         bool isEarly = round <= 2 || round - control.JoinedAt <= PatienceMin;
-        bool hasFallen = isEarly || loss < Progress * past.Mark;
+
+        // If the classes can be separated, the loss falls for ever. A user's network has costly rounds and no weight decay.
+        double least = past.First * (_may.Family == ModelFamily.Own ? 5e-3 : 1e-4);
+        bool hasFallen = isEarly || loss < Math.Min(Progress * past.Mark, past.Mark - least);
         double best = isEarly ? loss : Math.Min(past.Best, loss);
         control = control with { History = past with { Last = loss, Best = best, Mark = hasFallen ? loss : past.Mark } };
 

@@ -194,8 +194,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
             ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),
             ("members", _members), ("seconds", seconds), ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value),
-                ("epsilon", record.Privacy?.Epsilon),
-            ("validationLoss", metrics.ValidationLoss));
+            ("epsilon", record.Privacy?.Epsilon), ("validationLoss", metrics.ValidationLoss));
         _roundsUnsaid = 0;
     }
 

@@ -25,12 +25,14 @@ internal static class TrainingWarning
 
         RunEndReason? end = run.CreateRules().EndAfter(last)?.Reason;
         bool mayBeEarly = rounds >= FallRoundsMin && end is not (RunEndReason.NoImprovement or RunEndReason.TargetReached);
+        bool keepsEarlier = last.Best?.Round.Value < rounds - quarter;
         if (last.Control is { AnnealsAfter: null, History: { } history })
         {
             int silent = history.Sites.Count >= ValidationPool.ManySites ? 0 : last.Control.Seen.Except(history.Sites).Count();
             return NamedMetrics.Join(
-                last.Control.JoinedAt is null ? null : Overfit(Means(each => each.TrainLoss)[0], test, run),
-                mayBeEarly ? Falling(Means(each => each.ValidationLoss), StillFallsHeldOut, quarter) : null,
+                last.Control.JoinedAt is null && run.Automatic is not { IsPretrained: true } ? null
+                    : Overfit(read(last.Best?.Round.Value ?? rounds, window).Average(each => each.TrainLoss), test, run),
+                mayBeEarly && !keepsEarlier ? Falling(Means(each => each.ValidationLoss), StillFallsHeldOut, quarter) : null,
                 silent == 0 ? null
                     : $"{silent} of {last.Control.Seen.Count} sites reported no validation loss at the end, so the "
                     + "other sites' rows chose the model. A site reports none if it is absent or runs an earlier release; "
@@ -39,7 +41,6 @@ internal static class TrainingWarning
 
         double?[] losses = Means(each => each.Loss);
         double falls = last.Metrics.EvaluatedLoss is null ? StillFalls : StillFallsHeldOut;
-        bool keepsEarlier = last.Best?.Round.Value < rounds - quarter;
         return NamedMetrics.Join(
             last.Control is { LacksValidation: true } ? $"{TrainingController.NoValidation}." : null,
             keepsEarlier || end == RunEndReason.NoImprovement ? null : Overfit(Means(each => each.TrainLoss)[0], test, run)
@@ -68,7 +69,7 @@ internal static class TrainingWarning
             && (lower ?? loss) - train > OverfitGap * constant
             ? $"the model has overfitted: its loss is {Figures.Loss(train)} while each site trains on its own rows, but "
                 + $"{Figures.Loss(loss)} on the test rows. "
-                + (run.Automatic is null ? "Set training.automatic = true, or train less."
+                + (run.Automatic is null ? "Start afresh with training.automatic = true, or train less."
                     : "Train less, or use a smaller model.")
             : null;
     }
@@ -82,6 +83,6 @@ internal static class TrainingWarning
     private static string? Falling(double?[] losses, double ratio, int rounds) =>
         losses is [{ } last, > 0 and var before, ..] && last < ratio * before
             ? $"the model was still improving: its loss was still falling, by {Figures.Percent(1 - (last / before))} in the last "
-                + $"{Figures.Count(rounds, "round")}. Raise run.rounds, or the budget that ended the run."
+                + $"{(rounds == 1 ? "round" : $"{rounds} rounds")}. Raise run.rounds, or the budget that ended the run."
             : null;
 }

@@ -89,7 +89,7 @@ internal static partial class RunAdvice
             "To train the model further, export it and start a new run with model.from set to the exported file",
         RunEndReason.RoundsDone => Raise("raise run.rounds"),
         RunEndReason.TargetReached => Raise("change run.target-accuracy or run.target-loss"),
-        RunEndReason.NoImprovement => Raise("raise run.patience"),
+        RunEndReason.NoImprovement => Raise("raise run.patience (or run.rounds, with automatic training)"),
         _ => Raise("raise run.time-budget"),
     };
 
