@@ -20,11 +20,13 @@ public sealed class HostileTextTests
         self = [x], self = ${self} [y]
         """;
 
+    private static readonly HoconParseOptions WithoutFiles = new() { Environment = _ => null, ReadFile = _ => null };
+
     private static void ParseOrRefuse(string text)
     {
         try
         {
-            var root = HoconDocument.ParseText(text, "t", new HoconParseOptions { Environment = _ => null });
+            var root = HoconDocument.ParseText(text, "t", WithoutFiles);
             Assert.Equal(root.ToCanonicalJson(), HoconDocument.ParseText(root.ToJson()).ToCanonicalJson());
         }
         catch (HoconException e)
@@ -39,7 +41,7 @@ public sealed class HostileTextTests
     public void Sample_itself_is_valid() =>
         Assert.Equal(
             ["rounds", "deadline", "network", "groups", "defaults", "warm", "steps", "text", "self"],
-            HoconDocument.ParseText(Text).Fields.Keys);
+            HoconDocument.ParseText(Text, "t", WithoutFiles).Fields.Keys);
 
     [Fact]
     public void Truncated_text_is_parsed_or_refused()
