@@ -72,7 +72,7 @@ internal sealed class TrainingController(RunOptions options)
             else if (sum.Sites.Count == 0 && control.Plateaus > 0)
             {
                 // The loss had already stopped falling, so the best model is worth more than further blind training.
-                control = control with { Plateaus = control.Plateaus + 1 };
+                control = control with { Plateaus = Math.Min(PlateausMax, control.Plateaus + 1) };
             }
             else if (sum.Sites.Count == 0)
             {
