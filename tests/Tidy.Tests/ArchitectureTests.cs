@@ -16,7 +16,7 @@ public sealed class ArchitectureTests
 
     [Fact]
     public void The_kernel_has_one_package() => Assert.Equal(
-        ["System.Numerics.Tensors"], ProjectArrows.Included("src/FedActors.Kernel/FedActors.Kernel.csproj", "PackageReference"));
+        ["System.Numerics.Tensors"], ProjectArrows.Included("src/runtime/FedActors.Kernel/FedActors.Kernel.csproj", "PackageReference"));
 
     [Fact]
     public void The_hosting_package_has_all_packages_that_its_assemblies_refer_to()
