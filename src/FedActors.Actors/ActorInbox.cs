@@ -9,7 +9,7 @@ namespace FedActors.Actors;
 public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
     where TInput : class
 {
-    private readonly RunMailbox<TInput> _mailbox = seat.MailboxOf<TInput>();
+    private readonly RunInbox<TInput> _inbox = seat.InboxOf<TInput>();
 
     /// <summary>The underlying actor. Messages sent directly to the actor do not count against the mailbox limit.</summary>
     public IActorRef Actor => actor;
@@ -20,10 +20,11 @@ public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInb
     /// </summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {
-        _mailbox.Post(_mailbox.Stop);
+        // Inputs may still be in the inbox, which a PoisonPill would overtake. GracefulStop only watches here.
+        _inbox.Send(new Finish());
         try
         {
-            return await actor.GracefulStop(timeout, Turn.Instance);
+            return await actor.GracefulStop(timeout, new CatchUp());
         }
         catch (TaskCanceledException)
         {
@@ -32,5 +33,5 @@ public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInb
     }
 
     /// <inheritdoc/>
-    public TellResult Tell(TInput message) => _mailbox.Tell(message);
+    public TellResult Tell(TInput message) => _inbox.Tell(message);
 }

@@ -14,45 +14,34 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
     internal static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(1);
 
     private readonly Queue<long> _restarts = new();
-    private object? _mailbox;
-    private int _waiting;
+    private object? _inbox;
 
     internal IWorkPool Work => work;
 
+    internal int MailboxMax => mailboxMax;
+
     internal Action<Exception> Failed => failed;
 
-    /// <summary>The mailbox that a stand-alone actor and its <see cref="ActorInbox{TInput}"/> share.</summary>
-    internal RunMailbox<TInput> MailboxOf<TInput>()
-        where TInput : class =>
-            (RunMailbox<TInput>)LazyInitializer.EnsureInitialized(ref _mailbox, () => new RunMailbox<TInput>(this));
+    /// <summary>The clock that times restarts and hand-overs. It must keep pace with the actor system's scheduler.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Reserves mailbox capacity for one input, unless the mailbox is full.</summary>
-    internal TellResult Admit()
-    {
-        if (Interlocked.Increment(ref _waiting) <= mailboxMax)
-        {
-            return TellResult.Accepted;
-        }
-
-        Interlocked.Decrement(ref _waiting);
-        return TellResult.Full;
-    }
-
-    /// <summary>Frees the mailbox capacity of an input that has been dequeued.</summary>
-    internal void Leave() => Interlocked.Decrement(ref _waiting);
+    /// <summary>The inbox that a stand-alone actor and its <see cref="ActorInbox{TInput}"/> share.</summary>
+    internal RunInbox<TInput> InboxOf<TInput>()
+        where TInput : class => (RunInbox<TInput>)LazyInitializer.EnsureInitialized(
+            ref _inbox, () => new RunInbox<TInput>(this, branch: null, name: "", ExecutorActor<TInput>.Wrap));
 
     /// <summary>
     /// Counts a restart of a stand-alone actor, whose supervisor does not limit restarts. Returns false if the actor has
     /// restarted too often.
     /// </summary>
-    internal bool TryRestart(TimeProvider time)
+    internal bool TryRestart()
     {
-        while (_restarts.TryPeek(out long first) && time.GetElapsedTime(first) > RestartsWithin)
+        while (_restarts.TryPeek(out long first) && Time.GetElapsedTime(first) > RestartsWithin)
         {
             _restarts.Dequeue();
         }
 
-        _restarts.Enqueue(time.GetTimestamp());
+        _restarts.Enqueue(Time.GetTimestamp());
         return _restarts.Count <= RestartsMax;
     }
 }

@@ -1,5 +1,8 @@
 using Akka.Actor;
+using Akka.Actor.Internal;
+using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Event;
 
 namespace FedActors.Actors;
 
@@ -8,20 +11,19 @@ public static class ActorSystems
 {
     // Akka's logging and shutdown hooks are disabled. Host programs provide their own logging and shutdown handling, and each
     // actor reports its own failures.
-    private static readonly Config Settings = ConfigurationFactory.ParseString("""
+    private static readonly Config Settings = ConfigurationFactory.ParseString($$"""
         akka {
           loggers = []
           stdout-loglevel = OFF
           loglevel = OFF
           log-dead-letters = off
-          # Its timers are not used here, and would wake a waiting node hundreds of times a second.
-          scheduler.tick-duration = 500ms
+          scheduler.implementation = "{{typeof(TimerScheduler).AssemblyQualifiedName}}"
           log-dead-letters-during-shutdown = off
-          coordinated-shutdown { run-by-clr-shutdown-hook = off, exit-clr = off }
+          coordinated-shutdown { run-by-clr-shutdown-hook = off, run-by-actor-system-terminate = off, exit-clr = off }
         }
         """);
 
-    private static readonly Lazy<ActorSystem> Started = new(() => ActorSystem.Create("fedactors", Settings));
+    private static readonly Lazy<ActorSystem> Started = new(() => CreateLocal("fedactors"));
 
     private static int _count;
 
@@ -39,4 +41,17 @@ public static class ActorSystems
     /// </param>
     public static ActorInbox<TInput> Start<TInput>(string name, Props props, ActorLimits seat)
         where TInput : class => new(OfProcess.ActorOf(props, $"{name}-{Interlocked.Increment(ref _count)}"), seat);
+
+    internal static ActorSystem CreateLocal(string name) => Create(name, Settings, []);
+
+    /// <summary>Like <c>ActorSystem.Create</c>, without the app.config lookup, which loads 5 MB of XML libraries.</summary>
+    internal static ActorSystem Create(string name, Config settings, Setup[] setups)
+    {
+        var system = new ActorSystemImpl(name, settings, ActorSystemSetup.Create(setups));
+
+        // Akka sets the log level when it starts its loggers. Without loggers, it would generate log events at every level.
+        system.EventStream.SetLogLevel(Logging.LogLevelFor(system.Settings.LogLevel));
+        system.Start();
+        return system;
+    }
 }

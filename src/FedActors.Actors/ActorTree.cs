@@ -3,67 +3,77 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The actor hierarchy of one process. Each run has an actor, which is recreated if the actor system restarts.
+/// Starts the actors of a seed node or node.
 /// <code>
-/// /user/aggregator        the leader's life cycle, which supervises the aggregators (SchedulerActor)
-/// /user/aggregator/RUN    one AggregatorActor per run
-/// /user/client            a site's life cycle, which supervises the clients (SiteActor)
-/// /user/client/RUN        one ClientActor per run
+/// /user/aggregator              RunSupervisor (AggregatorProxy on a cluster member)
+/// /user/aggregator/_scheduler   SchedulerActor
+/// /user/aggregator/RUN          one AggregatorActor per run
+/// /user/client                  RunSupervisor (ClientSupervisor on a cluster member)
+/// /user/client/_site            SiteActor
+/// /user/client/RUN              one ClientActor per run
 /// </code>
 /// </summary>
 internal sealed class ActorTree
 {
-    public const string AggregatorName = "aggregator", ClientName = "client";
-
     private static readonly Lazy<ActorTree> s_local = new(() => new ActorTree().HostIn(ActorSystems.OfProcess));
 
-    /// <summary>The actor tree of a process that is not a cluster member. It is hosted in a local actor system.</summary>
+    /// <summary>The actor tree of a process that is not a cluster member.</summary>
     public static ActorTree Local => s_local.Value;
 
-    public SupervisedRuns Aggregators { get; } = new();
+    public ActorBranch Aggregators { get; } = new("aggregator", AggregatorActor.Supervision);
 
-    public SupervisedRuns Clients { get; } = new();
+    public ActorBranch Clients { get; } = new("client", ClientActor.Supervision);
 
     /// <summary>Starts the aggregator of a run, which resumes from the journal.</summary>
     /// <param name="run">
     /// The run's name. The auxiliary steps that agree on columns or compute scores use the same name, but only events from
     /// training rounds are published.
     /// </param>
-    public RunMailbox<RunInput> StartAggregator(
+    public RunInbox<RunInput> StartAggregator(
         string run, RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits limits)
     {
-        var mailbox = new RunMailbox<RunInput>(limits) { Registry = Aggregators };
+        var inbox = new RunInbox<RunInput>(limits, Aggregators, run, AggregatorActor.MessageOf);
         AggregatorPorts observed = run != options.RunId ? ports : ports with
         {
-            Observe = ports.Observe + ((_, happened) => mailbox.Publish(happened)),
+            Observe = ports.Observe + ((_, happened) => inbox.Publish(happened)),
         };
         var executor = new RoundExecutor(machine, observed, TrainingAggregation.For(options, observed));
-        mailbox.Take = input => executor.Take(input, mailbox);
-        Aggregators.Add(run, mailbox, ActorProps.Of(() => new AggregatorActor(executor, mailbox)));
-        mailbox.Post(() => executor.Begin(mailbox));
-        return mailbox;
+        Aggregators.Add(inbox, () => new AggregatorActor(executor, inbox));
+        return inbox;
     }
 
-    /// <summary>Starts a site's client for a run.</summary>
-    /// <param name="run">
-    /// The run's name; null until the seed node has supplied it (<see cref="RunMailbox{TInput}.Rename"/>).
-    /// </param>
-    public RunMailbox<ClientInput> StartClient(string? run, ClientExecutor executor, ActorLimits limits)
+    /// <param name="run">The run's name; null until the seed node has supplied it (<see cref="RunInbox.Rename"/>).</param>
+    public RunInbox<ClientInput> StartClient(string? run, ClientExecutor executor, ActorLimits limits)
     {
-        var mailbox = new RunMailbox<ClientInput>(limits) { Registry = Clients };
-        mailbox.Take = input => executor.Take(input, mailbox);
-        Clients.Add(run ?? "_waiting", mailbox, ActorProps.Of(() => new ClientActor(executor, mailbox)));
-        return mailbox;
+        var inbox = new RunInbox<ClientInput>(limits, Clients, run ?? "_waiting", ClientActor.MessageOf);
+        Clients.Add(inbox, () => new ClientActor(executor, inbox));
+        return inbox;
     }
 
-    /// <summary>
-    /// Starts the aggregator and client supervisors in a non-clustered actor system. On a cluster member, the supervisors also
-    /// serve event subscriptions.
-    /// </summary>
+    public RunInbox<LifecycleInput> StartScheduler(
+        RunScheduler scheduler, Func<Instant> clock, Action<LifecycleEffect> perform, Action<Exception> failed)
+    {
+        var inbox = new RunInbox<LifecycleInput>(LifecycleLimits(failed), Aggregators, "_scheduler", SchedulerActor.Wrap);
+        Aggregators.Add(inbox, () => new SchedulerActor(inbox, scheduler, clock, perform));
+        return inbox;
+    }
+
+    public RunInbox<SiteInput> StartSite(
+        SiteLifecycle site, Func<Instant> clock, Action<SiteEffect> perform, Action<Exception> failed)
+    {
+        var inbox = new RunInbox<SiteInput>(LifecycleLimits(failed), Clients, "_site", SiteActor.Wrap);
+        Clients.Add(inbox, () => new SiteActor(inbox, site, clock, perform));
+        return inbox;
+    }
+
+    /// <summary>Starts both parents in an actor system that is not clustered.</summary>
     public ActorTree HostIn(ActorSystem system)
     {
-        system.ActorOf(ActorProps.Of(() => new SchedulerActor(Aggregators)), AggregatorName);
-        system.ActorOf(ActorProps.Of(() => new SiteActor(Clients)), ClientName);
+        Aggregators.HostIn(system);
+        Clients.HostIn(system);
         return this;
     }
+
+    /// <summary>A life cycle starts no background work, and its inputs are changes of state that must not be refused.</summary>
+    private static ActorLimits LifecycleLimits(Action<Exception> failed) => new(work: null!, int.MaxValue, failed);
 }

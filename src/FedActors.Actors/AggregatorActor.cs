@@ -3,30 +3,10 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Leads one run: broadcasts the model and collects the sites' updates, with a timeout for stragglers. <see cref="RunMachine"/>
-/// makes the decisions and <see cref="RoundExecutor"/> carries them out. The actor's path is <c>/user/aggregator/RUN</c> on the
-/// seed node that holds the lease.
+/// Leads one run at <c>/user/aggregator/RUN</c>, on the seed node that holds the lease: it broadcasts the model, collects the
+/// sites' updates and times out stragglers. <see cref="RunMachine"/> decides, and <see cref="RoundExecutor"/> performs. The phases
+/// of a round are in the machine and not in <c>Become</c>, so that the simulator and chaos run the same decisions.
 /// </summary>
-/// <remarks>
-/// <para>Messages (<see cref="RunInput"/>):</para>
-/// <list type="bullet">
-/// <item><see cref="RunInput.Start"/> begins the round after the journal's last record.</item>
-/// <item><see cref="RunInput.FromClient"/> carries a heartbeat, an accepted or declined task, or a finished update.</item>
-/// <item><see cref="RunInput.SessionLost"/> starts a site's grace period.</item>
-/// <item><see cref="RunInput.ForRound"/> returns background work: an update was added, or a round was committed.</item>
-/// <item><see cref="RunInput.SetWish"/> pauses or resumes the run, and <see cref="RunInput.StopRequested"/> ends it.</item>
-/// <item><see cref="RunInput.StepDown"/> leaves the run to the next leader.</item>
-/// </list>
-/// <para>Time-outs for stragglers (<see cref="RunInput.TimerDue"/>):</para>
-/// <list type="bullet">
-/// <item><see cref="RunTimer.Resend"/> repeats the tasks that are not acknowledged.</item>
-/// <item><see cref="RunTimer.Deadline"/> (<c>run.deadline</c>) closes the round with its quorum, or fails the attempt.</item>
-/// <item><see cref="RunTimer.Silence"/> and <see cref="RunTimer.Reconnect"/> give up on a silent or disconnected site.</item>
-/// <item><see cref="RunTimer.Masking"/> ends a stage of secure aggregation without the missing replies.</item>
-/// <item><see cref="RunTimer.Retry"/> begins the next attempt.</item>
-/// </list>
-/// <para>Supervision: the parent stops a failed aggregator; see <see cref="SchedulerActor.Supervision"/>.</para>
-/// </remarks>
 public sealed class AggregatorActor : ExecutorActor<RunInput>
 {
     private readonly RoundExecutor _executor;
@@ -35,25 +15,78 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     public AggregatorActor(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat)
         : base(seat) => _executor = new RoundExecutor(machine, ports, TrainingAggregation.For(options, ports));
 
-    internal AggregatorActor(RoundExecutor executor, RunMailbox<RunInput> mailbox)
-        : base(mailbox) => _executor = executor;
+    internal AggregatorActor(RoundExecutor executor, RunInbox<RunInput> inbox)
+        : base(inbox) => _executor = executor;
+
+    /// <summary>
+    /// The parent stops a failed aggregator, because its state may be inconsistent. <see cref="SchedulerActor"/> then receives
+    /// <see cref="LifecycleInput.StepCrashed"/>, and decides whether another aggregator resumes from the journal.
+    /// </summary>
+    internal static SupervisorStrategy Supervision { get; } = new OneForOneStrategy(_ => Directive.Stop);
 
     /// <summary>The props of a stand-alone aggregator.</summary>
     public static Props Props(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat) =>
         Akka.Actor.Props.Create(() => new AggregatorActor(machine, options, ports, seat));
 
-    /// <inheritdoc/>
-    protected override void PreStart()
+    /// <summary>Chooses the message for an input. The sites' inputs come from their sessions (<c>SessionEndpoint</c>).</summary>
+    internal static LocalMessage MessageOf(RunInput input) => input switch
     {
-        if (IsStandAlone)
+        RunInput.FromClient sent => new FromSite(sent.Client, input),
+        RunInput.SessionLost lost => new FromSite(lost.Client, input),
+        _ => new Command(input),
+    };
+
+    /// <inheritdoc/>
+    protected override void OnReceive(object message)
+    {
+        switch (message)
         {
-            _executor.Begin(this);
+            // An update (see RoundMachine.Admit), a heartbeat, an accepted or declined task, or a lost session.
+            case FromSite site: Take(site.Input); break;
+
+            // RunTimer.Deadline closes the round without its stragglers. Silence and Reconnect give up on a dropout.
+            case TimedOut timeout: Take(new RunInput.TimerDue(timeout.Timer)); break;
+
+            // An update has been added to the sum, or the round has been committed, after which the model is broadcast.
+            case WorkDone done: Take(done.ToInput()); break;
+
+            // Pause, steer, stop, or step down for the next leader.
+            case Command command: Take(command.Input); break;
+            default: base.OnReceive(message); break;
         }
     }
 
     /// <inheritdoc/>
     protected override void Take(RunInput input) => _executor.Take(input, this);
 
-    /// <summary>Stops the aggregator instead of restarting it. This method is called only for a stand-alone aggregator.</summary>
-    protected override void PostRestart(Exception reason) => Mailbox.Fail(reason);
+    /// <summary>Resumes the run from its journal, unless this actor takes over a running executor.</summary>
+    protected override void PreStart()
+    {
+        if (!Inbox.HasBegun)
+        {
+            _executor.Begin(this);
+        }
+    }
+
+    /// <summary>Stops a stand-alone aggregator, whose parent may not use <see cref="Supervision"/>.</summary>
+    protected override void PostRestart(Exception reason) => Stop(reason);
+
+    private protected override void StartTimer(int key, TimeSpan due, RunInput input) =>
+        Timers.StartSingleTimer(key, new TimedOut(((RunInput.TimerDue)input).Timer), due);
+
+    private protected override void PipeBack<T>(Task<T> work, Func<T, RunInput> toInput) =>
+        work.PipeTo(Inbox, success: outcome => new WorkDone(() => toInput(outcome)));
+
+    private sealed record FromSite(ClientId Client, RunInput Input) : LocalMessage
+    {
+        public override bool IsBounded => true;
+
+        public override ClientId? Site => Client;
+    }
+
+    private sealed record TimedOut(RunTimer Timer) : LocalMessage;
+
+    private sealed record WorkDone(Func<RunInput> ToInput) : LocalMessage;
+
+    private sealed record Command(RunInput Input) : LocalMessage;
 }

@@ -7,21 +7,19 @@ public sealed class LifecycleActorTests : FederationKit
 {
     private readonly long _began = TimeProvider.System.GetTimestamp();
 
-    private ActorLimits Limits => new(new WorkPool(1), 100, error => TestActor.Tell(error));
-
     [Fact]
-    public void The_parent_of_the_aggregators_runs_the_scheduler()
+    public void The_parent_of_the_aggregators_supervises_the_scheduler()
     {
         TestSeed seed = LeadingSeed();
         Run(seed, "heart", sites: 1);
         ActorPath parent = ActorAt(seed, "/user/aggregator/heart").Path.Parent;
 
-        RunMailbox<LifecycleInput> scheduler = SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Clock, Report, Limits);
+        RunInbox<LifecycleInput> scheduler = seed.Member.Tree.StartScheduler(new RunScheduler(1), Clock, Report, Report);
         scheduler.Tell(Submission());
 
         Assert.Equal("lungs", Next<LifecycleEffect.Open>().Record.Name);
-        Assert.Equal(parent, LastSender.Path);
-        scheduler.Stop();
+        Assert.Equal(parent / "_scheduler", LastSender.Path);
+        scheduler.Send(new Finish());
     }
 
     [Fact]
@@ -31,11 +29,12 @@ public sealed class LifecycleActorTests : FederationKit
         TestClient anna = Run(seed, "heart", sites: 1).Join(Node("anna"));
         IActorRef aggregator = ActorAt(seed, "/user/aggregator/heart");
 
-        SchedulerActor.Start(seed.Member.Tree, new RunScheduler(1), Clock, _ => throw new IOException(), Limits)
-            .Tell(Submission());
+        RunInbox<LifecycleInput> scheduler =
+            seed.Member.Tree.StartScheduler(new RunScheduler(1), Clock, _ => throw new IOException(), Report);
+        scheduler.Tell(Submission());
 
         ExpectMsg<IOException>();
-        Assert.Empty(seed.Member.Tree.Aggregators.Lifecycles);
+        Assert.True(scheduler.HasEnded);
         anna.Train(update: 1);
         Assert.Equal((2, 1f), anna.ExpectTask().Task);
         Assert.Equal(aggregator, ActorAt(seed, "/user/aggregator/heart"));
@@ -44,8 +43,9 @@ public sealed class LifecycleActorTests : FederationKit
     [Fact]
     public void A_sites_life_cycle_and_its_timer_outlive_the_actor()
     {
-        RunMailbox<SiteInput> site = SiteActor.Start(new ActorTree().HostIn(Sys), new SiteLifecycle(2), Clock, Report, Limits);
-        Sys.ActorSelection("/user/client").Tell(new Identify(0), TestActor);
+        RunInbox<SiteInput> site = new ActorTree().HostIn(Sys).StartSite(new SiteLifecycle(2), Clock, Report, Report);
+        site.Ask(new CatchUp());
+        Sys.ActorSelection("/user/client/_site").Tell(new Identify(0), TestActor);
         IActorRef host = Watch(ExpectMsg<ActorIdentity>().Subject);
 
         // Other cluster members can reach the path, so inputs that are sent to it are ignored.
@@ -59,6 +59,7 @@ public sealed class LifecycleActorTests : FederationKit
         ExpectTerminated(host);
         site.Tell(new SiteInput.Left("heart", HasFailed: false));
         ExpectMsg(new SiteEffect.Follow("heart"));
+        site.Send(new Finish());
     }
 
     private static LifecycleInput.Submitted Submission() =>

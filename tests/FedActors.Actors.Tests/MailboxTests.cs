@@ -56,10 +56,8 @@ public sealed class MailboxTests() : TestKit("akka { loglevel = OFF, stdout-logl
     public async Task No_input_is_lost_doubled_or_reordered_while_actor_systems_come_and_go()
     {
         var tree = new ActorTree();
-        var mailbox = new RunMailbox<string>(Limits(int.MaxValue)) { Registry = tree.Clients };
         List<string> sent = [], taken = [];
-        mailbox.Take = taken.Add;
-        tree.Clients.Add("run", mailbox, ActorProps.Of(() => new ScriptedActor(mailbox)));
+        RunInbox<string> mailbox = ScriptedActor.Start(tree, (input, _) => taken.Add(input));
 
         Task restarts = Task.Run(async () =>
         {
@@ -84,24 +82,65 @@ public sealed class MailboxTests() : TestKit("akka { loglevel = OFF, stdout-logl
     }
 
     [Fact]
-    public void A_failure_without_an_actor_system_is_left_to_the_next_supervisor()
+    public void A_failure_under_a_stopping_parent_is_left_to_the_next_supervisor()
     {
-        var tree = new ActorTree();
-        var mailbox = new RunMailbox<string>(Limits(10)) { Registry = tree.Clients };
-        mailbox.Take = input =>
+        using var gate = new ManualResetEventSlim();
+        RunInbox<string> inbox = ScriptedActor.Start(new ActorTree().HostIn(Sys), (input, _) =>
         {
             TestActor.Tell(input);
-            _ = input == "fails" ? throw new IOException() : 0;
-        };
-        tree.Clients.Add("run", mailbox, ActorProps.Of(() => new ScriptedActor(mailbox)));
-        mailbox.Tell("fails");
-        mailbox.Tell("waits");
+            if (input == "fails" && gate.Wait(TimeSpan.FromMinutes(1)))
+            {
+                throw new IOException();
+            }
+        });
+        inbox.Tell("fails");
+        inbox.Tell("waits");
         ExpectMsg("fails");
+
+        ((IInternalActorRef)LastSender).Parent.Stop();
         ExpectNoMsg(TimeSpan.FromMilliseconds(50));
+        gate.Set();
 
-        tree.HostIn(Sys);
-
+        ExpectMsg("restarted");
         ExpectMsg("waits");
+        inbox.Send(new Finish());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Every_input_timer_and_result_arrives_once_whenever_the_actor_is_replaced(int seed)
+    {
+        const int Count = 500;
+        var random = new Random(seed);
+        RunInbox<string> inbox = ScriptedActor.Start(new ActorTree().HostIn(Sys), (input, host) =>
+        {
+            TestActor.Tell(input);
+            if (int.TryParse(input, out int number))
+            {
+                host.StartTimer(number, TimeSpan.FromMilliseconds(number % 7), $"timer {number}");
+                host.StartTimer(-1, TimeSpan.Zero, "cancelled");
+                host.CancelTimer(-1);
+                host.RunWork(() => $"result {number}", outcome => outcome.Result);
+            }
+        }, _work);
+
+        for (int number = 0; number < Count; number++)
+        {
+            inbox.Tell($"{number}");
+            switch (random.Next(20))
+            {
+                case 0: inbox.Send(new HandOver()); break;
+                case 1: Sys.ActorSelection("/user/client/script").Tell(PoisonPill.Instance); break;
+                case 2: inbox.Ask(new CatchUp()); break;
+            }
+        }
+
+        IEnumerable<string> expected = Enumerable.Range(0, Count).SelectMany(i => new[] { $"{i}", $"timer {i}", $"result {i}" });
+        Assert.Equal(expected.Order(), ReceiveN(3 * Count).Cast<string>().Order());
+        ExpectNoMsg(TimeSpan.FromMilliseconds(50));
+        inbox.Send(new Finish());
     }
 
     [Fact]
@@ -134,20 +173,5 @@ public sealed class MailboxTests() : TestKit("akka { loglevel = OFF, stdout-logl
     {
         ActorLimits limits = Limits(mailboxMax);
         return new ActorInbox<string>(Sys.ActorOf(Props.Create(() => new ScriptedActor(limits, take))), limits);
-    }
-
-    private sealed class ScriptedActor : ExecutorActor<string>
-    {
-        private readonly Action<string, IExecutorHost<string>>? _take;
-
-        public ScriptedActor(ActorLimits limits, Action<string, IExecutorHost<string>> take)
-            : base(limits) => _take = take;
-
-        public ScriptedActor(RunMailbox<string> mailbox)
-            : base(mailbox)
-        {
-        }
-
-        protected override void Take(string input) => _take!(input, this);
     }
 }

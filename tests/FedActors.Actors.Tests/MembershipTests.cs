@@ -15,7 +15,7 @@ public sealed class MembershipTests : FederationKit
         Assert.Null(two.Find("/user/aggregator/heart"));
 
         run.StepDown();
-        run.LeadOn(two);
+        run.LeadOn(two.Member.Tree);
         second.Finish(update: 2);
 
         ExpectTerminated(old);
@@ -65,17 +65,53 @@ public sealed class MembershipTests : FederationKit
     }
 
     [Fact]
+    public void A_member_that_is_evicted_100_times_during_a_run_loses_and_repeats_no_input()
+    {
+        TestSeed seed = LeadingSeed();
+        TestNode node = Node("anna");
+        node.Connect(seed);
+        Eventually(() => node.MembersUp == 2);
+        node.Disconnect();
+        TestRun run = Run(seed, "heart", sites: 1, options => options with { RoundsMax = int.MaxValue });
+        TestClient anna = run.Join(node);
+
+        // The machines tolerate repeated inputs, so a second actor on the node records numbered ones.
+        List<string> taken = [];
+        RunInbox<string> numbers = ScriptedActor.Start(node.Member.Tree, (input, _) => taken.Add(input));
+        int rounds = 0;
+        for (int eviction = 0; eviction < 110; eviction++)
+        {
+            TestMember member = eviction < 100 ? node : seed;
+            ActorSystem evicted = member.System;
+            member.Member.OnPutOut(Akka.Cluster.Cluster.Get(evicted).SelfUniqueAddress.Uid);
+            do
+            {
+                numbers.Tell($"{rounds++}");
+                anna.Train(update: 1);
+            }
+            while (member.Member.System is not { } next || next == evicted);
+        }
+
+        Assert.Equal((rounds + 1, rounds), anna.ExpectTask().Task);
+        Assert.All(run.Records, record => Assert.Equal((1, 1), (record.Epoch.Value, record.Attempt)));
+        Assert.True(numbers.Ask(new CatchUp()));
+        Assert.Equal(Enumerable.Range(0, rounds).Select(number => $"{number}"), taken);
+        ActorAt(node, "/user/client/heart");
+        numbers.Send(new Finish());
+    }
+
+    [Fact]
     public void A_process_that_is_no_member_has_the_same_tree_in_a_local_system()
     {
         using var work = new WorkPool(1);
         TestClient site = Run(LeadingSeed(), "heart", sites: 2).Join(Node("anna"));
         var executor = new ClientExecutor(new ClientMachine(new ClientId(1), 10, new ClientOptions()), site, site);
 
-        RunMailbox<ClientInput> client = new ActorTree().HostIn(Sys).StartClient("heart", executor, new ActorLimits(work, 10, _ => { }));
+        RunInbox<ClientInput> client = new ActorTree().HostIn(Sys).StartClient("heart", executor, new ActorLimits(work, 10, _ => { }));
 
         AwaitAssert(() => Sys.ActorSelection("/user/client/heart").ResolveOne(Patience).Wait());
         Sys.ActorSelection("/user/aggregator").Tell(new Identify(null));
         Assert.NotNull(ExpectMsg<ActorIdentity>().Subject);
-        client.Stop();
+        client.Send(new Finish());
     }
 }

@@ -1,13 +1,16 @@
 namespace FedActors.Actors.Tests;
 
-/// <summary>Tests the behaviour of <see cref="AggregatorActor"/> and the sites' <see cref="ClientActor"/>s in a round.</summary>
-public sealed class RoundTests : FederationKit
+/// <summary>
+/// The story of a round between <see cref="AggregatorActor"/> and two <see cref="ClientActor"/>s, in virtual time. The model is
+/// one number, and the test is the sites' trainer.
+/// </summary>
+public sealed class RoundTests : VirtualTimeKit
 {
     [Fact]
     public void The_aggregator_broadcasts_the_model_and_then_the_mean_of_the_updates()
     {
-        TestRun run = Run(LeadingSeed(), "heart", sites: 2);
-        TestClient anna = run.Join(Node("anna")), ben = run.Join(Node("ben"));
+        StartRun();
+        TestClient anna = Join("anna"), ben = Join("ben");
 
         TestClient.Training atAnna = anna.ExpectTask(), atBen = ben.ExpectTask();
         Assert.Equal([(1, 0f), (1, 0f)], [atAnna.Task, atBen.Task]);
@@ -18,100 +21,121 @@ public sealed class RoundTests : FederationKit
     }
 
     [Fact]
-    public void A_straggler_is_timed_out_and_the_round_is_committed_without_it()
+    public void A_straggler_is_timed_out_at_the_deadline_and_the_round_is_committed_without_it()
     {
-        TestSeed seed = LeadingSeed();
-        Subscribe(seed.Aggregator);
-        TestRun run = Run(seed, "heart", sites: 2, options => options with { Deadline = TimeSpan.FromSeconds(1) });
-        TestClient anna = run.Join(Node("anna"));
-        run.Join(Node("ben"));
+        (TestClient anna, _) = AnnaFinishesAndBenStraggles();
 
-        // On a stalled machine the deadline may pass before any site has trained. The round is then retried.
-        TestClient.Training task;
-        while ((task = anna.ExpectTask()).Task is (1, _))
-        {
-            task.Finish(update: 4);
-        }
+        Advance(Deadline - Moment);
+        ExpectNoSiteGivenUp();
+        Advance(Moment);
 
-        Assert.Equal((2, 4f), task.Task);
-        FishForMessage(new SiteStraggled("heart", Round: 1, "ben").Equals);
-        Assert.Equal(1, Next<ModelCommitted>().Round);
+        ExpectMsg(("ben", SlotOutcome.Straggler));
+        Assert.Equal((2, 4f), anna.ExpectTask().Task);
     }
 
     [Fact]
-    public void A_site_that_drops_out_is_not_waited_for()
+    public void A_dropout_is_given_up_after_its_grace_period_and_not_at_the_deadline()
     {
-        TestSeed seed = LeadingSeed();
-        Subscribe(seed.Aggregator);
-        TestRun run = Run(seed, "heart", sites: 2);
-        TestClient anna = run.Join(Node("anna")), ben = run.Join(Node("ben"));
-        anna.Train(update: 4);
+        (_, TestClient ben) = AnnaFinishesAndBenStraggles();
 
-        ben.ExpectTask();
         ben.Vanish();
+        Advance(TestRun.Options("heart", sites: 2).ReconnectGrace - Moment);
+        ExpectNoSiteGivenUp();
+        Advance(Moment);
 
-        ExpectMsg(new RoundStarted("heart", 1));
-        ExpectMsg(new SiteDroppedOut("heart", 1, "ben"));
-        ExpectMsg<ModelCommitted>();
-        Assert.Equal(anna.Node.Number, Assert.Single(run.Records[0].Accepted).Client);
+        ExpectMsg(("ben", SlotOutcome.DroppedOut));
+        AwaitCondition(() => Run.Records.Count == 1, TimeSpan.FromMinutes(1), Moment);
+        Assert.Equal("anna", Run.NameOf(Assert.Single(Run.Records[0].Accepted).Client));
     }
 
     [Fact]
-    public void A_site_that_joins_late_takes_part_from_the_next_round_with_the_present_model()
+    public void A_late_joiner_takes_part_from_the_next_round_with_the_present_model()
     {
-        TestRun run = Run(LeadingSeed(), "heart", sites: 2, options => options with { MembersMin = 1 });
-        TestClient anna = run.Join(Node("anna"));
-        TestClient.Training first = anna.ExpectTask();
+        StartRun(membersMin: 1);
+        TestClient.Training first = Join("anna").ExpectTask();
 
-        TestClient ben = run.Join(Node("ben"));
-        ben.Mailbox.Post(() => first.Finish(update: 5));
+        TestClient ben = Join("ben");
+        first.Finish(update: 5);
 
         Assert.Equal((2, 5f), ben.ExpectTask().Task);
-        Assert.Single(run.Records[0].Cohort);
+        Assert.Single(Run.Records[0].Cohort);
     }
 
     [Fact]
-    public void An_update_that_arrives_twice_counts_once()
+    public void A_client_that_crashes_while_offering_its_update_is_restarted_and_the_update_counts()
     {
-        TestRun run = Run(LeadingSeed(), "heart", sites: 2);
-        TestClient anna = run.Join(Node("anna")), ben = run.Join(Node("ben"));
-        anna.SendsTwice = true;
+        StartRun();
+        TestClient anna = Join("anna"), ben = Join("ben");
+        TestClient.Training task = anna.ExpectTask();
+        IActorRef client = ActorAt("/user/client/heart");
 
-        anna.Train(update: 6);
+        anna.SendFailures = 1;
+        task.Finish(update: 6);
         ben.Train(update: 0);
 
         Assert.Equal((2, 3f), anna.ExpectTask().Task);
-        Assert.Equal(2, run.Records[0].Accepted.Count);
+        Assert.False(anna.IsFailing);
+        Assert.Equal(client, ActorAt("/user/client/heart"));
     }
 
     [Fact]
-    public void Two_runs_have_an_actor_each_and_neither_waits_for_the_other()
+    public void A_successor_of_the_actor_keeps_the_open_round_and_the_rest_of_its_deadline()
     {
-        TestSeed seed = LeadingSeed();
-        TestNode anna = Node("anna");
-        TestClient slow = Run(seed, "slow", sites: 1).Join(anna), quick = Run(seed, "quick", sites: 1).Join(anna);
-        TestClient.Training longTask = slow.ExpectTask();
+        (TestClient anna, _) = AnnaFinishesAndBenStraggles();
+        Advance(Deadline * 0.75);
+        IActorRef first = Watch(ActorAt("/user/aggregator/heart"));
 
-        quick.Train(update: 1);
-        quick.Train(update: 1);
-        Assert.Equal((3, 2f), quick.ExpectTask().Task);
-        longTask.Finish(update: 7);
-        Assert.Equal((2, 7f), slow.ExpectTask().Task);
+        Run.Aggregator.Send(new HandOver());
+        ExpectTerminated(first);
 
-        Assert.NotEqual(ActorAt(seed, "/user/aggregator/slow"), ActorAt(seed, "/user/aggregator/quick"));
-        Assert.NotEqual(ActorAt(anna, "/user/client/slow"), ActorAt(anna, "/user/client/quick"));
+        Advance(Deadline * 0.25 - Moment);
+        ExpectNoSiteGivenUp();
+        Advance(Moment);
+        ExpectMsg(("ben", SlotOutcome.Straggler));
+        Assert.Equal((2, 4f), anna.ExpectTask().Task);
     }
 
     [Fact]
-    public void A_run_that_has_ended_has_no_actor_any_more()
+    public void The_next_leader_counts_the_training_that_the_previous_one_ordered()
     {
-        TestSeed seed = LeadingSeed();
-        TestRun run = Run(seed, "heart", sites: 1, options => options with { RoundsMax = 1 });
-        IActorRef aggregator = Watch(ActorAt(seed, "/user/aggregator/heart"));
+        StartRun();
+        TestClient anna = Join("anna"), ben = Join("ben");
+        TestClient.Training atAnna = anna.ExpectTask(), atBen = ben.ExpectTask();
 
-        run.Join(Node("anna")).Train(update: 1);
+        Run.StepDown();
+        Lead();
+        atAnna.Finish(update: 1);
+        atBen.Finish(update: 3);
 
-        ExpectTerminated(aggregator);
-        Assert.Equal(TellResult.Dead, run.Aggregator.Tell(new RunInput.StopRequested("again")));
+        Assert.Equal((2, 2f), anna.ExpectTask().Task);
+        Assert.Equal(2, Assert.Single(Run.Records).Epoch.Value);
+    }
+
+    [Fact]
+    public void A_flood_from_one_site_is_bounded_and_displaces_neither_others_nor_the_deadline()
+    {
+        (TestClient anna, TestClient ben) = AnnaFinishesAndBenStraggles();
+        var aggregator = (ActorRefWithCell)ActorAt("/user/aggregator/heart");
+        aggregator.Suspend();
+
+        int accepted = Enumerable.Range(0, 100_000).Count(_ => ben.RepeatLastMessage() == TellResult.Accepted);
+
+        // The actor may take one message before the suspension reaches it.
+        Assert.InRange(accepted, RunInbox.PerSiteMax, RunInbox.PerSiteMax + 1);
+        Assert.InRange(aggregator.Underlying.NumberOfMessages, RunInbox.PerSiteMax - 1, RunInbox.PerSiteMax);
+        Assert.Equal(TellResult.Accepted, anna.RepeatLastMessage());
+        ((TestScheduler)Sys.Scheduler).Advance(Deadline);
+        aggregator.Resume();
+        ExpectMsg(("ben", SlotOutcome.Straggler));
+        Assert.Equal((2, 4f), anna.ExpectTask().Task);
+    }
+
+    private (TestClient Anna, TestClient Ben) AnnaFinishesAndBenStraggles()
+    {
+        StartRun();
+        TestClient anna = Join("anna"), ben = Join("ben");
+        anna.Train(update: 4);
+        ben.ExpectTask();
+        return (anna, ben);
     }
 }

@@ -49,7 +49,7 @@ public sealed class SubscriptionTests : FederationKit
         run.StepDown();
         one.StepDown();
         two.Lead();
-        run.LeadOn(two);
+        run.LeadOn(two.Member.Tree);
         node.Connect(two);
         third.Finish(update: 1);
         anna.Train(update: 1);

@@ -25,8 +25,9 @@ public sealed class SupervisionTests : FederationKit
     public void A_client_that_fails_ten_times_is_restarted_and_takes_part()
     {
         TestRun run = Run(LeadingSeed(), "heart", sites: 2);
-        TestClient anna = run.Join(Node("anna"));
-        IActorRef client = ActorAt(anna.Node, "/user/client/heart");
+        TestNode node = Node("anna");
+        TestClient anna = run.Join(node);
+        IActorRef client = ActorAt(node, "/user/client/heart");
 
         anna.Fail(times: 10);
         Eventually(() => !anna.IsFailing);
@@ -34,15 +35,16 @@ public sealed class SupervisionTests : FederationKit
         anna.Train(update: 1);
 
         Assert.Equal((2, 1f), anna.ExpectTask().Task);
-        Assert.Equal(client, ActorAt(anna.Node, "/user/client/heart"));
+        Assert.Equal(client, ActorAt(node, "/user/client/heart"));
     }
 
     [Fact]
     public void A_client_that_fails_more_than_ten_times_in_a_minute_is_stopped()
     {
         TestRun run = Run(LeadingSeed(), "heart", sites: 2);
-        TestClient anna = run.Join(Node("anna"));
-        IActorRef client = Watch(ActorAt(anna.Node, "/user/client/heart"));
+        TestNode node = Node("anna");
+        TestClient anna = run.Join(node);
+        IActorRef client = Watch(ActorAt(node, "/user/client/heart"));
 
         anna.Fail(times: 11);
 
@@ -67,7 +69,7 @@ public sealed class SupervisionTests : FederationKit
     }
 
     [Fact]
-    public void An_input_that_is_sent_to_an_actors_path_is_ignored()
+    public void An_input_that_is_sent_to_an_actors_path_is_logged_and_ignored()
     {
         TestSeed seed = LeadingSeed();
         TestRun run = Run(seed, "heart", sites: 1);
@@ -78,18 +80,57 @@ public sealed class SupervisionTests : FederationKit
         ExpectMsg<ActorIdentity>();
 
         Assert.Equal((1, 0f), run.Join(Node("anna")).ExpectTask().Task);
+        Eventually(() => seed.Log.Contains("/user/aggregator/heart has ignored an unexpected message of type StopRequested"));
+    }
+
+    [Fact]
+    public void Another_member_cannot_influence_a_round_and_its_flood_is_logged_once()
+    {
+        TestSeed seed = LeadingSeed();
+        TestNode node = Node("anna");
+        node.Connect(seed);
+        Eventually(() => node.MembersUp == 2);
+        TestClient anna = Run(seed, "heart", sites: 1).Join(node);
+        TestClient.Training task = anna.ExpectTask();
+
+        ActorSelection aggregator = node.System.ActorSelection($"{seed.Port.Self.Address}/user/aggregator/heart");
+        object[] messages = [AggregatorActor.MessageOf(new RunInput.StopRequested("forged")), new Finish(), "stop", "stop", 1];
+        Array.ForEach(messages, message => aggregator.Tell(message, node.Client));
+        Eventually(() => seed.Log.Any(line => line.EndsWith("Int32 from site.anna", StringComparison.Ordinal)));
+        task.Finish(update: 2);
+
+        Assert.Equal((2, 2f), anna.ExpectTask().Task);
+        Assert.Single(seed.Log, line => line.EndsWith("String from site.anna", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_round_continues_after_its_parent_has_failed()
+    {
+        TestSeed seed = LeadingSeed();
+        TestClient anna = Run(seed, "heart", sites: 1).Join(Node("anna"));
+        TestClient.Training task = anna.ExpectTask();
+        IActorRef child = Watch(ActorAt(seed, "/user/aggregator/heart"));
+
+        seed.Member.Run = () => throw new IOException();
+        seed.Aggregator.Tell(new GetRunState());
+        task.Finish(update: 2);
+
+        ExpectTerminated(child);
+        Assert.Equal((2, 2f), anna.ExpectTask().Task);
+        ActorAt(seed, "/user/aggregator/heart");
     }
 
     [Fact]
     public void A_client_moves_to_the_path_of_the_run_that_its_seed_names()
     {
-        TestClient anna = Run(LeadingSeed(), "heart", sites: 1).Join(Node("anna"));
-        IActorRef before = Watch(ActorAt(anna.Node, "/user/client/heart"));
+        TestNode node = Node("anna");
+        TestClient anna = Run(LeadingSeed(), "heart", sites: 1).Join(node);
+        IActorRef before = Watch(ActorAt(node, "/user/client/heart"));
 
-        anna.Mailbox.Rename("lung");
+        anna.Inbox.Rename("lung");
 
         ExpectTerminated(before);
-        ActorAt(anna.Node, "/user/client/lung");
+        ActorAt(node, "/user/client/lung");
         anna.Train(update: 1);
         Assert.Equal((2, 1f), anna.ExpectTask().Task);
     }

@@ -9,7 +9,7 @@ public sealed class TimerSchedulerTests : IDisposable
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(5), Patience = TimeSpan.FromMinutes(2);
 
     private readonly ActorSystem _system = ActorSystem.Create("timers", ConfigurationFactory.ParseString(
-        """akka { loglevel = OFF, stdout-loglevel = OFF, scheduler.implementation = "FedActors.Cluster.Membership.TimerScheduler, FedActors.Cluster" }"""));
+        """akka { loglevel = OFF, stdout-loglevel = OFF, scheduler.implementation = "FedActors.Actors.TimerScheduler, FedActors.Actors" }"""));
 
     private readonly Inbox _inbox;
 

@@ -6,7 +6,7 @@ namespace FedActors.Hosting.Tests;
 /// <summary>Checks that the public API changes only deliberately.</summary>
 public sealed class PublicApiTests
 {
-    private static readonly string[] Compiled = ["Hosting", "Cluster", "Core", "Kernel", "Analyses"];
+    private static readonly string[] Compiled = ["Hosting", "Cluster", "Actors", "Core", "Kernel", "Analyses"];
 
     // The projects whose output becomes the packages FedActors.Hosting and FedActors.Tool.
     private static readonly string[] Packed = ["FedActors.Hosting", "FedActors.Cli"];

@@ -21,7 +21,7 @@ internal sealed class LoadNode : IAsyncDisposable
     private readonly PeerTransport _transport;
     private readonly NodeLink _link;
     private readonly SwitchedExit? _exit;
-    private readonly RunMailbox<ClientInput> _client;
+    private readonly RunInbox<ClientInput> _client;
     private readonly ProbedRef _probed;
     private readonly LoadFleet _fleet;
     private int _connections;

@@ -12,9 +12,9 @@ namespace FedActors.Bench.Cluster;
 internal static class SchemaBench
 {
     private const int Sites = 10, Rows = 500, Columns = 10;
-    private const string Hiding = "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }";
+    public const string Hiding = "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2), OthersReady = TimeSpan.FromSeconds(10), LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2), LookEvery = TimeSpan.FromSeconds(1);
 
     // The maximum processor time, in seconds per second, that the other nodes use in total while they are idle.
     private const double CalmMax = 0.1;
@@ -43,18 +43,19 @@ internal static class SchemaBench
         report.Ours($"time added by schema agreement, {how}", Median(agreed) - beside, "s", atMost: atMost);
     }
 
-    private static double FirstRound(BenchCluster cluster, IReadOnlyList<string> kits, string table, string settings)
+    /// <param name="isCold">Whether the clock starts with the seed node, and all nodes start together once it serves.</param>
+    public static double FirstRound(
+        BenchCluster cluster, IReadOnlyList<string> kits, string table, string settings, bool isCold = false)
     {
-        using SeedProcess seed = SeedProcess.Start("seed-1", Seed(cluster, settings));
+        long from = Stopwatch.GetTimestamp();
+        using SeedProcess seed = SeedProcess.Start("seed-1", Seed(cluster, kits.Count, settings));
         var nodes = new List<SeedProcess>();
         try
         {
-            long from = 0;
-            for (int site = 0; site < Sites; site++)
+            for (int site = 0; site < kits.Count; site++)
             {
-                if (site == Sites - 1)
+                if (site == kits.Count - 1 && !isCold)
                 {
-                    Thread.Sleep(OthersReady);
                     AwaitCalm(nodes);
                     from = Stopwatch.GetTimestamp();
                 }
@@ -84,13 +85,13 @@ internal static class SchemaBench
         while (now - before > CalmMax && Stopwatch.GetElapsedTime(began) < Patience);
     }
 
-    private static string Seed(BenchCluster cluster, string settings)
+    private static string Seed(BenchCluster cluster, int sites, string settings)
     {
         string directory = Directory.CreateTempSubdirectory("schema-").FullName, file = Path.Combine(cluster.Path, $"{Path.GetFileName(directory)}.conf");
         Directory.Delete(directory);
         File.WriteAllText(file, string.Create(CultureInfo.InvariantCulture, $$"""
             name = bench
-            run { rounds = 1, cohort = {{Sites}}, uploads-min = 8, members-min = {{Sites}} }
+            run { rounds = 1, cohort = {{sites}}, uploads-min = {{sites * 4 / 5}}, members-min = {{sites}} }
             training.clip-norm = 10
             data.source = declared
             {{settings}}
@@ -109,7 +110,7 @@ internal static class SchemaBench
         return file;
     }
 
-    private static string Table()
+    public static string Table()
     {
         var random = new Random(1);
         var text = new StringBuilder(string.Join(',', Enumerable.Range(0, Columns).Select(column => $"x{column}"))).Append(",y\n");
@@ -122,5 +123,5 @@ internal static class SchemaBench
         return text.ToString();
     }
 
-    private static double Median(double[] values) => values.Order().ElementAt(values.Length / 2);
+    public static double Median(double[] values) => values.Order().ElementAt(values.Length / 2);
 }

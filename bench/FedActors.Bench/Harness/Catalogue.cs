@@ -95,6 +95,7 @@ internal static class Catalogue
         new("cluster-secagg", "time that secure aggregation adds to a round of 10 nodes over TLS with 100,000 "
             + "parameters", SecAggRoundBench.Ten),
         new("cluster-secagg-100", "masked rounds of 100 nodes over TLS, all on this machine", SecAggRoundBench.Hundred),
+        new("cluster-first-round", "new processes until their first commit", FirstRoundBench.Run) { StartsOtherClone = true },
         new("cluster-schema", "time that schema agreement adds to the first round of 10 sites, unmasked and "
             + "masked", SchemaBench.Clear, SchemaBench.Masked) { QuickParts = 1 },
         new("cluster-analysis", "a masked logistic regression of four hospitals from start to result; masked and plain rounds "

@@ -7,12 +7,11 @@ namespace FedActors.Node.Admission;
 /// reviewed run's data, and logs each change of the decision. Calls that review or end a run must not overlap.
 /// </summary>
 /// <param name="lane">The run's name if it has a named address; empty for the default address.</param>
-internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifecycle, string lane, ILogger log, TimeProvider time)
+internal sealed class RunAdmission(SiteContext site, RunInbox<SiteInput> lifecycle, string lane, ILogger log, TimeProvider time)
     : IDisposable
 {
     private readonly ChangeWatch _changes = new(site.Decisions.Changed);
     private volatile SiteRun? _present;
-    private SiteEffect.Review? _ordered;
     private (string Run, Sha256Digest? Digest)? _requested;
     private (SiteDecision Decision, string? Why)? _decided;
 
@@ -27,9 +26,7 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
         }
 
         Report();
-        lifecycle.Tell(new SiteInput.Offered(lane, run, description?.Digest()));
-        lifecycle.Flush();
-        if (Interlocked.Exchange(ref _ordered, null) is { } review)
+        if (lifecycle.Ask(new SiteActor.Consider(new SiteInput.Offered(lane, run, description?.Digest()))) is { } review)
         {
             ForgetData();
             _present = new RunReview(site, lane, log).Examine(run, description, review.HasPlace);
@@ -40,14 +37,12 @@ internal sealed class RunAdmission(SiteContext site, RunMailbox<SiteInput> lifec
             }
         }
 
-        SiteRun present = _present!;
+        SiteRun present = _present ?? throw new OperationCanceledException("the node is stopping");
         bool hasLeft = present.Decision().Cause is not (null or DeclineCause.Busy or DeclineCause.Unavailable);
         site.Ledgers.Release(site.Options, lane, kept: hasLeft ? null : run);
         Record(present);
         return present;
     }
-
-    public void Order(SiteEffect.Review review) => _ordered = review;
 
     public void Yield() => _present?.Setback ??= RunRefusal.Busy(site.Options.RunsMax);
 

@@ -14,7 +14,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
     private readonly ConcurrentDictionary<string, (RunAdmission Admission, Task Work)> _lanes = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private RunMailbox<SiteInput> _site = null!;
+    private RunInbox<SiteInput> _site = null!;
     private RunListWatch _list = null!;
     private NodeTask? _prepared;
     private volatile bool _hasRetried;
@@ -22,13 +22,10 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
     /// <param name="prepared">The task for the first run, if it could be prepared without knowing the run.</param>
     public HostExit Run(NodeTask? prepared)
     {
-        long began = TimeProvider.System.GetTimestamp();
-        using var work = new WorkPool(1);
         _prepared = prepared;
-        _site = SiteActor.Start(
-            node.Tree, new SiteLifecycle(node.Options.RunsMax),
-            () => default(Instant) + TimeProvider.System.GetElapsedTime(began),
-            Perform, new ActorLimits(work, int.MaxValue, error => _fatal.TrySetException(error)));
+        _site = node.Tree.StartSite(
+            new SiteLifecycle(node.Options.RunsMax), new WallClock(TimeProvider.System).Now, Perform,
+            error => _fatal.TrySetException(error));
         _list = new RunListWatch(node, _site, _closing.Token);
         _site.Tell(new SiteInput.TimerFired());
         Task watching = Task.Run(_list.WatchAsync);
@@ -42,9 +39,9 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
 
         _closing.Cancel();
         node.Comparisons.Dispose();
-        _site.Flush();
+        _site.Ask(new CatchUp());
         Task.WaitAll([watching, .. _lanes.Values.Select(lane => lane.Work)]);
-        _site.Stop();
+        _site.StopAsync(LeaveMax).GetAwaiter().GetResult();
         end.GetAwaiter().GetResult();
         node.Exit.LeaveCluster(LeaveMax);
         node.Log.Event(LogLevel.Information, "stopped", "stopped");
@@ -68,8 +65,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
                 _lanes[address] = (lane.Admission, work);
                 work.Start(TaskScheduler.Default);
                 break;
-            case SiteEffect.Review review: _lanes[review.Address].Admission.Order(review); break;
-            case SiteEffect.Yield yielded: _lanes[yielded.Address].Admission.Yield(); break;
+            case SiteEffect.Yield yielded when _lanes.TryGetValue(yielded.Address, out var busy): busy.Admission.Yield(); break;
         }
     }
 
@@ -141,7 +137,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
         }
 
         node.Training.Forget(lane.Lane.Name);
-        _site.Post(() => _lanes.TryRemove(lane.Lane.Name, out _));
+        _lanes.TryRemove(lane.Lane.Name, out _);
         _site.Tell(new SiteInput.Left(lane.Lane.Name, HasFailed: failure is not null));
     }
 

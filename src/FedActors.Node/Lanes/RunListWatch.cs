@@ -3,7 +3,7 @@ using FedActors.Actors;
 namespace FedActors.Node.Lanes;
 
 /// <summary>Polls the seed nodes for the runs that have named addresses, and reports them to the site's life cycle.</summary>
-internal sealed class RunListWatch(NodeContext node, RunMailbox<SiteInput> site, CancellationToken closing)
+internal sealed class RunListWatch(NodeContext node, RunInbox<SiteInput> site, CancellationToken closing)
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(250), AskAgainMax = TimeSpan.FromSeconds(2);
 
@@ -23,7 +23,7 @@ internal sealed class RunListWatch(NodeContext node, RunMailbox<SiteInput> site,
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(closing);
         patience.CancelAfter(AskAgainMax);
         int count = AskAsync(-1, patience.Token).GetAwaiter().GetResult()?.Runs.Count ?? 0;
-        site.Flush();
+        site.Ask(new CatchUp());
         return count;
     }
 

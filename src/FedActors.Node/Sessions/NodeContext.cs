@@ -38,7 +38,7 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
     public bool EndsNode => Lane.IsQueue && Site.Options.ExitWhenRunEnds;
 
     /// <summary>Creates the context for following an address.</summary>
-    public NodeContext At(string address, RunMailbox<SiteInput> lifecycle)
+    public NodeContext At(string address, RunInbox<SiteInput> lifecycle)
     {
         ILogger log = address.Length == 0 ? Log : Log.ForRun(address);
         return this with

@@ -24,7 +24,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly IFollowingFit? _fit;
     private readonly ExitSession _link;
     private readonly SiteReceipts? _receipts;
-    private readonly RunMailbox<ClientInput> _client;
+    private readonly RunInbox<ClientInput> _client;
     private readonly WorkPool _work = new(1);
     private readonly ManualResetEventSlim _hasLeft = new();
     private readonly TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);

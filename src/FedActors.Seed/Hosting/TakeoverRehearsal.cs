@@ -111,7 +111,7 @@ internal static class TakeoverRehearsal
         private readonly TrainingPool _training = new(_ => new LocalCentre(new SyntheticTrainer(Examples)), threads: 1, waitingMax: 4);
         private readonly PeerTransport _transport;
         private readonly NodeLink _link;
-        private readonly RunMailbox<ClientInput> _mailbox;
+        private readonly RunInbox<ClientInput> _mailbox;
 
         public Client(SiteKit kit, string seed, ClientOptions options)
         {

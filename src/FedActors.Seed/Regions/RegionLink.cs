@@ -23,8 +23,8 @@ internal sealed class RegionLink : IAsyncDisposable
     private readonly SiteReceipts _receipts;
     private readonly CancellationTokenSource _leaving = new();
     private readonly Action<string> _onEnded;
-    private readonly Func<(NodeLink Link, RunMailbox<ClientInput> Client)> _join;
-    private (NodeLink Link, RunMailbox<ClientInput> Client) _part;
+    private readonly Func<(NodeLink Link, RunInbox<ClientInput> Client)> _join;
+    private (NodeLink Link, RunInbox<ClientInput> Client) _part;
     private Task _comingBack = Task.CompletedTask;
 
     public RegionLink(
@@ -66,7 +66,7 @@ internal sealed class RegionLink : IAsyncDisposable
                 isRegion: true);
             var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask("the actor that represents the region in the "
                 + $"parent run failed: {cause.Message}", HostExit.Failed));
-            RunMailbox<ClientInput> client = above.Tree.StartClient(run.Name, new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), limits);
+            RunInbox<ClientInput> client = above.Tree.StartClient(run.Name, new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), limits);
             bridge.Connect(aggregator, client);
             client.Tell(new ClientInput.Start(null));
             return (link, client);

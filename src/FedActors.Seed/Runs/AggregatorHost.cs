@@ -13,7 +13,7 @@ internal sealed class AggregatorHost
     private readonly AggregatorHostOptions _options;
     private readonly LeaderEpoch _epoch;
     private readonly WorkPool _work = new(1);
-    private readonly RunMailbox<RunInput> _actor;
+    private readonly RunInbox<RunInput> _actor;
     private readonly TaskCompletionSource<RunEnd> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private RunWish _wish;
     private bool _isClosed;
@@ -78,9 +78,7 @@ internal sealed class AggregatorHost
 
         // The actor has stopped, but a write of a record or model may still be in progress. Wait for that write; work queued
         // behind it is not started.
-        var last = new LastWork();
-        _work.Queue(last);
-        await last.Done;
+        await _work.RunAsync(() => true);
         _work.Dispose();
     }
 

@@ -18,7 +18,7 @@ internal sealed class LifecycleHost : IRunKeeper
     private readonly RunPlanner _planner;
     private readonly LeaderQueue _queue;
     private readonly OfferedRuns _offered;
-    private readonly RunMailbox<LifecycleInput> _scheduler;
+    private readonly RunInbox<LifecycleInput> _scheduler;
     private readonly ConcurrentDictionary<string, LoadedRun> _runs = new(StringComparer.Ordinal);
     private SiteRoster _roster = SiteRoster.Empty;
     private volatile Alarm? _ofStore, _ofFile;
@@ -27,11 +27,8 @@ internal sealed class LifecycleHost : IRunKeeper
     {
         (_term, _seed, _log, _stop, _queue) = (term, term.Seed, lanes.Default.Log, stop, new LeaderQueue(term));
         (_planner, _offered) = (new RunPlanner(term, ownTask, _log), new OfferedRuns(term, lanes, Tell));
-
-        // The scheduler starts no background work, so it needs no work pool.
-        _scheduler = SchedulerActor.Start(
-            _seed.Tree, new RunScheduler(_seed.Options.Limits.RunsMax), _seed.Clock, effect => _queue.Post(() => Perform(effect)),
-            new ActorLimits(null!, int.MaxValue, Fail));
+        _scheduler = _seed.Tree.StartScheduler(
+            new RunScheduler(_seed.Options.Limits.RunsMax), _seed.Clock, effect => _queue.Post(() => Perform(effect)), Fail);
         _queue.Post(Load);
     }
 
@@ -56,8 +53,7 @@ internal sealed class LifecycleHost : IRunKeeper
             Fail(error);
         }
 
-        _scheduler.Stop();
-        await Task.WhenAll([sweeping, .. _term.Runs.Select(run => run.DrainAsync())])
+        await Task.WhenAll([_scheduler.StopAsync(CloseMax), sweeping, .. _term.Runs.Select(run => run.DrainAsync())])
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -106,12 +102,13 @@ internal sealed class LifecycleHost : IRunKeeper
         Poll();
 
         // Admit nodes only after the scheduler has offered the stored runs, because nodes discard the files of an unknown run.
-        _scheduler.Post(() => _queue.Post(() =>
+        _scheduler.Ask(new CatchUp());
+        _queue.Post(() =>
         {
             _offered.Admit(
                 IsRegion ? null : () => Store.Records.LastArchived() is { End: not null } last ? _planner.Load(last) : null);
             _queue.PollNow();
-        }));
+        });
     }
 
     private void Poll()

@@ -37,18 +37,14 @@ public abstract class FederationKit() : TestKit("""
     /// </summary>
     private protected TestRun Run(TestSeed seed, string name, int sites, Func<RunOptions, RunOptions>? change = null)
     {
-        var options = new RunOptions
-        {
-            RunId = name, Seed = 1, RoundsMax = 100, CohortSize = sites, MembersMin = sites, Deadline = TimeSpan.FromHours(1),
-            SilenceMax = TimeSpan.Zero, RetryDelay = TimeSpan.FromMilliseconds(5), ResendInterval = TimeSpan.FromHours(1),
-        };
-        var run = new TestRun(change?.Invoke(options) ?? options, this);
+        RunOptions options = TestRun.Options(name, sites);
+        var run = new TestRun(change?.Invoke(options) ?? options, this, TimeProvider.System);
         lock (_runs)
         {
             _runs.Add(run);
         }
 
-        run.LeadOn(seed);
+        run.LeadOn(seed.Member.Tree);
         return run;
     }
 

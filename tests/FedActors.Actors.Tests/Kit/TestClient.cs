@@ -12,23 +12,28 @@ internal sealed class TestClient : IClientPort, ITrainingService
 
     private readonly TestRun _run;
     private readonly TestProbe _trainer;
-    private int _sendFailures;
+    private AggregatorMessage? _lastSent;
 
-    public TestClient(TestRun run, TestNode node, TestProbe trainer, ActorLimits limits)
+    public TestClient(TestRun run, string name, ClientId number, ActorTree tree, TestProbe trainer, ActorLimits limits)
     {
-        (_run, Node, _trainer) = (run, node, trainer);
-        var machine = new ClientMachine(node.Number, Examples, new ClientOptions { HeartbeatInterval = TimeSpan.Zero });
-        Mailbox = node.Member.Tree.StartClient(run.Name, new ClientExecutor(machine, this, this, effect => Mailbox!.Publish(effect)), limits);
+        (_run, Name, Number, _trainer) = (run, name, number, trainer);
+        var machine = new ClientMachine(number, Examples, new ClientOptions { HeartbeatInterval = TimeSpan.Zero });
+        Inbox = tree.StartClient(run.Name, new ClientExecutor(machine, this, this, effect => Inbox!.Publish(effect)), limits);
     }
 
-    public TestNode Node { get; }
+    public string Name { get; }
 
-    public RunMailbox<ClientInput> Mailbox { get; }
+    public ClientId Number { get; }
+
+    public RunInbox<ClientInput> Inbox { get; }
 
     /// <summary>Whether the network delivers each update twice.</summary>
     public bool SendsTwice { get; set; }
 
-    public bool IsFailing => Volatile.Read(ref _sendFailures) > 0;
+    /// <summary>The number of coming messages whose sending makes the actor throw.</summary>
+    public int SendFailures { get; set; }
+
+    public bool IsFailing => SendFailures > 0;
 
     /// <summary>Waits for the next training task.</summary>
     public Training ExpectTask() => _trainer.ExpectMsg<Training>();
@@ -37,26 +42,29 @@ internal sealed class TestClient : IClientPort, ITrainingService
     public void Train(float update) => ExpectTask().Finish(update);
 
     /// <summary>Disconnects the client permanently.</summary>
-    public void Vanish() => _run.Aggregator.Tell(new RunInput.SessionLost(Node.Number, First));
+    public void Vanish() => _run.Aggregator.Tell(new RunInput.SessionLost(Number, First));
 
     /// <summary>Makes the client's actor throw the given number of consecutive times.</summary>
     public void Fail(int times)
     {
-        _sendFailures = times;
-        Mailbox.Tell(new ClientInput.Connected());
+        SendFailures = times;
+        Inbox.Tell(new ClientInput.Connected());
     }
+
+    public TellResult RepeatLastMessage() => _run.Aggregator.Tell(new RunInput.FromClient(Number, First, _lastSent!));
 
     void IClientPort.Send(AggregatorMessage message)
     {
-        if (_sendFailures > 0)
+        if (SendFailures > 0)
         {
-            _sendFailures--;
+            SendFailures--;
             throw new IOException("the socket is closed");
         }
 
+        _lastSent = message;
         for (int copies = SendsTwice && message is AggregatorMessage.UpdateReady ? 2 : 1; copies > 0; copies--)
         {
-            _run.Aggregator.Tell(new RunInput.FromClient(Node.Number, First, message));
+            RepeatLastMessage();
         }
     }
 
@@ -65,7 +73,7 @@ internal sealed class TestClient : IClientPort, ITrainingService
 
     void IClientPort.Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
-        _run.Updates.Put(Node.Number, update.Note.Body, update.Values);
+        _run.Updates.Put(Number, update.Note.Body, update.Values);
         replyTo.Tell(new ClientInput.Uploaded(key));
     }
 

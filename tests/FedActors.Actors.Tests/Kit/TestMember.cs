@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FedActors.Cluster.Associations;
 using FedActors.Cluster.Members;
 using FedActors.Cluster.Relaying;
@@ -15,6 +16,8 @@ internal abstract class TestMember(PeerRole role, string name) : IAsyncDisposabl
     public AssociationTable Port { get; } = new(new MemberName(role, name), new AssociationOptions(), TimeProvider.System);
 
     public string Name => name;
+
+    public ConcurrentQueue<string> Log { get; } = new();
 
     public ClusterMember Member { get; protected init; } = null!;
 
@@ -53,7 +56,7 @@ internal sealed class TestSeed : TestMember, IRunHistory
         _store = store;
         Relay = new Relay(Port, (_, _, _) => { }) { ProcessOf = member => Member.ProcessOf(member) };
         var setup = new SeedSetup(Relay, Port.Self, () => Port.Self, SeedSetup.AwayUsual);
-        Member = new ClusterMember(Port, setup, _ => { }, new MemberOptions { History = this }) { IsUp = Relay.Greet };
+        Member = new ClusterMember(Port, setup, Log.Enqueue, new MemberOptions { History = this }) { IsUp = Relay.Greet };
         Member.BeginAsync().Wait();
     }
 

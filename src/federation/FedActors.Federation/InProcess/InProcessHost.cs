@@ -122,19 +122,19 @@ internal sealed class InProcessHost : IDisposable
         _isDisposed = true;
         _siteWork.Dispose();
         Task.WhenAll(_actors.Select(stop => stop())).GetAwaiter().GetResult();
-        var last = new LastWork();
-        _aggregatorWork.Queue(last);
-        last.Done.Wait();
+
+        // The pool has one thread, so this waits for a write that is in progress.
+        _aggregatorWork.RunAsync(() => true).Wait();
         _aggregatorWork.Dispose();
         _identities.Dispose();
     }
 
-    private RunMailbox<RunInput> SpawnAll(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration)
+    private RunInbox<RunInput> SpawnAll(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration)
     {
         var machine = new RunMachine(_run, ports.Strategy, CohortSamplers.For(_run, SystemRandomness.Instance), configuration);
         int mailboxMax = Math.Min(1 << 24, Math.Max(MailboxLeast, _sites.Count * MessagesPerClient));
         var limits = new ActorLimits(_aggregatorWork, mailboxMax, Failed);
-        RunMailbox<RunInput> aggregator = tree.StartAggregator(_run.RunId, machine, _run, ports, limits);
+        RunInbox<RunInput> aggregator = tree.StartAggregator(_run.RunId, machine, _run, ports, limits);
         _actors.Add(() => aggregator.StopAsync(EndMax));
         IInbox<ClientInput>[] clients =
             [.. Enumerable.Range(0, _sites.Count).Select(id => SpawnClient(tree, new ClientId(id), aggregator, ports.Models))];
@@ -151,7 +151,7 @@ internal sealed class InProcessHost : IDisposable
         return aggregator;
     }
 
-    private RunMailbox<ClientInput> SpawnClient(ActorTree tree, ClientId id, IInbox<RunInput> aggregator, IModelStore models)
+    private RunInbox<ClientInput> SpawnClient(ActorTree tree, ClientId id, IInbox<RunInput> aggregator, IModelStore models)
     {
         ClientMachine machine = new SiteSecurity
         {
@@ -164,7 +164,7 @@ internal sealed class InProcessHost : IDisposable
         // Use the sites' threads for queries, so that answers are masked in parallel. In a training run, use the aggregator's
         // threads, so that the key exchange is not queued behind training.
         var limits = new ActorLimits(_run.Queries is null ? _aggregatorWork : _siteWork.Threads, MailboxLeast, Failed);
-        RunMailbox<ClientInput> actor = tree.StartClient($"{_run.RunId}~site{id.Value}", executor, limits);
+        RunInbox<ClientInput> actor = tree.StartClient($"{_run.RunId}~site{id.Value}", executor, limits);
         _actors.Add(() => actor.StopAsync(EndMax));
         return actor;
     }
@@ -177,16 +177,4 @@ internal sealed class InProcessHost : IDisposable
 internal sealed record InProcessSites(int Count, Func<ClientId, long> ExamplesOf, Func<ClientId, ISiteWork> WorkOf, int Threads)
 {
     public ClientOptions Clients { get; init; } = new();
-}
-
-/// <summary>A marker work item for a single-threaded pool. When it completes, all earlier items have completed.</summary>
-internal sealed class LastWork : IWorkItem
-{
-    private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public Task Done => _done.Task;
-
-    public void Execute() => _done.SetResult();
-
-    public void Discard() => _done.SetResult();
 }

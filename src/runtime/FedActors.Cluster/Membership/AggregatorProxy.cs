@@ -9,7 +9,7 @@ namespace FedActors.Cluster.Membership;
 /// <see cref="ListRuns"/>, <see cref="SubscribeToRuns"/> and <see cref="UnsubscribeFromRuns"/>. Requests are retried during a
 /// failover and fail after 30 seconds without a reply.
 /// </summary>
-public sealed class AggregatorProxy : ReceiveActor, IWithTimers
+public sealed class AggregatorProxy : RunSupervisor, IWithTimers
 {
     /// <summary>The actor's path in each actor system.</summary>
     public const string Path = "/user/aggregator";
@@ -17,7 +17,7 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Func<Address?> _seed;
-    private readonly SupervisedRuns _runs;
+    private readonly ActorBranch _runs;
     private readonly RunFeed? _feed;
     private readonly Subscribers _subscribers;
     private readonly PendingQuestion _state, _list;
@@ -31,10 +31,10 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     }
 
     /// <param name="history">The source of past runs and commits; null on a site's node.</param>
-    internal AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator, SupervisedRuns runs, IRunHistory? history)
+    internal AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator, ActorBranch runs, IRunHistory? history)
+        : base(runs)
     {
-        (_seed, _runs) = (seed, runs);
-        var children = new RunSupervision(runs, Context);
+        (_seed, _runs, runs.Listener) = (seed, runs, null);
         _feed = history is null ? null : new RunFeed(history, runs, Self);
         _subscribers = new Subscribers(Context, () => _feed?.IsLeading == true ? Self : RemoteLeader());
         _state = new PendingQuestion(Self, () => AskState(aggregator()), NoAnswer);
@@ -51,8 +51,8 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
         Receive<FeedReply>(_subscribers.Take, _ => IsFromSeed());
 
         Receive<Tick>(_ => OnTick());
-        Receive<Terminated>(stopped => _subscribers.Remove(stopped.ActorRef), stopped => !children.IsChild(stopped.ActorRef));
-        Receive<object>(message => children.Receive(message) || _feed?.Receive(message) == true);
+        Receive<Terminated>(stopped => _subscribers.Remove(stopped.ActorRef));
+        Receive<object>(message => _feed?.Receive(message) == true);
     }
 
     /// <inheritdoc/>
@@ -62,10 +62,14 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     private bool NeedsTicks => _state.IsOpen || _list.IsOpen || _subscribers.Any || _feed?.IsActive == true;
 
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => SchedulerActor.Supervision;
+    protected override SupervisorStrategy SupervisorStrategy() => AggregatorActor.Supervision;
 
     /// <inheritdoc/>
-    protected override void PostStop() => _runs.Detach(Self);
+    protected override void PostStop()
+    {
+        _runs.Listener = null;
+        base.PostStop();
+    }
 
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)

@@ -6,30 +6,33 @@ namespace FedActors.Cluster.Membership;
 /// <c>/user/client</c> on a node: it supervises one <c>ClientActor</c> per run. The node's own actors send it
 /// <see cref="SubscribeToRuns"/> to receive <see cref="TrainingStarted"/> and <see cref="TaskEnded"/>.
 /// </summary>
-public sealed class ClientSupervisor : ReceiveActor
+public sealed class ClientSupervisor : RunSupervisor
 {
     /// <summary>The actor's path in a node's actor system.</summary>
     public const string Path = "/user/client";
 
     private readonly HashSet<SubscribeToRuns> _subscriptions = [];
-    private readonly SupervisedRuns _runs;
+    private readonly ActorBranch _runs;
 
-    internal ClientSupervisor(SupervisedRuns runs)
+    internal ClientSupervisor(ActorBranch runs)
+        : base(runs)
     {
         _runs = runs;
-        var children = new RunSupervision(runs, Context);
         Receive<SubscribeToRuns>(Subscribe);
         Receive<UnsubscribeFromRuns>(ended => Unsubscribe(ended.Subscriber));
-        Receive<SupervisedRuns.Published>(published => Deliver(Notification(published.Run, published.Event)));
-        Receive<Terminated>(stopped => Unsubscribe(stopped.ActorRef), stopped => !children.IsChild(stopped.ActorRef));
-        Receive<object>(children.Receive);
+        Receive<Published>(published => Deliver(Notification(published.Run, published.Event)));
+        Receive<Terminated>(stopped => Unsubscribe(stopped.ActorRef));
     }
 
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => SiteActor.Supervision;
+    protected override SupervisorStrategy SupervisorStrategy() => ClientActor.Supervision;
 
     /// <inheritdoc/>
-    protected override void PostStop() => _runs.Detach(Self);
+    protected override void PostStop()
+    {
+        _runs.Listener = null;
+        base.PostStop();
+    }
 
     private static RunNotification Notification(string run, object effect) => effect switch
     {
@@ -48,7 +51,7 @@ public sealed class ClientSupervisor : ReceiveActor
             return;
         }
 
-        _runs.Listen(Self, effect => effect is ClientEffect.Train or ClientEffect.TaskEnded);
+        _runs.Listener = Published.To(Self, effect => effect is ClientEffect.Train or ClientEffect.TaskEnded);
         _subscriptions.Add(wanted);
         Context.Watch(wanted.Subscriber);
         Sender.Tell(new SubscribedToRuns(wanted.Run));

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
@@ -189,7 +188,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     {
         Config settings = MemberSettings.Of(port.Self, _options);
         Setup[] setups = seed is null ? [new AssociationSetup(port)] : [new AssociationSetup(port), seed];
-        ActorSystem system = _options.Actors?.Create(settings, setups) ?? Start(settings, setups);
+        ActorSystem system = _options.Actors?.Create(settings, setups) ?? ActorSystems.Create(MemberName.System, settings, setups);
         if (seed is null)
         {
             system.ActorOf(ActorProps.Of(() => new Farewell()), "farewell");
@@ -211,26 +210,12 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         system.ActorOf(ActorProps.Of(() => new PutOutListener(putOut, seed)), "put-out");
         system.ActorOf(ActorProps.Of(() => new UndeliveredMessages(say)), "untravelled");
         Props aggregator = ActorProps.Of(() => new AggregatorProxy(() => _contact, () => Run(), Tree.Aggregators, _options.History));
-        system.ActorOf(aggregator, ActorTree.AggregatorName);
+        Tree.Aggregators.HostIn(system, aggregator);
         if (seed is null || _options.HasClient)
         {
-            system.ActorOf(ActorProps.Of(() => new ClientSupervisor(Tree.Clients)), ActorTree.ClientName);
+            Tree.Clients.HostIn(system, ActorProps.Of(() => new ClientSupervisor(Tree.Clients)));
         }
 
-        return system;
-    }
-
-    /// <summary>
-    /// Equivalent to ActorSystem.Create, but skips the app.config lookup, which loads 5 MB of XML libraries into each node.
-    /// </summary>
-    private static ActorSystemImpl Start(Config settings, Setup[] setups)
-    {
-        var system = new ActorSystemImpl(MemberName.System, settings, ActorSystemSetup.Create(setups));
-
-        // Akka normally sets the log level when it starts its loggers. Without loggers, it would generate log events at every
-        // level.
-        system.EventStream.SetLogLevel(Logging.LogLevelFor(system.Settings.LogLevel));
-        system.Start();
         return system;
     }
 

@@ -45,7 +45,7 @@ internal static class MemberSettings
           loggers = []
           loglevel = WARNING
           stdout-logger-class = "FedActors.Cluster.Membership.NoLogger, FedActors.Cluster"
-          scheduler.implementation = "FedActors.Cluster.Membership.TimerScheduler, FedActors.Cluster"
+          scheduler.implementation = "FedActors.Actors.TimerScheduler, FedActors.Actors"
           # The underlying connection detects failures, so Akka's heartbeats can be infrequent.
           remote {
             transport-failure-detector { heartbeat-interval = 30s, acceptable-heartbeat-pause = 300s }

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 
 namespace FedActors.Cluster.Subscriptions;
 
@@ -8,7 +7,7 @@ namespace FedActors.Cluster.Subscriptions;
 /// pull events, so the leader keeps no subscriber list and a slow subscriber cannot exhaust its memory. The feed runs within
 /// <c>/user/aggregator</c>.
 /// </summary>
-internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRef self)
+internal sealed class RunFeed(IRunHistory history, ActorBranch runs, IActorRef self)
 {
     // These limits keep a reply below the frame limit of 128,000 bytes.
     private const int EventsPerReplyMax = 256, RunsMax = 500;
@@ -38,7 +37,9 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     {
         switch (message)
         {
-            case SupervisedRuns.Published published: Append(Notification(published.Run, (RunEvent)published.Event)); return true;
+            case Published published when IsActive:
+                Append(Notification(published.Run, (RunEvent)published.Event));
+                return true;
             case ReadDone done: done.Continue(); return true;
             default: return false;
         }
@@ -111,7 +112,8 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         if (!IsActive)
         {
             _ring = new RunNotification[EventsKept];
-            runs.Listen(self, happened => happened is RunEvent.RoundStarted or RunEvent.RoundCommitted or RunEvent.RoundFailed
+            runs.Listener = Published.To(self, happened => happened
+                is RunEvent.RoundStarted or RunEvent.RoundCommitted or RunEvent.RoundFailed
                 or RunEvent.SlotEnded { Outcome: SlotOutcome.Straggler or SlotOutcome.DroppedOut or SlotOutcome.Declined });
         }
     }
@@ -176,8 +178,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
 
         long feed = Feed;
         _reads[member] = _reads.GetValueOrDefault(member) + 1;
-        _ = Task.Run(read)
-            .ContinueWith(task => self.Tell(new ReadDone(() => Finish(task)), ActorRefs.NoSender), TaskScheduler.Default);
+        _ = Task.WhenAny(Task.Run(read)).PipeTo(self, success: task => new ReadDone(() => Finish(task)));
 
         void Finish(Task<T> task)
         {
@@ -191,5 +192,5 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
     }
 
-    private sealed record ReadDone(Action Continue) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record ReadDone(Action Continue) : LocalMessage;
 }

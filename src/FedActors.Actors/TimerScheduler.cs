@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
 
-namespace FedActors.Cluster.Membership;
+namespace FedActors.Actors;
 
 /// <summary>
 /// An Akka scheduler built on .NET timers. Akka's default scheduler wakes on every tick; with this one an idle actor system
