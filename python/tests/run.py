@@ -6,6 +6,7 @@ import argparse
 import fnmatch
 import os
 import sys
+import time
 import unittest
 from collections.abc import Iterator
 from pathlib import Path
@@ -29,10 +30,17 @@ def is_selected(name: str, included: list[str], excluded: list[str]) -> bool:
 class Result(unittest.TestResult):
     """Counts successes directly, because testsRun omits failed or skipped class set-ups and a test may fail several subtests."""
 
-    succeeded = 0
+    def __init__(self) -> None:
+        super().__init__()
+        self.passed: list[str] = []
+        self._last_end = time.monotonic()
+
+    def stopTest(self, test: unittest.TestCase) -> None:
+        super().stopTest(test)
+        self._last_end = time.monotonic()
 
     def addSuccess(self, test: unittest.TestCase) -> None:
-        self.succeeded += 1
+        self.passed.append(f"passed {test.id()} ({time.monotonic() - self._last_end:.1f}s)")
 
 
 def main() -> int:
@@ -62,12 +70,13 @@ def main() -> int:
     result.buffer = True
     unittest.TestSuite(selected).run(result)
     failures = [*result.errors, *result.failures, *((test, "It was expected to fail.") for test in result.unexpectedSuccesses)]
+    print(*result.passed, sep="\n")
     for outcome, entries in (("skipped", result.skipped), ("failed", failures)):
         for test, text in entries:
             print(f"{outcome} {test.id()}", *text.splitlines(), sep="\n  ")
     print("Test run summary:")
-    print(f"  total: {result.succeeded + len(failures) + len(result.skipped)}")
-    print(f"  failed: {len(failures)}\n  succeeded: {result.succeeded}\n  skipped: {len(result.skipped)}")
+    print(f"  total: {len(result.passed) + len(failures) + len(result.skipped)}")
+    print(f"  failed: {len(failures)}\n  succeeded: {len(result.passed)}\n  skipped: {len(result.skipped)}")
     return FAILED if failures else 0
 
 

@@ -1,4 +1,4 @@
-using FedActors.Export.SitePages;
+using FedActors.Sites.Pages;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using FedActors.Export.SitePages;
+using FedActors.Sites.Pages;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;

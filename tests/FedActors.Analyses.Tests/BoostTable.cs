@@ -1,6 +1,7 @@
 using FedActors.Analyses.Boosting;
 using FedActors.Analyses.TreeModels;
 using FedActors.Core.Vectors;
+using FedActors.Analyses.Trees;
 
 namespace FedActors.Analyses.Tests;
 
@@ -55,7 +56,7 @@ internal sealed record BoostTable(StudyColumn[] Columns, double[][] Values)
             outcome = result;
             return new AnalysisResult("trees");
         });
-        LocalComputation.Run(Computation.Of(computation, BoostJson.Default), sites ?? [All()]);
+        LocalComputation.Run(Computation.Of(computation, TreeTrainingJson.Default), sites ?? [All()]);
         return outcome!;
     }
 

@@ -35,12 +35,14 @@ public sealed class LauncherTests : IDisposable
 
     public LauncherTests()
     {
-        foreach (string folder in (string[])["src", "tests", "bench", "hocon", "bin", ".ci", "python/tests"])
+        foreach (string folder in (string[])["src", "tests", "bench", "hocon", "bin", ".ci", "scripts", "python/tests"])
         {
             Directory.CreateDirectory(_directory[folder]);
         }
 
-        foreach (string file in (string[])["fedactors", ".ci/run", "python/tests/run.py", "python/tests/packages.txt"])
+        foreach (string file in (string[])[
+            "fedactors", ".ci/run", "python/tests/run.py", "python/tests/packages.txt",
+            "scripts/build.sh", "scripts/install-test-tools", "scripts/test"])
         {
             File.Copy(Path.Combine(Root, file), _directory[file]);
         }
@@ -75,8 +77,36 @@ public sealed class LauncherTests : IDisposable
         Assert.StartsWith("7 passed, 0 failed, ", LastLine(tested));
         Assert.Equal(["--filter-class *Sum* --filter-not-class *.LongTests --filter-not-method *.MixedTests.A_long*"], FiltersOf("One.Tests"));
         Assert.Equal(["--filter-class *Sum*"], FiltersOf("Two.Tests"));
-        Assert.DoesNotContain("Three", File.ReadAllText(_directory["artifacts/quick.slnf"]));
+        Assert.DoesNotContain("Three", SolutionFilter());
         Assert.False(File.Exists(_directory["bin/installs"]));
+    }
+
+    [Theory]
+    [InlineData("Mask")]
+    [InlineData("mask", "--quick")]
+    [InlineData("Two")]
+    [InlineData("Tests.PairMask")]
+    public void A_name_builds_and_starts_only_the_projects_that_can_match(params string[] arguments)
+    {
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
+        AddProject("Two.Tests", 0, passed: 4, failed: 0, skipped: 0);
+        File.WriteAllText(_directory["tests/Two.Tests/Other.cs"], "public sealed partial class PairMaskTests;");
+        Assert.Equal("4 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", ["test", .. arguments])));
+        Assert.Contains("Two.Tests", SolutionFilter());
+        Assert.DoesNotContain("One.Tests", SolutionFilter());
+
+        Assert.Equal("3 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test", "One")));
+        Assert.Equal(1, Launch("fedactors", "test", "Absent").Code);
+        Assert.Equal(2, File.ReadAllLines(_directory["bin/builds"]).Count(line => line == "begins"));
+    }
+
+    [Fact]
+    public void The_output_and_the_times_of_a_project_that_passed_are_kept()
+    {
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
+        Launch("fedactors", "test");
+        Assert.Contains("succeeded: 3", File.ReadAllText(_directory["artifacts/test-logs/One.Tests.log"]));
+        Assert.Matches(@"\nOne.Tests(\t[0-9.,]+){4}\n", File.ReadAllText(_directory["artifacts/test-logs/times.tsv"]));
     }
 
     [Fact]
@@ -180,6 +210,8 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal("1 passed, 0 failed, 1 skipped", LastLine(Launch("fedactors", "test", "Good")));
     }
 
+    private string SolutionFilter() => File.ReadAllText(Assert.Single(Directory.GetFiles(_directory["artifacts"], "*.slnf")));
+
     private string[] FiltersOf(string project) => File.ReadAllLines(_directory[$"artifacts/bin/{project}/release/filters"]);
 
     private void AddProgram(string name, string text)
@@ -197,6 +229,7 @@ public sealed class LauncherTests : IDisposable
         Directory.CreateDirectory(built);
         Directory.CreateDirectory(_directory[$"tests/{name}"]);
         File.WriteAllText(_directory[$"tests/{name}/{name}.csproj"], "");
+        File.WriteAllText(_directory[$"tests/{name}/SumTests.cs"], $"namespace {name};\npublic sealed class SumTests;");
         File.WriteAllText(Path.Combine(built, $"{name}.dll"), "");
         File.WriteAllText(Path.Combine(built, "code"), $"{code}");
         File.WriteAllText(

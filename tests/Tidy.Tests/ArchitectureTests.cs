@@ -28,7 +28,7 @@ public sealed class ArchitectureTests
             continue;
         }
 
-        Assert.Empty(reached.SelectMany(project => ProjectArrows.Included($"src/FedActors.{project}/FedActors.{project}.csproj", "PackageReference"))
+        Assert.Empty(reached.SelectMany(project => ProjectArrows.Included(ProjectArrows.Files[project], "PackageReference"))
             .Except([.. ProjectArrows.Included("packages/Hosting/Hosting.csproj", "PackageReference"), .. Implied]));
     }
 

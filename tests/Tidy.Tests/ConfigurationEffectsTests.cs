@@ -20,7 +20,7 @@ public sealed partial class ConfigurationEffectsTests
             "Syntax/DiskFiles.cs",
         ],
         SourceTree.Sources.Where(file => SourceTree.ProjectOf(file.Path) is "Configuration" or "Hocon" && Effect().IsMatch(file.Text))
-            .Select(file => file.Path.Split('/', 3)[2]).Order(StringComparer.Ordinal));
+            .Select(file => SourceTree.InProject(file.Path)!).Order(StringComparer.Ordinal));
 
     [Fact]
     public void Only_the_loader_and_the_reader_of_stored_runs_make_a_configuration_local() => Assert.Equal(

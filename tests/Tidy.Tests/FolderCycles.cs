@@ -29,7 +29,7 @@ public static class FolderCycles
 
     private static string Folder(string path) => path[..path.LastIndexOf('/')];
 
-    private static string ShortName(string folder) => folder.Split('/', 3) is [_, _, var inside] ? inside : "(root)";
+    private static string ShortName(string folder) => SourceTree.InProject(folder) ?? "(root)";
 
     private static string[]? ShortestPath(List<(string From, string To)> edges, string start, string end)
     {

@@ -11,7 +11,7 @@ public static class ProjectArrows
         ["Security"] = ["Kernel"],
         ["Core"] = ["Kernel", "Security"],
         ["Hocon"] = [],
-        ["Data"] = ["Core"],
+        ["Data"] = ["Kernel"],
         ["Learning"] = ["Core", "Data"],
         ["Analyses"] = ["Data", "Learning"],
         ["Torch"] = ["Learning", "Data", "Torch.Weaver"],
@@ -23,8 +23,8 @@ public static class ProjectArrows
         ["Computations"] = ["Data", "Configuration", "Federation", "Analyses"],
         ["Sites"] = ["Hocon", "Data", "Learning", "Configuration", "Reports", "Computations", "Analyses"],
         ["Daemon"] = ["Hocon", "Configuration", "Reports"],
-        ["Export"] = ["Configuration", "Reports", "Sites", "Daemon"],
-        ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports", "Analyses"],
+        ["Export"] = ["Configuration", "Reports", "Daemon"],
+        ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports"],
         ["Storage"] = ["Core"],
         ["Network"] = ["Core"],
         ["Cluster"] = ["Actors", "Network"],
@@ -46,6 +46,11 @@ public static class ProjectArrows
         ],
     };
 
+    /// <summary>The project files of src, by their short names.</summary>
+    public static IReadOnlyDictionary<string, string> Files { get; } = SourceTree.Paths()
+        .Where(path => path.StartsWith("src/", StringComparison.Ordinal) && path.EndsWith(".csproj", StringComparison.Ordinal))
+        .ToDictionary(Name);
+
     /// <summary>Compares the projects' references with what is allowed.</summary>
     public static IEnumerable<Finding> Check(IReadOnlyDictionary<string, string[]> found)
     {
@@ -53,24 +58,24 @@ public static class ProjectArrows
         {
             if (!Allowed.TryGetValue(project, out string[]? allowed))
             {
-                yield return new Finding($"src/FedActors.{project}", 1, "this project has no place among the arrows; decide what it may reference");
+                yield return new Finding(Files.GetValueOrDefault(project, project), 1, "this project has no place among the arrows; decide what it may reference");
                 continue;
             }
 
             foreach (string reference in references.Except(allowed))
             {
-                yield return new Finding($"src/FedActors.{project}", 1, $"{project} -> {reference} is not allowed; {project} may reference {(allowed.Length == 0 ? "nothing of ours" : string.Join(", ", allowed))}");
+                yield return new Finding(Files.GetValueOrDefault(project, project), 1, $"{project} -> {reference} is not allowed; {project} may reference {(allowed.Length == 0 ? "nothing of ours" : string.Join(", ", allowed))}");
             }
 
             foreach (string reference in allowed.Except(references))
             {
-                yield return new Finding($"src/FedActors.{project}", 1, $"{project} -> {reference} is gone; take the arrow out of this test and the architecture page");
+                yield return new Finding(Files.GetValueOrDefault(project, project), 1, $"{project} -> {reference} is gone; take the arrow out of this test and the architecture page");
             }
         }
 
         foreach (string project in Allowed.Keys.Except(found.Keys))
         {
-            yield return new Finding($"src/FedActors.{project}", 1, "the project is not there");
+            yield return new Finding(Files.GetValueOrDefault(project, project), 1, "the project is not there");
         }
     }
 
@@ -83,9 +88,8 @@ public static class ProjectArrows
     }
 
     /// <summary>The references as the project files state them.</summary>
-    public static IReadOnlyDictionary<string, string[]> Read() => SourceTree.Paths()
-        .Where(path => path.StartsWith("src/", StringComparison.Ordinal) && path.EndsWith(".csproj", StringComparison.Ordinal))
-        .ToDictionary(Name, path => Included(path, "ProjectReference").Select(Name).ToArray());
+    public static IReadOnlyDictionary<string, string[]> Read() =>
+        Files.ToDictionary(file => file.Key, file => Included(file.Value, "ProjectReference").Select(Name).ToArray());
 
     public static IEnumerable<string> Included(string path, string element) =>
         XDocument.Parse(SourceTree.Read(path)).Descendants(element).Select(item => item.Attribute("Include")!.Value.Replace('\\', '/'));

@@ -15,7 +15,10 @@ public static class SourceTree
     public static IEnumerable<SourceFile> Sources => Files.Where(file => file.Path.StartsWith("src/", StringComparison.Ordinal));
 
     /// <summary>The short name of the project that a file of src belongs to, such as Core.</summary>
-    public static string ProjectOf(string path) => path.Split('/')[1].Replace("FedActors.", "", StringComparison.Ordinal);
+    public static string ProjectOf(string path) => FromProject(path)[0];
+
+    /// <summary>The part of a path below its project's folder; null for that folder itself.</summary>
+    public static string? InProject(string path) => FromProject(path).ElementAtOrDefault(1);
 
     public static string Read(string relative) => File.ReadAllText(Path.Combine(Root, relative));
 
@@ -28,6 +31,8 @@ public static class SourceTree
         Finding[] all = [.. findings];
         Assert.True(all.Length == 0, $"{rule}\n{string.Join('\n', all.Take(60))}{(all.Length > 60 ? $"\nand {all.Length - 60} more" : "")}");
     }
+
+    private static string[] FromProject(string path) => path.Split("/FedActors.", 2)[^1].Split('/', 2);
 
     private static IEnumerable<FileInfo> Walk(DirectoryInfo directory) =>
         directory.EnumerateFiles().Concat(directory.EnumerateDirectories().Where(child => !Passed.Contains(child.Name)).SelectMany(Walk));

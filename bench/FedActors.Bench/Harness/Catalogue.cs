@@ -5,6 +5,7 @@ using FedActors.Bench.Cluster;
 using FedActors.Bench.Compression;
 using FedActors.Bench.Configuration;
 using FedActors.Bench.Learning;
+using FedActors.Bench.Precompilation;
 using FedActors.Bench.Privacy;
 using FedActors.Bench.Protocol;
 using FedActors.Bench.Python;
@@ -128,6 +129,8 @@ internal static class Catalogue
         new("private-curves", "error of private survival curves", PrivateResultsBench.Curves),
         new("private-time", "time of private trees, compared with noiseless and exact ones", PrivateResultsBench.Time),
         new("hocon", "parsing a 1 MB configuration", HoconBench.Run),
+        new("first-build", "the first build of the command line in a fresh clone, plain and precompiled",
+            FirstBuildBench.Plain, FirstBuildBench.Precompiled) { StartsOtherClone = true, QuickParts = 1 },
     ];
 
     /// <summary>Returns the benchmark with this name or, if there is none, all whose names start with it and a hyphen.</summary>

@@ -102,6 +102,5 @@ internal sealed record LevelQuery(int Step, int Iteration, int Length, byte[] Gr
 }
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(BoostState))]
-[JsonSerializable(typeof(BoostQuery))]
+[JsonSerializable(typeof(BoostSetup))]
 internal sealed partial class BoostJson : JsonSerializerContext;

@@ -10,7 +10,7 @@ internal sealed class FittedModel
 {
     public FittedModel(FittedNote note, string? run, IReadOnlyList<string> missingWords)
     {
-        FittedCoefficients fitted = note.Result.Model!.Value.Deserialize(FittedJson.Default.FittedCoefficients)!;
+        FittedCoefficients fitted = note.Result.Model!.Value.Deserialize(ResultJson.Default.FittedCoefficients)!;
         (Note, Coefficients) = (note, fitted.Coefficients);
         Design = new Design(
             FrameOf(note.Analysis, PreparedModel.StudyOf(note.Result.Model.Value, new Study(note.Columns, []))), fitted.Coding);

@@ -2,23 +2,6 @@ using FedActors.Analyses.Formulas;
 
 namespace FedActors.Analyses.Models;
 
-/// <summary>The contents of the metadata entry <c>fedactors.analysis</c> in a fitted model's file.</summary>
-/// <param name="Columns">The study columns that the formula reads.</param>
-internal sealed record FittedNote(AnalysisSpec Analysis, IReadOnlyList<StudyColumn> Columns, AnalysisResult Result)
-{
-    /// <inheritdoc cref="Schema.Derived"/>
-    public IReadOnlyDictionary<string, string>? Derived { get; init; }
-}
-
-/// <summary>The properties of <see cref="AnalysisResult.Model"/> that are common to all methods.</summary>
-internal sealed record FittedCoefficients(Coding Coding, double[] Coefficients);
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(FittedNote))]
-[JsonSerializable(typeof(FittedCoefficients))]
-internal sealed partial class FittedJson : JsonSerializerContext;
-
 /// <summary>
 /// Reads and writes fitted models as safetensors files. The tensor holds the estimates as float32 for other tools; predictions
 /// use the float64 values in the metadata.
@@ -62,7 +45,7 @@ internal static class FittedModelFile
         try
         {
             return new FittedModel(
-                JsonSerializer.Deserialize(json, FittedJson.Default.FittedNote)!, card.RunId, card.Schema?.MissingWords ?? []);
+                JsonSerializer.Deserialize(json, ResultJson.Default.FittedNote)!, card.RunId, card.Schema?.MissingWords ?? []);
         }
         catch (Exception error)
             when (error is JsonException or AnalysisException or ArgumentException or InvalidOperationException
@@ -79,7 +62,7 @@ internal static class FittedModelFile
         [.. model.Result.Terms.Select(term => (float)(term.Estimate ?? 0))]);
 
     public static Dictionary<string, string> NotesOf(FittedModel model) =>
-        new(model.Card.ToNotes()) { [Note] = JsonSerializer.Serialize(model.Note, FittedJson.Default.FittedNote) };
+        new(model.Card.ToNotes()) { [Note] = JsonSerializer.Serialize(model.Note, ResultJson.Default.FittedNote) };
 
     public static byte[] Write(FittedModel model) => SafetensorsWriter.ToArray(TensorOf(model), NotesOf(model));
 

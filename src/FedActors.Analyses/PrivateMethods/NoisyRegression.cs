@@ -120,7 +120,7 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
                 : ["The noise hides some terms, so their estimates are unreliable and have no interval. Remove rare levels and "
                     + "correlated terms, narrow the bounds, or raise epsilon. " + CheckAdvice],
             Model = JsonSerializer.SerializeToElement(
-                new(_design.Coding, [.. terms.Select(term => term.Estimate!.Value)]), FittedJson.Default.FittedCoefficients),
+                new(_design.Coding, [.. terms.Select(term => term.Estimate!.Value)]), ResultJson.Default.FittedCoefficients),
         };
     }
 

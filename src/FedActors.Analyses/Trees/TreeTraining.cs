@@ -10,6 +10,8 @@ internal sealed record TreeTrainingState(BoostState Boost, HeldOutState? Scores)
 internal sealed record TreeTrainingQuery(BoostQuery? Boost, JsonElement? Model, HeldOutQuery? Scores);
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(BoostState))]
+[JsonSerializable(typeof(BoostQuery))]
 [JsonSerializable(typeof(TreeTrainingState))]
 [JsonSerializable(typeof(TreeTrainingQuery))]
 internal sealed partial class TreeTrainingJson : JsonSerializerContext;

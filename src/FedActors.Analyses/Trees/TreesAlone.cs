@@ -63,7 +63,7 @@ internal static class TreesAlone
             grown = outcome;
             return new AnalysisResult(TreesMethod.Name);
         });
-        LocalComputation.Run(Computation.Of(boost, BoostJson.Default), [rows], cancellation);
+        LocalComputation.Run(Computation.Of(boost, TreeTrainingJson.Default), [rows], cancellation);
         return grown!;
     }
 }

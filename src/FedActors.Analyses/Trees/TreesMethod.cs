@@ -34,7 +34,7 @@ internal sealed class TreesMethod : IPredictiveMethod
         new BoostComputation(
             new TreeProblem(TreeOptions.Read(settings), study),
             outcome => new AnalysisResult(Name) { Model = TreePredictions.ForSites(outcome.Model) }),
-        BoostJson.Default);
+        TreeTrainingJson.Default);
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
         TreeOptions.Read(settings).IsRegression ? PredictionKind.Mean : PredictionKind.Classes;

@@ -10,6 +10,6 @@ internal static class Preload
     {
         FederationReader.ReadText(EffectiveConfiguration.Json(FederationSettings.Defaults), "the defaults");
         _ = (AdminJson.Default.SeedStatus, AdminJson.Default.RunOrder, AdminJson.Default.RunRow);
-        _ = StoredStudyJson.Default.StoredStudy;
+        _ = (ResultJson.Default.StudyResult, StoredStudyJson.Default.StudyFacts);
     });
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using FedActors.Sites.Pages;
 
 namespace FedActors.Cli.Commands;
 

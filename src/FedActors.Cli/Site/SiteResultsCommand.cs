@@ -22,7 +22,7 @@ internal static class SiteResultsCommand
             JsonAnswer.Print(
                 parsed,
                 () => new JsonObject().And("results", JsonAnswer.List(chosen, each =>
-                    JsonSerializer.SerializeToNode(each, SiteResultJson.Default.SiteResult))),
+                    JsonSerializer.SerializeToNode(each, SiteResults.Json.SiteResult))),
                 chosen.SelectMany(Lines).Skip(1).DefaultIfEmpty(None(name, all)).Select(SafeText.Visible));
         });
     }

@@ -1,7 +1,12 @@
+using System.Text.Json.Serialization.Metadata;
+
 namespace FedActors.Seed.Page;
 
-/// <summary>JSON serialisation of the dashboard's data.</summary>
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals)]
-[JsonSerializable(typeof(PageData))]
-[JsonSerializable(typeof(PageReport))]
-internal sealed partial class PageJson : JsonSerializerContext;
+/// <summary>Writes the dashboard's data by reflection: generated code would be large, and start-up does not need it.</summary>
+internal static class PageJson
+{
+    public static JsonSerializerOptions Options { get; } = new(JsonSerializerDefaults.Web)
+    {
+        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals, TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+    };
+}

@@ -26,7 +26,7 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
 
         view.Auditing.Fetch(run, who.Name, "result");
         return JsonSerializer.SerializeToUtf8Bytes(
-            new PageReport(StudyReport.Files(study.Result, study.Facts).ToDictionary()), PageJson.Default.PageReport);
+            new PageReport(StudyReport.Files(study.Result, study.Facts).ToDictionary()), PageJson.Options);
     }
 
     public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation)

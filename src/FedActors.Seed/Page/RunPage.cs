@@ -38,7 +38,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         }
 
         PageData data = who.Role == PeerRole.Node ? ForNode(look, who, known, measure) : ForOperator(look, who, known, measure);
-        answer = JsonSerializer.SerializeToUtf8Bytes(PageFilter.Apply(data, caller, shown.Record), PageJson.Default.PageData);
+        answer = JsonSerializer.SerializeToUtf8Bytes(PageFilter.Apply(data, caller, shown.Record), PageJson.Options);
         if (look.Answers.Count < AnswersMax)
         {
             look.Answers[reader] = answer;

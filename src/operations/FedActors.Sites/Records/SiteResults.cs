@@ -9,11 +9,14 @@ internal sealed class SiteResults(string state)
 {
     private readonly string _directory = Path.Combine(state, "results");
 
+    public static ResultJson Json =>
+        field ??= new(new(ResultJson.Default.Options) { NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals });
+
     /// <summary>Stores a result, replacing the run's earlier result with the same name.</summary>
     /// <returns>False if an identical result was already stored.</returns>
     public bool Keep(string run, AnalysisResult result)
     {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(new SiteResult(run, result), SiteResultJson.Default.SiteResult);
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(new SiteResult(run, result), Json.SiteResult);
         string path = PathOf(run, result.Name ?? result.Title);
         if (File.Exists(path) && DurableFile.ReadAllBytes(path).AsSpan().SequenceEqual(json))
         {
@@ -42,7 +45,7 @@ internal sealed class SiteResults(string state)
     {
         try
         {
-            SiteResult kept = JsonSerializer.Deserialize(DurableFile.ReadAllBytes(path), SiteResultJson.Default.SiteResult)
+            SiteResult kept = JsonSerializer.Deserialize(DurableFile.ReadAllBytes(path), Json.SiteResult)
                 ?? throw new JsonException();
             return kept with { Time = File.GetLastWriteTimeUtc(path) };
         }
@@ -52,16 +55,3 @@ internal sealed class SiteResults(string state)
         }
     }
 }
-
-/// <summary>A result that has not left the site.</summary>
-internal sealed record SiteResult(string Run, AnalysisResult Result)
-{
-    /// <summary>The time at which the result was stored.</summary>
-    public DateTimeOffset? Time { get; init; }
-}
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals)]
-[JsonSerializable(typeof(SiteResult))]
-internal sealed partial class SiteResultJson : JsonSerializerContext;

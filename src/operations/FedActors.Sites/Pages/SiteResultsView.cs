@@ -1,7 +1,7 @@
 using FedActors.Analyses.Results;
-using static FedActors.Export.SitePages.Html;
+using static FedActors.Sites.Pages.Html;
 
-namespace FedActors.Export.SitePages;
+namespace FedActors.Sites.Pages;
 
 /// <summary>The section of the site's page that shows results that never left the site.</summary>
 internal static class SiteResultsView

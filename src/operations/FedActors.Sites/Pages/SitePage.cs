@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace FedActors.Export.SitePages;
+namespace FedActors.Sites.Pages;
 
 /// <summary>
 /// The web page on which a site's staff see its approval requests and log, read from the node's files. The page is served

@@ -1,4 +1,4 @@
-namespace FedActors.Export.SitePages;
+namespace FedActors.Sites.Pages;
 
 /// <summary>
 /// The style sheet and script of the site's page, and the content security policy that allows no other style or script.

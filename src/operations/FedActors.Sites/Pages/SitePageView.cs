@@ -1,6 +1,6 @@
-using static FedActors.Export.SitePages.Html;
+using static FedActors.Sites.Pages.Html;
 
-namespace FedActors.Export.SitePages;
+namespace FedActors.Sites.Pages;
 
 /// <summary>
 /// A snapshot of the site's page. The page never updates itself, so a button always applies to the request shown next to it.

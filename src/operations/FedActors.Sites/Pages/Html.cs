@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace FedActors.Export.SitePages;
+namespace FedActors.Sites.Pages;
 
 /// <summary>
 /// HTML built from an interpolated string. Every value that is not itself <see cref="Html"/> is escaped automatically.
