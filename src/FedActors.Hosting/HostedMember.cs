@@ -1,6 +1,5 @@
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;
-using FedActors.Hocon;
 using FedActors.Network.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;

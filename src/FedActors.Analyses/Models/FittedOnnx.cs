@@ -1,6 +1,5 @@
 using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Glm;
-using FedActors.Learning.Onnx;
 
 namespace FedActors.Analyses.Models;
 

@@ -1,6 +1,5 @@
 using FedActors.Analyses.TreeFiles;
 using FedActors.Analyses.TreeModels;
-using FedActors.Learning.Onnx;
 
 namespace FedActors.Analyses.TreeExports;
 

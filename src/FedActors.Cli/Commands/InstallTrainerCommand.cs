@@ -1,4 +1,3 @@
-using System.CommandLine;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Cli.Commands;

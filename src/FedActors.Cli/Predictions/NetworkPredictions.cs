@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace FedActors.Cli.Predictions;
 
 /// <summary>Predictions of a model that only a trainer process can run.</summary>

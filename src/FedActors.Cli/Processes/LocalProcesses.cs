@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace FedActors.Cli.Processes;
 
 /// <summary>The child processes of <c>up</c>, <c>demo</c> and <c>simulate --live</c>. Disposal stops all of them.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using FedActors.Sites.Ledgers;
 
 namespace FedActors.Cli.Site;
 

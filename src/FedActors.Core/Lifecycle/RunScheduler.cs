@@ -13,9 +13,6 @@ internal sealed class RunScheduler(int placesMax)
     private readonly List<RunLifecycle> _runs = [];
     private SiteRoster _roster = SiteRoster.Empty;
 
-    /// <summary>The runs that are not closed yet, in the order of submission.</summary>
-    public IReadOnlyList<RunLifecycle> Runs => _runs;
-
     /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
     public void Take(Instant now, LifecycleInput input, List<LifecycleEffect> effects)
     {

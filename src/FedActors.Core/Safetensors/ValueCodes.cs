@@ -13,9 +13,6 @@ internal static class ValueCodes
         _ => SafetensorsDtype.F32,
     };
 
-    /// <summary>Returns the size in bytes of one floating-point value.</summary>
-    public static int Bytes(this ValueCode code) => code.Dtype().Bits() / 8;
-
     /// <summary>Returns the maximum relative rounding error of a value.</summary>
     public static double RoundingError(this ValueCode code) => code switch
     {

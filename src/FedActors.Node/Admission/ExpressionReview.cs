@@ -1,5 +1,4 @@
 using FedActors.Analyses.Preparation;
-using FedActors.Data.Expressions;
 
 namespace FedActors.Node.Admission;
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using FedActors.Actors;
 
 namespace FedActors.Node.Lanes;

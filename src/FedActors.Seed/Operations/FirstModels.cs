@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace FedActors.Seed.Operations;
 
 /// <summary>Stores the weights from which runs start, and decides who may name them by their digest.</summary>

@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json;
 using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Seed.Operations;

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Operations;

@@ -1,5 +1,4 @@
 using FedActors.Learning.Models;
-using FedActors.Reports.Results;
 
 namespace FedActors.Seed.Operations;
 

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace FedActors.Seed.Page;
 
 /// <summary>The queued and ended runs that exist only in the store, as the dashboard shows them. Thread-safe.</summary>

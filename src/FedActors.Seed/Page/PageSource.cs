@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace FedActors.Seed.Page;
 
 /// <summary>Serves the dashboard and the data of the run that the viewer has selected. Thread-safe.</summary>

@@ -13,8 +13,6 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
 
     private readonly long _began = TimeProvider.System.GetTimestamp();
 
-    public RunDescription Description => description;
-
     /// <summary>
     /// Returns the options of the region's run. The name, row selection, analyses and secure aggregation settings come from the
     /// parent; the rest comes from the region's configuration file.

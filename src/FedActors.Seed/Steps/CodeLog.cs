@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace FedActors.Seed.Steps;
 
 /// <summary>Records the code of the sites that are present in a run's rounds, and logs a warning if it differs.</summary>

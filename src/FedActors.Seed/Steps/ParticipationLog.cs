@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace FedActors.Seed.Steps;
 
 /// <summary>Logs a warning when a site turns out to be left out of the model, and again when the run ends.</summary>

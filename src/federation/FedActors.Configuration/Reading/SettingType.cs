@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using FedActors.Hocon.Reading;
 
 namespace FedActors.Configuration.Reading;
 

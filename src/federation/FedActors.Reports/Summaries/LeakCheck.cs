@@ -1,5 +1,3 @@
-using FedActors.Learning.Predictions;
-
 namespace FedActors.Reports.Summaries;
 
 /// <summary>

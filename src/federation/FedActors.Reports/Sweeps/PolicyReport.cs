@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace FedActors.Reports.Sweeps;
 
 /// <summary>Renders a comparison of policies as a table, a chart, CSV and JSON.</summary>

@@ -85,8 +85,6 @@ internal sealed class FeatureStatistics(int columns)
         }
     }
 
-    public double Mean(int column) => _means[column];
-
     /// <summary>
     /// Returns a column's standard deviation, or 1 if the column is constant, so that a constant column is standardised to
     /// zero.

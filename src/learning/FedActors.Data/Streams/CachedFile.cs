@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace FedActors.Data.Streams;
 
 /// <summary>One version of a file in a <see cref="TableCache"/>, and the values computed from it. Thread-safe.</summary>

@@ -22,10 +22,6 @@ internal sealed record ModelArchitecture
     /// <summary>The number of groups per hidden layer; 1 unless the model uses <see cref="Normalisation.Group"/>.</summary>
     public int Groups { get; init; } = 1;
 
-    /// <summary>Whether the model is a stack of dense layers, which this release can run without a trainer process.</summary>
-    [JsonIgnore]
-    public bool IsDense => Kinds.Contains(Kind);
-
     /// <summary>The layers of a convolutional network, excluding the output layer; null for the default layers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Layers { get; init; }

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace FedActors.Export.Receivers;
 
 /// <summary>Converts a script's metric names to names that every receiver accepts.</summary>

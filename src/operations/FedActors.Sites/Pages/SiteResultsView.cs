@@ -1,4 +1,3 @@
-using FedActors.Analyses.Results;
 using static FedActors.Sites.Pages.Html;
 
 namespace FedActors.Sites.Pages;

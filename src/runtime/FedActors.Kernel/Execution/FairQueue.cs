@@ -30,9 +30,6 @@ internal sealed class FairQueue<T>(int slots) where T : class
     /// </summary>
     public TimeSpan? ReservedUntil { get; private set; }
 
-    /// <summary>The runs that are currently training.</summary>
-    public IEnumerable<string> Training => _accounts.Where(entry => entry.Value.Running > 0).Select(entry => entry.Key);
-
     public void Add(string run, T task, TimeSpan now)
     {
         if (!_accounts.TryGetValue(run, out Account? account))

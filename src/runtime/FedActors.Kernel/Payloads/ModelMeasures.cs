@@ -7,8 +7,6 @@ internal static class ModelMeasures
 
     public static bool IsMoreBetter(this ModelMeasure measure) => measure is not (ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError);
 
-    public static bool IsBetter(this ModelMeasure measure, double value, double than) => measure.IsMoreBetter() ? value > than : value < than;
-
     /// <summary>
     /// Returns true for a classification measure, false for a regression measure, and null for a measure that applies to both.
     /// </summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace FedActors.Core.Rounds;
 
 /// <summary>An operator's changes to a run's quorum and pacing. They do not affect the run's identity.</summary>

@@ -79,7 +79,4 @@ internal sealed class MaskedStages
         _expected.Clear();
         _away.Clear();
     }
-
-    /// <summary>Whether the slot's reply is outstanding or being validated.</summary>
-    public bool Awaits(int slot) => _expected.Contains(slot) || _taking.Contains(slot);
 }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace FedActors.Storage.Blobs;
 
 /// <summary>

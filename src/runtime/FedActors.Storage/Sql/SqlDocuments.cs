@@ -16,7 +16,4 @@ internal sealed class SqlDocuments(ISqlDatabase database)
         database.Together($"writing the {kind} {name}", session => session.Execute(
             "insert into documents (kind, name, body) values ($1, $2, $3) on conflict (kind, name) "
             + "do update set body = excluded.body where documents.body in ($3, $4)", kind, name, body, expected ?? body) == 1);
-
-    public void Delete(string kind, string name) => database.Together($"deleting the {kind} {name}",
-        session => session.Execute("delete from documents where kind = $1 and name = $2", kind, name));
 }
