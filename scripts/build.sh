@@ -28,6 +28,8 @@ tune_runtime() {
   export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
   # Compiling at run time is a tenth faster if code pages need not be mapped twice.
   export DOTNET_EnableWriteXorExecute=0
+  # The compilers would otherwise keep a heap and a collector thread for each core.
+  export DOTNET_gcServer=0
   # Idle threads sleep instead of spinning, because other tests need the cores.
   export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 OMP_WAIT_POLICY=PASSIVE
 }
@@ -36,8 +38,8 @@ tune_runtime() {
 compile() (
   server="fedactors-$$"
   tune_runtime
-  # The compilers use less processor time with one heap that they collect every 256 MB. The number is hexadecimal.
-  export DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000
+  # The compilers use less processor time if they collect garbage only every 256 MB. The number is hexadecimal.
+  export DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000
   # With -graph, a project starts on any free core as soon as its references are built.
   dotnet build -c Release "$@" -graph -p:RestoreLockedMode=true -p:UseSharedCompilation=true "-p:SharedCompilationId=$server" \
     -nodeReuse:false -v minimal -tl:off -clp:NoSummary

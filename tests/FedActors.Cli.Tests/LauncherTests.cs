@@ -58,7 +58,7 @@ public sealed class LauncherTests : IDisposable
     public void Tests_close_with_one_line_of_sums()
     {
         AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 1);
-        AddProject("Two.Tests", 0, passed: 4, failed: 0, skipped: 0);
+        AddProject("FedActors.Simulation.Tests", 0, passed: 4, failed: 0, skipped: 0);
         CliOutcome tested = Launch("fedactors", "test");
         Assert.Equal("7 passed, 0 failed, 1 skipped", LastLine(tested));
         Assert.Equal(0, tested.Code);
