@@ -101,6 +101,10 @@ build() {
     *) [[ -f "$stamp" || ( "$1" == plain && -f "$stamps/cli" ) ]] ||
       options=(-p:RunAnalyzers=false -p:Features=run-nullable-analysis=never) ;;
   esac
+  # Only later builds and packages need reference assemblies and XML documentation. Once they exist, omitting them would recompile.
+  if [[ "$1" =~ ^(plain|cli|bench)$ && ${#options[@]} != 0 && ! -f "$root/artifacts/obj/FedActors.Kernel/release/FedActors.Kernel.xml" ]]; then
+    options+=(-p:ProduceReferenceAssembly=false -p:GenerateDocumentationFile=false)
+  fi
   begun="$(mktemp "$stamps/$1.XXXXXX")"
   log="$(mktemp)"
   if [[ -t 2 ]]; then printf 'fedactors: building %s ...\r' "$(basename "$2")" >&2
