@@ -58,7 +58,8 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         }
         catch (HoconException error)
         {
-            throw new HoconException(AsTyped(error.Origin), error.Path, error.Problem);
+            throw new HoconException(
+                [.. error.All.Select(each => new HoconException(AsTyped(each.Origin), each.Path, each.Problem))]);
         }
 
         // The reader attributes every change to --set.

@@ -115,5 +115,5 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     /// skipped if only the sites have the data.
     /// </summary>
     private static string? Unmeasurable(ModelMeasure? by, DataOptions data) =>
-        by is { } measure && data.Source != DataSource.Declared && Contradictions.OfOtherKind(measure, data) is { } why ? $"--by is {measure.Name()}, but {why}" : null;
+        by is { } measure && data.Source != DataSource.Declared && FileRules.OfOtherKind(measure, data) is { } why ? $"--by is {measure.Name()}, but {why}" : null;
 }

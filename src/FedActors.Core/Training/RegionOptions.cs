@@ -27,19 +27,4 @@ internal static class RegionOptions
         Target = null,
         Patience = 0,
     };
-
-    /// <summary>
-    /// Returns the reason why a run with these settings cannot add its regions' sums together, or null if it can. If the run
-    /// cannot, each region sends its mean update as if the region were a single site.
-    /// </summary>
-    public static string? ValidateSums(RunOptions run) =>
-        run.Rule is { } rule ? $"aggregation.rule = {rule.Name} needs each site's update, but a region sends only the sum of "
-            + "its sites' updates; use aggregation.rule = mean"
-        : run.Versions is not null ? "run.mode is asynchronous, but a region sums its updates round by round; use run.mode = "
-            + "rounds"
-        : run.Privacy is not null ? "privacy accounting depends on which sites are sampled and how many are in the sum, but a "
-            + "region selects its own sites; use privacy.mechanism = none"
-        : run.Late == LateUpdatePolicy.Carry ? "run.late = carry reduces the weight of late updates, but the weights in a "
-            + "region's sum cannot be changed; use run.late = refuse"
-        : null;
 }

@@ -134,7 +134,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     internal override string? RegionRefusal => IsRegion ? "a region can contain only sites, not other regions" : null;
 
-    internal override bool TakesRegionSums => Queries is null && RegionOptions.ValidateSums(this) is null;
+    internal override bool TakesRegionSums => Queries is null && !RunRules.AddRegions(new(), this, true).Conflicts.Any();
 
     /// <summary>A site's secret shares must fit in one message, which limits the growth of a masked cohort.</summary>
     internal override int SelectedMax => SelectsAll && Encryption is not null ? Math.Max(SlotsMax, 400) : base.SelectedMax;
@@ -220,63 +220,21 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     /// <summary>Validates all settings and returns this instance.</summary>
     /// <exception cref="ArgumentException">
-    /// A setting is out of range. The message gives its name, its value and the allowed range.
+    /// A setting is out of range, or settings conflict. The message gives the allowed range, or every conflict with its fix.
     /// </exception>
     public override RunOptions Validated()
     {
-        base.Validated();
-        Require(!SelectsAll || this is { Privacy: null, Rule: null, Versions: null }, "cohort", "all",
-            "a number with differential privacy, a robust rule or an asynchronous mode");
         Require(TaskSizing.Target is > 0 and <= 1, "task-sizing.target", TaskSizing.Target, "above 0, at most 1");
         Require(TaskSizing.StepsMin >= 1, "task-sizing.steps-min", TaskSizing.StepsMin, "1 or more");
         Require(TargetAccuracy is null or (> 0 and <= 1), "target accuracy", TargetAccuracy ?? 0, "above 0, at most 1");
         Require(TargetLoss is null || double.IsFinite(TargetLoss.Value), "target loss", TargetLoss ?? 0, "any finite number");
-        Require(BestBy is null || Goal is not null, "best-direction", "not set", "\"max\" or \"min\" for the metric in best-by");
-        Require(Target is null || (BestBy is not null && double.IsFinite(Target.Value)), "target", Target,
-            "a finite number, and only if best-by is set");
+        Require(Target is null || double.IsFinite(Target.Value), "target", Target, "a finite number");
         Require(Patience >= 0, "patience", Patience, "0 (never) or more");
-        Require(Patience == 0 || BestBy is not null, "patience", Patience, "0 unless best-by is set to the metric that must "
-            + "improve");
         Require(Privacy?.Validate(CohortSize) is null, "privacy", Privacy?.Validate(CohortSize) ?? "", "consistent settings");
-        Require(Privacy is null || OverSelection == 1, "over-selection", OverSelection,
-            "1 if differential privacy is on: the order of arrival must not decide which updates count");
-        Require(Privacy is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "\"refuse\" if differential privacy is on: a site may count only once in a sum");
-        Require(Encryption is null || ClipNorm > 0, "clip-norm", "none",
-            "a positive number if updates are masked: masked values cannot be checked, so secure aggregation relies on "
-            + "clipping to avoid overflow");
-        Require(Encryption is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "\"refuse\" if updates are masked: masks are valid for only one round");
-        Require(Encryption is null || Privacy?.Mechanism != PrivacyMechanism.Central, "privacy.mechanism", "central",
-            "\"distributed\" if updates are masked");
-        Require(Encryption is not null || Privacy?.Mechanism != PrivacyMechanism.Distributed, "privacy.mechanism",
-            "distributed", "\"central\" if updates are not masked: one site's share of the noise is too small to hide its "
-                + "update");
-        string? hiding = Sum.ValidateCohort(MaskedMax, ClipNorm);
-        Require(hiding is null, "aggregation.encryption", hiding ?? "", "a cohort that is large enough to hide each update");
-        if (Selection.ValidateFor(this) is { } refused)
-        {
-            throw new ArgumentException($"{refused.Setting}: {refused.Flaw}");
-        }
-
-        Require(Rule is null || (Encryption is null && Privacy is null), "aggregation.rule", Rule?.Name ?? "",
-            "\"mean\" if updates are masked or differential privacy is on: a robust rule needs each individual update");
-        Require(Rule is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "\"refuse\" if a robust rule is used: a site may contribute only one update to a round");
-        Require(Rule is null || UploadsMin >= Rule.UpdatesMin,
-            "uploads-min (quorum)", UploadsMin, $"{Rule?.UpdatesMin} or more with {Rule?.Name}: {Rule?.UpdatesMinReason}");
-        if (IsRegion && RegionOptions.ValidateSums(this) is { } flaw)
-        {
-            throw new ArgumentException($"This run cannot be a region of another: {flaw}.");
-        }
-
-        if (Versions is { } versions)
-        {
-            RequireVersions(versions);
-        }
-
-        return this;
+        return (RunOptions)base.Validated();
     }
+
+    internal override SettingRules AddRules(SettingRules rules) => RunRules.Add(base.AddRules(rules), this);
 
     /// <summary>
     /// Whether each task states the last round in which the site's update was counted. The site then uses the state saved with
@@ -292,18 +250,4 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>Returns the context of a round for the strategy's server step.</summary>
     /// <param name="count">The number of updates in the round's sum.</param>
     public ServerRound ServerRoundOf(RoundNumber round, int count) => new(count, Math.Max(Population, count), ServerSchedule.At(round.Value));
-
-    private void RequireVersions(VersionOptions versions)
-    {
-        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "disabled in an asynchronous run, which has no "
-            + "deadline to size tasks for");
-        Require(Privacy is null, "privacy.mechanism", Privacy?.Mechanism,
-            "\"none\" in an asynchronous run: the order of arrival decides which updates count, and a site may count twice");
-        Require(Rule is null || !versions.Mixes, "aggregation.rule", Rule?.Name,
-            "\"mean\" if every update produces a new model version: a robust rule needs several updates to compare");
-        Require(Encryption is null || !versions.Mixes, "aggregation.encryption", Encryption?.Kind,
-            "\"none\" if every update produces a new model version: a single update cannot be hidden in a sum");
-        Require(!versions.Mixes || (!Local.GradientOnly && Local.Compression == UpdateCompression.None), "mode", "fedasync",
-            "another mode: fedasync needs whole float32 models, so sites can neither send only gradients nor compress updates");
-    }
 }

@@ -98,7 +98,7 @@ internal static class StartedRuns
         }
         catch (HoconException error)
         {
-            throw new MalformedInputException($"{error.Origin}", error.Path.Length == 0 ? error.Problem : $"{error.Path}: {error.Problem}");
+            throw new MalformedInputException($"{error.Origin}", error.Message[$"{error.Origin}: ".Length..]);
         }
     }
 }

@@ -25,19 +25,16 @@ internal static class FewerSites
     /// <summary>Returns the reason why an operator's quorum change is rejected, or null if it is valid.</summary>
     /// <param name="begun">The run's original options.</param>
     /// <param name="earlier">The changes that are already in effect.</param>
-    public static string? Refusal(RunOptions begun, Steering earlier, Steering change)
+    public static string? Refusal(RunOptions begun, Steering earlier, Steering change, SettingRules? rules = null)
     {
-        if (change.Validate(begun) is { } flaw)
-        {
-            return $"The {(change.Pacing is null ? "quorum" : "run")} was not changed: {flaw}.";
-        }
-
         RunOptions run = change.ApplyTo(earlier.ApplyTo(begun));
-        return change.MembersMin is not { } sites ? null
+        string? tooFew = change is not { MembersMin: >= 1 and int sites, UploadsMin: null or >= 1 } ? null
             : Obstacle(run, sites) is { } obstacle ? $"The run cannot continue with {Figures.Count(sites, "site")}: {obstacle}. Instead, {StartAnew}."
             : sites < run.UploadsMin ? $"A round would still need {run.UploadsMin} updates (run.uploads-min). To allow models "
                 + $"built from the updates of only {Figures.Count(sites, "site")}, add --uploads-min {sites}."
             : null;
+        return change.Validate(begun, rules) is not { } flaws ? tooFew
+            : $"The {(change.Pacing is null ? "quorum" : "run")} was not changed: {flaws}. {tooFew}".TrimEnd();
     }
 
     private static string? Obstacle(RunOptions run, int sites) =>

@@ -41,8 +41,9 @@ internal static class FederationReader
     public static FederationOptions ReadStored(RegisteredRun run) => ReadStored(run.Settings, $"settings of run {run.RunId}");
 
     /// <summary>Reads the settings of a run. The caller then reads its own sections and rejects unknown settings.</summary>
-    public static FederationOptions Read(ConfigSection root) =>
-        Read(root, StudyRun.IsIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false);
+    /// <param name="rules">If given, receives the conflicts of a training run, which the caller reports with its own.</param>
+    public static FederationOptions Read(ConfigSection root, SettingRules? rules = null) =>
+        Read(root, StudyRun.IsIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false, rules);
 
     /// <summary>
     /// Reads an analysis run for a process that holds the tables of all sites. Every analysis method that the run uses must be
@@ -69,21 +70,19 @@ internal static class FederationReader
     /// </summary>
     internal static FederationOptions ReadForNode(ConfigSection root) => Read(root, FederationSettings.Defaults with { Data = FederationSettings.Defaults.Data with { Centres = 1, RunMayNameLabel = true } }, isNode: true);
 
-    private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode)
+    private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode, SettingRules? shared = null)
     {
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
-        if ((options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode)
+        bool isStudy = (options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode;
+        SettingRules rules = shared ?? new();
+        new FileRules(rules, root, options, isNode).AddStated(isStudy);
+        if (isStudy)
         {
-            return StudyRun.Of(root, options is { Study: { } plan, Data.Request.Derive: { } derived }
-                ? options with { Study = plan with { Intervals = DerivedColumn.IntervalsOf(derived) } } : options);
-        }
-
-        options = isNode ? options with { PersonPrivacy = null } : PersonPrivacySettings.Apply(root, options);
-        if (options.Data.Csv.Files.Count > 0 && !isNode)
-        {
-            throw root.Error("data.csv.files",
-                "this setting applies only to analyses and trees. For other models, concatenate the files and partition them "
-                    + "with data.csv.key.");
+            options = options is { Study: { } plan, Data.Request.Derive: { } derived }
+                ? options with { Study = plan with { Intervals = DerivedColumn.IntervalsOf(derived) } } : options;
+            new FileRules(rules, root, options, isNode).AddStudy();
+            FileRules.Require(root, rules);
+            return StudyRun.Of(root, options);
         }
 
         // A node's configuration may include the run file, but the node always receives its analysis and tree settings from the
@@ -93,10 +92,10 @@ internal static class FederationReader
             Model = usual.Model,
             Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },
         };
-        options = options with { Study = null, Validation = isNode ? null : options.Validation };
+        options = options with { Study = null, PersonPrivacy = null, Validation = isNode ? null : options.Validation };
         options = isNode ? options : WithCohort(root, StartedFrom(options));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
-        options = options.Run.RoundsMax == 0 ? EvaluationRun.Of(root, options, isNode) : options;
+        options = options.Run.RoundsMax == 0 ? EvaluationRun.Of(options, isNode) : options;
         options = AutomaticRun.Of(root, options, isNode);
         LocalTraining local = options.Run.Local with
         {
@@ -121,7 +120,7 @@ internal static class FederationReader
             SitesKeepState = options.Model.IsOfScript,
             ServerSchedule = options.Strategy.Schedule.Over(options.Run.RoundsMax),
             HeartbeatInterval = options.Clients.HeartbeatInterval,
-            Privacy = options.Run.Privacy is { } promise ? PrivacySettings.Complete(root.Section("privacy"), promise, options.Run, options.Data.Centres) : null,
+            Privacy = options.Run.Privacy is { } promise ? PrivacySettings.Complete(rules, promise, options) : null,
         };
         options = options with
         {
@@ -136,8 +135,16 @@ internal static class FederationReader
             StatedTraining = [.. ScriptTraining.Where(name => root.HasValue($"training.{name}")).Select(name => name.Replace('-', '_'))],
         };
         options = PacedRun.Of(root, options, isNode);
-        Contradictions.Refuse(root, options, isNode);
-        options.Run.Validated();
+        new FileRules(rules, root, options, isNode).AddTraining();
+        if (!rules.Conflicts.Any())
+        {
+            options.Run.Validated();
+        }
+        else if (shared is null)
+        {
+            FileRules.Require(root, rules);
+        }
+
         return options;
     }
 

@@ -14,7 +14,7 @@ namespace FedActors.Configuration.Declarations;
 /// "*SettingFilesTests"</c>. Call <see cref="In"/> to declare where the setting takes effect, unless its section already does;
 /// a file that sets it elsewhere gets a warning. A setting is part of the run identity only if it differs from its default, so
 /// existing runs keep their identity. Use <see cref="CountsNever"/> for settings that do not affect committed rounds. Check
-/// constraints between settings in <see cref="Then"/> or in <c>Contradictions</c>.
+/// constraints between settings in <see cref="Then"/> or in <see cref="SettingRules"/>.
 /// </remarks>
 /// <typeparam name="TOptions">The options record that holds the values.</typeparam>
 internal sealed class SettingSection<TOptions>

@@ -56,8 +56,7 @@ internal static class PersonPrivacySettings
             return options;
         }
 
-        StudyPlan plan = (options.Study ?? throw root.Error(Name, "this section applies only to analyses and trees. To train "
-            + "another model privately, set training.example-privacy.")) with { Privacy = privacy with { Seed = options.Seed } };
+        StudyPlan plan = options.Study! with { Privacy = privacy with { Seed = options.Seed } };
         options = options with { Study = plan };
         try
         {

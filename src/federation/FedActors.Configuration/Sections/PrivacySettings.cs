@@ -71,37 +71,24 @@ internal static class PrivacySettings
             .In(TheRun & When("privacy.mechanism = central or distributed", o => o.Run.Privacy is not null));
 
     /// <summary>Fills in the values that are derived from the run, and rejects settings that give no valid guarantee.</summary>
-    public static ClientPrivacy Complete(ConfigSection section, ClientPrivacy read, RunOptions run, int centres)
+    public static ClientPrivacy Complete(SettingRules rules, ClientPrivacy read, FederationOptions options)
     {
-        if (read.Population.Length is 0 or > 200)
-        {
-            throw section.Error("population",
-                $"found {read.Population.Length} characters; expected 1 to 200, for example population = hospitals-2026.");
-        }
-
-        ClientPrivacy privacy = read.PopulationSize == 0 ? read with { PopulationSize = centres } : read;
+        RunOptions run = options.Run;
+        ClientPrivacy privacy = read.PopulationSize == 0 ? read with { PopulationSize = options.Data.Centres } : read;
         bool isCalibrated = privacy.NoiseMultiplier == 0;
-        if ((privacy with { NoiseMultiplier = isCalibrated ? 1 : privacy.NoiseMultiplier, AdaptiveClip = new() }).Validate(run.CohortSize) is { } flaw)
-        {
-            throw section.Error(flaw[..flaw.IndexOf(' ', StringComparison.Ordinal)], $"{flaw}.");
-        }
-
-        if (isCalibrated)
-        {
-            privacy = PrivacyPlanning.Calibrated(privacy, run.CohortSize, run.RoundsMax);
-        }
-
-        if (privacy.Validate(run.CohortSize) is null && EpsilonOfOne(privacy, run) is var one && one > privacy.EpsilonMax)
-        {
-            throw section.Error(
-                "epsilon",
-                    $"found {privacy.EpsilonMax}, but one round at noise-multiplier {privacy.NoiseMultiplier:0.####} spends an "
-                    + $"epsilon of {one:0.####}, so no round could start; raise epsilon, delta or noise-multiplier.");
-        }
-
-        return privacy.Validate(run.CohortSize) is { } contradiction
-            ? throw section.Error(contradiction[..contradiction.IndexOf(' ', StringComparison.Ordinal)], $"{contradiction}.")
-            : privacy;
+        string? flaw = (privacy with { NoiseMultiplier = isCalibrated ? 1 : privacy.NoiseMultiplier, AdaptiveClip = new() })
+            .Validate(run.CohortSize);
+        privacy = isCalibrated && flaw is null ? PrivacyPlanning.Calibrated(privacy, run.CohortSize, run.RoundsMax) : privacy;
+        flaw ??= privacy.Validate(run.CohortSize);
+        double one = flaw is null ? EpsilonOfOne(privacy, run) : 0;
+        rules.With(SettingRules.ClientLevel)
+            .Refuse("privacy.population that is empty or too long", read.Population.Length is 0 or > 200,
+                $"found {read.Population.Length} characters; expected 1 to 200, for example population = hospitals-2026.")
+            .Refuse(flaw is null ? "privacy settings that give no guarantee" : $"privacy.{flaw}", flaw is not null, $"{flaw}.")
+            .Refuse("privacy.epsilon below the cost of one round", one > privacy.EpsilonMax,
+                $"found {privacy.EpsilonMax}, but one round at noise-multiplier {privacy.NoiseMultiplier:0.####} spends an "
+                + $"epsilon of {one:0.####}, so no round could start; raise epsilon, delta or noise-multiplier.");
+        return privacy;
     }
 
     private static double EpsilonOfOne(ClientPrivacy privacy, RunOptions run) =>

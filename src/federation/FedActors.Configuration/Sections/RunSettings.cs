@@ -223,12 +223,7 @@ internal static class RunSettings
             .CountsAlways().In(TheRun | (Nodes & When("synthetic updates", o => o.DrawsUpdates)))
         .Set("started-by", TextOrNull, o => o.StartedBy,
             "Written to the store by seed nodes: the operator who started the run with \"fedactors start\".").CountsNever()
-            .In(Stored)
-        .Then((section, o) => o.SelectsAll || o.UploadsMin <= o.CohortSize
-            ? o
-            : throw section.Error("uploads-min",
-                $"found {o.UploadsMin}, more than the cohort of {o.CohortSize}, so no round could be committed; expected 1 to "
-                + $"{o.CohortSize}."));
+            .In(Stored);
 
     private static RunOptions WithBestBy(RunOptions options, string? name) =>
         name is null ? options with { BestBy = null, BestMetric = null }
@@ -303,9 +298,7 @@ internal static class VersionSettings
             + "creates a version. In the asynchronous modes, run.cohort is the number of sites that train at a time, "
             + "run.rounds is the number of versions, and run.deadline is how long to wait for a buffer to fill; if it then "
             + "holds too few updates, more sites are selected. Outside the simulator, asynchronous runs are not "
-            + "bit-reproducible. They do not support privacy.mechanism, run.task-sizing, run.adaptive-deadline, run.late = "
-            + "carry, or strategies that send extra data with the model. In addition, fedasync does not support "
-            + "aggregation.encryption or robust rules, which need several updates at a time.")
+            + "bit-reproducible. docs/COMBINATIONS.md lists the settings that they exclude.")
         .Section("fedbuff", Fedbuff, o => o is { Mixes: false } ? o : FedbuffDefaults, (o, v) => o is { Mixes: false } ? v : o).CountsWhen(o => o is { Mixes: false })
             .In(When("run.mode = fedbuff", o => o.Run.Versions is { Mixes: false }))
         .Section("fedasync", Fedasync, o => o is { Mixes: true } ? o : FedasyncDefaults, (o, v) => o is { Mixes: true } ? v : o).CountsWhen(o => o is { Mixes: true })

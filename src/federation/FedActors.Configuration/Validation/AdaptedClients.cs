@@ -2,13 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Configuration.Validation;
 
-/// <summary>Validation rules for clients written for Flower or NVFlare (docs/FLOWER-AND-NVFLARE.md).</summary>
+/// <summary>The defaults of clients written for Flower or NVFlare (docs/FLOWER-AND-NVFLARE.md).</summary>
 internal static class AdaptedClients
 {
-    // Strategies that modify or observe the local training loop. They are unsupported, because an adapter has no access to the
-    // client's loop.
-    private static readonly string[] StrategiesOfTheLoop = ["fedsgd", "fedprox", "scaffold", "fednova", "qfedavg", "perfedavg", "ditto"];
-
     // Flower's own default. A lost site does not delay a round for this long, because its heartbeats stop.
     private static readonly TimeSpan Deadline = TimeSpan.FromHours(1);
 
@@ -36,34 +32,6 @@ internal static class AdaptedClients
         FederationOptions earlier = options with { Run = options.Run with { Deadline = RunSettings.Defaults.Deadline } };
         bool hasDefault = options is { Model.IsAdapted: true, Run.IsAutoPaced: false } && options.Run.Deadline == Deadline;
         return hasDefault && earlier.Configuration == begun ? earlier : options;
-    }
-
-    /// <exception cref="HoconException">A setting cannot take effect with a Flower or NVFlare client.</exception>
-    public static void Refuse(ConfigSection root, FederationOptions options)
-    {
-        if (!options.Model.IsAdapted)
-        {
-            return;
-        }
-
-        string client = $"with model.kind = {SettingType.Kebab(options.Model.Kind)} the client";
-        if (options.Data.Source is not (DataSource.None or DataSource.Declared))
-        {
-            throw root.Error("data.source",
-                $"found {SettingType.Kebab(options.Data.Source)}, but {client} reads its own data. Set data.source = none.");
-        }
-
-        if (StrategiesOfTheLoop.Contains(options.Strategy.Name))
-        {
-            throw root.Error("strategy.name",
-                $"found {options.Strategy.Name}, which needs access to the training loop, but {client} runs its own loop. Use "
-                + "fedavg, fedavgm, fedadam, fedadagrad or fedyogi. If the client adds the FedProx term itself, use fedavg.");
-        }
-
-        if (options.Model.Trained.Count > 0)
-        {
-            throw root.Error("training.parameters", $"{client} chooses which tensors it trains and sends. Remove the setting.");
-        }
     }
 
     /// <summary>Returns the site's settings that the Python adapter needs, as JSON.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Validation;
 
-/// <summary>The configuration rules of <c>training.automatic</c> for models that are trained in rounds.</summary>
+/// <summary>The defaults of <c>training.automatic</c> for models that are trained in rounds.</summary>
 internal static class AutomaticRun
 {
     private const string Rounds = "run.rounds", Late = "run.late", Schedule = "strategy.schedule";

@@ -20,25 +20,12 @@ internal static class EvaluationRun
     /// Whether the configuration belongs to a node. A node's configuration may include the run file, but the node always
     /// receives its tasks from the seed nodes.
     /// </param>
-    public static FederationOptions Of(ConfigSection root, FederationOptions options, bool isNode)
+    public static FederationOptions Of(FederationOptions options, bool isNode)
     {
         RunOptions run = options.Run with { RoundsMax = 1 };
         if (isNode)
         {
             return options with { Run = run };
-        }
-
-        string? flaw = options.Model.From is null ? "model.from is not set. Set it to the model file, or set rounds to at "
-            + "least 1"
-            : run.Privacy is not null || run.Local.ExamplePrivacy is not null
-                ? "metrics would leave the sites without noise, which violates differential privacy. Remove privacy.mechanism "
-                    + "and training.example-privacy; to hide each site's metrics, set aggregation.encryption"
-            : options.DrawsUpdates ? "updates are synthetic (model.kind = none or training.synthetic = true), so there is no "
-                + "model to evaluate. Remove whichever of these two settings is present"
-            : null;
-        if (flaw is not null)
-        {
-            throw root.Error("run.rounds", $"found 0, which evaluates a model without training it, but {flaw}.");
         }
 
         return options with

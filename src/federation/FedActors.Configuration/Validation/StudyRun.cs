@@ -1,9 +1,6 @@
 namespace FedActors.Configuration.Validation;
 
-/// <summary>
-/// The configuration rules for an analysis or boosted-tree run: the defaults, the rejected settings, and the settings that have
-/// no effect.
-/// </summary>
+/// <summary>The defaults of an analysis or boosted-tree run, and the settings that have no effect in it.</summary>
 internal static class StudyRun
 {
     private static readonly string[] TrainingOnly =
@@ -54,11 +51,6 @@ internal static class StudyRun
     /// <exception cref="HoconException">A setting is not supported for analyses.</exception>
     public static FederationOptions Of(ConfigSection root, FederationOptions options)
     {
-        if (Contradiction(root, options) is var (path, problem))
-        {
-            throw root.Error(path, problem);
-        }
-
         FederationOptions study = WithoutTraining(root, options);
         return PersonPrivacySettings.Apply(root, options.Study is null ? TreeRun.Of(root, options, study) : study);
     }
@@ -131,59 +123,4 @@ internal static class StudyRun
             : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."
             : "trains nothing, queries every site in every round, and ends when the analyses have finished.");
     }
-
-    private static (string Path, string Problem)? Contradiction(ConfigSection root, FederationOptions options)
-    {
-        bool isTrees = options.Study is null;
-        string noise = $"this kind of differential privacy does not apply to {(isTrees ? "trees" : "analyses")}. Replace it with "
-            + "person-privacy { epsilon = 1 }, which bounds the influence of each person.";
-        string needs = isTrees ? "trees need" : "an analysis needs", exact = $"{needs} the exact sum of all sites' answers to each query";
-        RunOptions run = options.Run;
-        TimeSpan heartbeat = options.Clients.HeartbeatInterval;
-        return options switch
-        {
-            { Run.Privacy: not null } => ("privacy.mechanism", noise),
-            _ when root.HasValue("privacy") && !root.HasValue("privacy.mechanism") => ("privacy", noise),
-            { Run.Local.ExamplePrivacy: not null } => ("training.example-privacy", noise),
-            { Run.Encryption.Kind: SecAggKind.Paillier } =>
-                ("aggregation.encryption",
-                    "found paillier, which supports only model updates. Use secagg, which also hides each site's answers to "
-                    + "queries."),
-            { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, but {exact}. Remove this "
-                + "setting."),
-            { Run.Versions: not null } => ("run.mode",
-                $"an asynchronous mode does not wait for every site, but {exact}. Remove this setting."),
-            _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
-                ("compression", $"compression introduces rounding errors, but {exact}. Remove this section."),
-            { Model.From: not null } when !isTrees =>
-                ("model.from", "a run cannot both compute analyses and load a model. Remove either model.from or the analyses."),
-            { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
-                $"found {SettingType.Kebab(options.Data.Source)}, but {needs} a table. Set data.source to \"csv\" or \"sql\", "
-                + "or to \"declared\" to use the sites' own tables."),
-            { Data.Schema: not null } when isTrees =>
-                ("data.schema",
-                    "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels."),
-            { Data.Schema: not null } =>
-                ("data.schema", "analyses do not use a schema, which describes the features of a trained model. Declare "
-                    + "categories with analysis.levels."),
-            { Data.Request.Columns: [_, ..] } when !isTrees
-                && Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
-                ("data.columns", "this setting is not used, because the analyses name their own columns and no formula "
-                    + "contains \".\" (all other columns). Remove this setting."),
-            { Validation: not null } when !isTrees && options.Study!.Analyses.All(
-                each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>
-                ("validation", "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this "
-                    + "section."),
-            _ when run.SilenceMax > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= run.SilenceMax) =>
-                ("clients.heartbeat",
-                    "expected an interval greater than zero and shorter than run.silence-max, after which a silent site is "
-                    + "considered lost."),
-            _ => root.HasValue("data.csv.files") && options.Data.Csv.File.Length > 0
-                ? ("data.csv.files", "data.csv.file is also set; remove one of the two.") : null,
-        };
-    }
-
-    private static AnalysisNeeds? Needs(FederationOptions options) =>
-        options.Study!.Analyses.All(each => options.Methods.Find(each.Kind) is not null)
-            ? StudyNeeds.Of(options.Study, options.Methods) : null;
 }

@@ -24,7 +24,6 @@ internal static class TreeRun
     /// <exception cref="HoconException">A setting is not supported for trees.</exception>
     public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
     {
-        Contradictions.RefuseForTrees(root, stated);
         bool choosesCount = stated is { IsAutomatic: true, Run.BestBy: null, PersonPrivacy: null }
             && (stated.Chosen.Contains(TreeSettings.CountPath) || !root.HasValue(TreeSettings.CountPath));
         FederationOptions options = study with

@@ -10,7 +10,15 @@ internal sealed class HoconException : Exception
         Origin = origin;
         Path = path;
         Problem = problem;
+        All = [this];
     }
+
+    /// <summary>Combines errors, one on each line of the message. The other properties are those of the first.</summary>
+    public HoconException(IReadOnlyList<HoconException> errors)
+        : base(string.Join('\n', errors.Select(error => error.Message))) =>
+        (Origin, Path, Problem, All) = (errors[0].Origin, errors[0].Path, errors[0].Problem, errors);
+
+    public IReadOnlyList<HoconException> All { get; }
 
     public HoconOrigin Origin { get; }
 

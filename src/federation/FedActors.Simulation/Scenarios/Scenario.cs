@@ -149,9 +149,10 @@ internal sealed class Scenario
 
     private static ScenarioRunOptions Read(string path, ConfigSection root, TimeSpan startsAt)
     {
-        FederationOptions options = FederationReader.Read(root);
+        var rules = new SettingRules();
+        FederationOptions options = FederationReader.Read(root, rules);
         StudyRun.RequireTraining(root, options);
-        ClusterOptions cluster = ScenarioReader.Read(root, options, Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".");
+        ClusterOptions cluster = ScenarioReader.Read(root, options, Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".", rules);
         HostSettings.RejectUnknown(root);
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }

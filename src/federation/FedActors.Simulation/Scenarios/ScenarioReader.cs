@@ -20,7 +20,9 @@ internal static class ScenarioReader
 
     /// <summary>Reads the simulator's sections. The run's own settings must have been read already.</summary>
     /// <param name="baseDirectory">The directory against which relative paths in the file are resolved.</param>
-    public static ClusterOptions Read(ConfigSection root, FederationOptions options, string baseDirectory)
+    /// <param name="rules">The run's own conflicts, if they have not been reported yet.</param>
+    public static ClusterOptions Read(
+        ConfigSection root, FederationOptions options, string baseDirectory, SettingRules? rules = null)
     {
         int centres = options.Data.Centres;
         ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
@@ -42,14 +44,7 @@ internal static class ScenarioReader
             ModelsKept = options.Run.Versions is null ? ModelsKeptOfRounds : ModelsKeptOfVersions,
             Threads = options.ThreadCount,
         };
-        if (fleet.Count > 0 && cluster.Regions > 0)
-        {
-            throw root.Error("fleet", "named sites cannot be divided among simulated regions; remove cluster.regions.");
-        }
-
-        RefuseAttack(root.Section("faults.attack"), cluster.Attack.Kind, options);
-        RefuseContradictions(root, cluster);
-        RefuseRegions(root.Section("cluster"), cluster, centres);
+        FileRules.Require(root, ScenarioRules.Add(rules ?? new(), cluster, options));
         return cluster;
     }
 
@@ -57,15 +52,10 @@ internal static class ScenarioReader
     private static string[] RunNames(ConfigSection section, ClusterOptions cluster, string own)
     {
         IReadOnlyList<ScriptedRun> runs = cluster.ScriptedRuns;
-        string? problem = runs.Count == 0 ? null
-            : runs.Count >= ScriptedRun.RunsMax ? $"a cluster supports at most {ScriptedRun.RunsMax} runs, including the "
-                + "scenario's main run"
-            : cluster.Regions > 0 ? "regions take part in one run at a time; remove the concurrent runs or cluster.regions"
-            : cluster.OnDemand ? "on-demand sites have no training queue; remove the concurrent runs or membership.on-demand"
-            : null;
-        if (problem is not null)
+        if (runs.Count >= ScriptedRun.RunsMax)
         {
-            throw section.Error("runs", $"found {runs.Count} concurrent runs, but {problem}.");
+            throw section.Error("runs", $"found {runs.Count} concurrent runs, but a cluster supports at most "
+                + $"{ScriptedRun.RunsMax} runs, including the scenario's main run.");
         }
 
         // Run names are used as report directory names, and some file systems ignore case.
@@ -97,44 +87,6 @@ internal static class ScenarioReader
         return onDemand ? run with { SilenceMax = TimeSpan.Zero } : run;
     }
 
-    private static void RefuseContradictions(ConfigSection root, ClusterOptions cluster)
-    {
-        if (!cluster.OnDemand)
-        {
-            return;
-        }
-
-        string? excluded = cluster.Membership is not null ? "membership.initial"
-            : cluster.Devices.Availability != AvailabilityKind.Always ? "devices.availability"
-            : cluster.Fleet.Sites.Any(site => site.Joins > TimeSpan.Zero || site.Outages.Count > 0) ? "fleet"
-            : cluster.Faults.Any(fault => fault.Kind.StrikesCentre()) ? "faults.script"
-            : cluster.Run.Encryption is not null ? "aggregation.encryption"
-            : cluster.Run.Late == Core.Rounds.LateUpdatePolicy.Carry ? "run.late"
-            : cluster.Run.Versions is not null ? "run.mode"
-            : cluster.Seeds > 1 ? "cluster.seeds"
-            : null;
-        if (excluded is not null)
-        {
-            throw root.Error(excluded, "with membership.on-demand = true, no site state is kept between tasks, so sites cannot "
-                + "join or leave, have scripted faults, deliver late updates or switch to another seed node; remove this "
-                + "setting or membership.on-demand.");
-        }
-    }
-
-    private static void RefuseRegions(ConfigSection section, ClusterOptions cluster, int centres)
-    {
-        string? flaw = cluster.Regions == 0 ? null
-            : cluster.OnDemand ? "regions need site state between tasks, which is not kept with membership.on-demand = true; "
-                + "remove one of the two settings"
-            : cluster.Regions > Math.Min(centres, cluster.Run.CohortSize) ? "each region needs at least one selected site, and "
-                + $"run.cohort selects {cluster.Run.CohortSize} of {centres} sites; use fewer regions or a larger cohort"
-            : RegionOptions.ValidateSums(cluster.Run);
-        if (flaw is not null)
-        {
-            throw section.Error("regions", $"found {cluster.Regions}, but {flaw}.");
-        }
-    }
-
     private static IReadOnlyList<AvailabilityChange> ReadTrace(ConfigSection section, DeviceOptions devices, int centres, string baseDirectory) =>
         (devices.Availability == AvailabilityKind.Trace, devices.TraceFile.Length > 0) switch
         {
@@ -144,22 +96,6 @@ internal static class ScenarioReader
                 + "availability = trace; set availability = trace or remove trace-file."),
             _ => [],
         };
-
-    private static void RefuseAttack(ConfigSection section, AttackKind kind, FederationOptions options)
-    {
-        if (!options.Strategy.Create(options.Run.Local).TrainsPlainly && kind is AttackKind.Alie or AttackKind.Ipm or AttackKind.Copycat)
-        {
-            throw section.Error("kind", $"found {SettingType.Kebab(kind)}, whose attackers must know the honest updates, but "
-                + $"with strategy.name = {options.Strategy.Name} the updates depend on each site's private state; use "
-                + $"sign-flip, gaussian, label-flip or model-replacement.");
-        }
-
-        if (options.DrawsUpdates && kind is AttackKind.LabelFlip or AttackKind.ModelReplacement)
-        {
-            throw section.Error("kind", $"found {SettingType.Kebab(kind)}, which trains on wrong labels, but updates are "
-                + "generated instead of trained (model.kind = none or training.synthetic = true); use another kind.");
-        }
-    }
 
     /// <summary>
     /// Expands the fault script's entries into faults. An entry that affects a fraction of the sites becomes one fault for each

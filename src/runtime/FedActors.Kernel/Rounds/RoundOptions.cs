@@ -219,7 +219,7 @@ public record RoundOptions
 
     /// <summary>Validates all settings and returns this instance.</summary>
     /// <exception cref="ArgumentException">
-    /// A setting is out of range. The message gives its name, its value and the allowed range.
+    /// A setting is out of range, or settings conflict. The message gives the allowed range, or every conflict with its fix.
     /// </exception>
     public virtual RoundOptions Validated()
     {
@@ -233,9 +233,6 @@ public record RoundOptions
         RequireWait("deadline", Deadline);
         RequireWait("deadline-min", DeadlineMin);
         RequireWait("deadline-max", DeadlineMax);
-        Require(DeadlineMin <= DeadlineMax, "deadline-min", DeadlineMin, $"at most deadline-max, {DeadlineMax}");
-        Require(
-            !IsAutoPaced || Versions is null, "deadline", "auto", "a duration in an asynchronous run, which waits for no site");
         Require(AdaptiveDeadline.Percentile is > 0 and <= 1, "adaptive-deadline.percentile", AdaptiveDeadline.Percentile,
             "above 0, at most 1");
         Require(AdaptiveDeadline.Factor is >= 1 and <= 1000, "adaptive-deadline.factor", AdaptiveDeadline.Factor, "1 to 1000");
@@ -256,19 +253,32 @@ public record RoundOptions
         Require(TimeBudget is null || TimeBudget > TimeSpan.Zero, "time budget", TimeBudget ?? default, "more than zero");
         Require(UpdateValueMax is > 0 and <= 1e12, "update-value-max", UpdateValueMax, "above 0, at most 1e12");
         Require(ExamplesMax is >= 1 and < 1L << 29, "examples-max", ExamplesMax, "1 to 536870911");
-        if (Versions is { } versions)
-        {
-            Require(versions.Validate() is null, "mode", versions.Validate() ?? "", "settings within their permitted ranges");
-            Require(UploadsMin <= versions.BufferSize, "uploads-min", UploadsMin, $"1 to the buffer size {versions.BufferSize}");
-            Require(OverSelection == 1, "over-selection", OverSelection, "only 1 in an asynchronous run, because every "
-                + "selected site's update is used");
-            Require(Late == LateUpdatePolicy.Refuse, "late", Late,
-                "only \"refuse\" in an asynchronous run, where older updates are weighted by staleness and never count as late");
-            Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "only in a synchronous run, because an "
-                + "asynchronous run has no deadline");
-        }
+        Require(Versions?.Validate() is null, "mode", Versions?.Validate(), "settings within their permitted ranges");
+        return AddRules(new()).Report('\n') is { } conflicts ? throw new ArgumentException(conflicts) : this;
+    }
 
-        return this;
+    /// <summary>Adds the rules for combining these options.</summary>
+    internal virtual SettingRules AddRules(SettingRules rules)
+    {
+        string mode = Versions is { Mixes: true } ? "fedasync" : "fedbuff";
+        rules.With(SettingRules.AnyRun)
+            .Refuse("run.deadline-max below run.deadline-min", DeadlineMin > DeadlineMax,
+                "found less than run.deadline-min; raise it.");
+        rules.With(SettingRules.Asynchronous, Versions is not null)
+            .Refuse("run.deadline = auto", IsAutoPaced,
+                "found auto, but an asynchronous run waits for no site; set a duration, or run.mode = rounds.")
+            .Refuse("run.uploads-min above the updates of a version", UploadsMin > Versions?.BufferSize,
+                $"found {UploadsMin}, but with run.mode = {mode} the number of updates per version is "
+                + $"{Versions?.BufferSize}; expected at most that number.")
+            .Refuse("run.over-selection", OverSelection != 1,
+                $"found {OverSelection}, but with run.mode = {mode} there is no over-selection: run.cohort is the number of "
+                + "sites that train at a time; set over-selection = 1.")
+            .Refuse("run.late = carry", Late != LateUpdatePolicy.Refuse,
+                $"found carry, but with run.mode = {mode} updates are never late: they are weighted by their staleness; set late "
+                + "= refuse.")
+            .Refuse("run.adaptive-deadline.enabled", AdaptiveDeadline.Enabled,
+                $"found true, but with run.mode = {mode} sites have no deadline; set enabled = false.");
+        return rules;
     }
 
     private protected static void Require<T>(bool holds, string setting, T found, string allowed)

@@ -1,0 +1,71 @@
+namespace FedActors.Configuration.Validation;
+
+/// <content>The rules for analyses and boosted trees.</content>
+internal sealed partial class FileRules
+{
+    public void AddStudy()
+    {
+        StudyPlan? plan = options.Study;
+        string needs = plan is null ? "trees need" : "an analysis needs";
+        string exact = $"{needs} the exact sum of all sites' answers to each query";
+        string noise = $"this kind of differential privacy does not apply to {(plan is null ? "trees" : "analyses")}. Replace it "
+            + "with person-privacy { epsilon = 1 }, which bounds the influence of each person.";
+        bool namesColumns = Data.Request.Columns is [_, ..] && plan is not null
+            && plan.Analyses.All(each => options.Methods.Find(each.Kind) is not null)
+            && StudyNeeds.Of(plan, options.Methods) is { UsesAllColumns: false, FollowsOtherAnalyses: false };
+        bool fitsNothing = plan?.Analyses.All(each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) == true;
+        rules.With("Analyses and trees")
+            .Refuse("privacy.mechanism", Run.Privacy is not null, noise)
+            .Refuse("privacy settings of any other kind", root.HasValue("privacy") && !root.HasValue("privacy.mechanism"), noise)
+            .Refuse("training.example-privacy", Local.ExamplePrivacy is not null, noise)
+            .Refuse("aggregation.encryption = paillier", Run.Encryption?.Kind == SecAggKind.Paillier,
+                "found paillier, which supports only model updates. Use secagg, which also hides each site's answers to "
+                + "queries.")
+            .Refuse("aggregation.rule other than mean", Run.Rule is not null,
+                $"a robust rule alters or drops answers, but {exact}. Remove this setting.")
+            .Refuse("run.mode other than rounds", Run.Versions is not null,
+                $"an asynchronous mode does not wait for every site, but {exact}. Remove this setting.")
+            .Refuse("compression", Local.Compression != UpdateCompression.None || Run.Download != UpdateCompression.None,
+                $"compression introduces rounding errors, but {exact}. Remove this section.")
+            .Refuse("data.source that is not a table", Data is { IsTable: false, Source: not DataSource.Declared },
+                $"found {Source}, but {needs} a table. Set data.source to \"csv\" or \"sql\", or to \"declared\" to use the "
+                + "sites' own tables.")
+            .Refuse("data.csv.files with data.csv.file", root.HasValue("data.csv.files") && Data.Csv.File.Length > 0,
+                "data.csv.file is also set; remove one of the two.");
+        rules.With("Analyses", plan is not null)
+            .Refuse("model.from", Model.From is not null,
+                "a run cannot both compute analyses and load a model. Remove either model.from or the analyses.")
+            .Refuse("data.schema", Data.Schema is not null,
+                "analyses do not use a schema, which describes the features of a trained model. Declare categories with "
+                + "analysis.levels.")
+            .Refuse("data.columns if the analyses name their own", namesColumns,
+                "this setting is not used, because the analyses name their own columns and no formula contains \".\" (all other "
+                + "columns). Remove this setting.")
+            .Refuse("validation without a predictive model", options.Validation is not null && fitsNothing,
+                "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this section.");
+        AddCommon(hasModel: plan is null);
+        AddTrees(plan is null);
+    }
+
+    private void AddTrees(bool isTrees)
+    {
+        bool knowsLabel = isTrees && (Data.IsTable || Data.RequestForSites.Regression is not null);
+        string? otherKind = knowsLabel ? OfOtherKind(Run.BestBy, Data.IsRegression) : null;
+        string? metric = Run.BestMetric ?? Run.BestBy?.Name();
+        RunRules.AddMetric(rules, Run, isTrees);
+        rules.With("Trees", isTrees)
+            .Refuse("data.schema", Data.Schema is not null,
+                "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels.")
+            .Refuse("run.rounds = 0", Run.RoundsMax == 0,
+                "found 0, which evaluates a model without training, but trees do not support that. Score the model on a table "
+                + "with fedactors predict.")
+            .Refuse("training.synthetic", options.SyntheticTraining,
+                "trees are grown from real rows and cannot use synthetic updates; remove this setting.")
+            .Refuse("validation with model.from", options is { Validation: not null, Model.From: not null },
+                "the trees in model.from may have been grown on the held-out rows, which would inflate the scores. Remove one of "
+                + "the two settings.")
+            .Refuse("run.best-by for another kind of label", otherKind is not null, $"found {metric}, but {otherKind}")
+            .Refuse("run.best-by without test rows", Run.BestBy is not null && Data.TestShare == 0,
+                $"found {metric}, but there are no test rows to compute this metric; set data.test-share, for example to 0.2.");
+    }
+}
