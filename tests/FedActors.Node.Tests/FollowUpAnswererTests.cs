@@ -31,7 +31,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
         _exit = new SiteExit(_transport, ["https://localhost:1"], _log, NullLogger.Instance, TimeProvider.System)
             .Open(new() { Seeds = [], Software = "" }, new SingleRunGate(_part), _part.Rules, 100, _sum, _ => { });
         _exit.Client = this;
-        _followUps = new(this, new QueryClient(isMasked: false, null, null, _ => null), _sum, _exit);
+        _exit.FollowUps = _followUps = new(this, new QueryClient(isMasked: false, null, null, _ => null), _exit);
     }
 
     public async ValueTask DisposeAsync()
@@ -105,5 +105,5 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     }
 
     private bool IsAnswered(int round, int queryBytes = 1) =>
-        !_followUps.Answer(new(KeyOf(round), 1, new byte[queryBytes])).IsEmpty;
+        !_followUps.Answer(new(KeyOf(round), 1, new byte[queryBytes], _ => { })).IsEmpty;
 }

@@ -50,7 +50,7 @@ public sealed class FollowUpRecoveryTests : IDisposable
         var store = new Store();
         ClientId[] cohort = [.. Enumerable.Range(0, SiteCount).Select(site => new ClientId(site))];
         IQueryAnswerer[] sites = [.. cohort.Select(open().AnswererOf)];
-        ReadOnlyMemory<long> FollowUp(RoundPlan round, int number, Query query)
+        ReadOnlyMemory<long> FollowUp(Query query)
         {
             long[][] answers = [.. sites.Where(_ => !OneIn(30)).Select(site => site.Answer(query.Body, default))];
             return answers.Length < SiteCount ? default : answers.Aggregate((sum, each) => [.. sum.Zip(each, (a, b) => a + b)]);
@@ -62,7 +62,7 @@ public sealed class FollowUpRecoveryTests : IDisposable
             if (leader is null)
             {
                 leader = new(
-                    "trees", new(cohort, IsMasked: false), open().Source, store, store, faults is null ? null : FollowUp);
+                    "trees", new(cohort, IsMasked: false), open().Source, store, store);
                 leader.Open(last);
             }
 
@@ -70,6 +70,11 @@ public sealed class FollowUpRecoveryTests : IDisposable
             sites[0] = OneIn(10) ? open().AnswererOf(cohort[0]) : sites[0];
             leader.OpenSum(new(Round.Round, 1, default));
             Assert.All(sites, site => Assert.Null(((QuerySum)leader.Sum).Add(site.Answer(query, default), keys: null)));
+            for (Query? next = faults is null ? null : leader.NextFollowUp(default); next is not null;)
+            {
+                next = FollowUp(next) is { IsEmpty: false } sum ? leader.NextFollowUp(sum) : null;
+            }
+
             if (store.FailsOnce = OneIn(5))
             {
                 Assert.Throws<IOException>(() => leader.Close(Round, leader.Sum.Total));

@@ -50,6 +50,15 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     public void A_planted_bug_is_found_in_the_life_cycle(string bug, string invariant) =>
         Find(bug, invariant, seed => LifecycleCluster.Simulate(LifecycleWorld.Draw(seed)));
 
+    [Theory]
+    [InlineData("FollowUpCountsTwice", "follow-up-sum-is-exact")]
+    [InlineData("LateFollowUpCounts", "follow-up-sum-is-exact")]
+    [InlineData("FollowUpWaitsForEver", "liveness")]
+    [InlineData("FollowUpMaskedTwice", "answers-are-masked")]
+    [InlineData("FollowUpOfOlderTask", "follow-up-is-covered")]
+    public void A_planted_bug_is_found_in_follow_up_queries(string bug, string invariant) =>
+        Find(bug, invariant, seed => ChaosRun.Of(FollowUpWorlds.Draw(seed)));
+
     [Fact]
     public void Without_a_bug_the_same_build_finds_nothing()
     {

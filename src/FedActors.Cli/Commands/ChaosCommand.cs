@@ -26,10 +26,12 @@ internal static class ChaosCommand
                 + "commands and failovers.");
         Option<bool> pacing =
             Options.Flag("--pacing", "Use run.deadline = auto, and change deadline, quorum and pacing during each run.");
+        Option<bool> followUps =
+            Options.Flag("--follow-ups", "Run a computation that sends follow-up queries, as boosted trees do on a cluster.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, runs, analyses, lifecycle, pacing, Options.Json,
+            seeds, seed, runs, analyses, lifecycle, pacing, followUps, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -63,18 +65,27 @@ internal static class ChaosCommand
                 throw new UsageException("--pacing simulates one training run; remove --lifecycle, --runs and --analyses.");
             }
 
+            if (parsed.GetValue(followUps) && (parsed.GetValue(pacing) || parsed.GetValue(lifecycle) || parsed.GetValue(analyses)
+                || parsed.GetValue(runs) is not null))
+            {
+                throw new UsageException(
+                    "--follow-ups simulates one computation; remove --pacing, --lifecycle, --runs and --analyses.");
+            }
+
             return Run(
                 first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.GetValue(lifecycle),
-                parsed.GetValue(pacing), parsed.WantsJson);
+                parsed.GetValue(pacing), parsed.GetValue(followUps), parsed.WantsJson);
         });
     }
 
     private static int Run(
-        ulong first, int count, int? runs, bool computes, bool lifecycle, bool pacing, bool wantsJson) => Session.Interruptible(stop =>
+        ulong first, int count, int? runs, bool computes, bool lifecycle, bool pacing, bool followUps,
+        bool wantsJson) => Session.Interruptible(stop =>
     {
         Screen screen = Screen.For(wantsJson);
         int done = 0;
-        string[] sameRuns = pacing ? ["--pacing"] : lifecycle ? ["--lifecycle"] : computes ? ["--analyses"] : runs is null
+        string[] sameRuns = followUps ? ["--follow-ups"]
+            : pacing ? ["--pacing"] : lifecycle ? ["--lifecycle"] : computes ? ["--analyses"] : runs is null
             ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
         stop.SayGoodbye = () => screen.SayAfterAll(
@@ -95,7 +106,7 @@ internal static class ChaosCommand
         Action<string>? describe = count == 1 && !wantsJson ? text => Console.Out.WriteLine(Screen.Printable(text)) : null;
         ChaosSummary summary = ChaosRunner.Run(
             first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes, lifecycle: lifecycle,
-            pacing: pacing);
+            pacing: pacing, followUps: followUps);
         if (wantsJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(summary, ChaosJson.Default.ChaosSummary));
@@ -137,7 +148,10 @@ internal static class ChaosCommand
             Console.Out.WriteLine($"  replay: {replay(failure.Seed)}");
         }
 
-        string faults = Faults(summary.FaultCounts);
+        const string Prefix = FollowUpChecker.Counted;
+        var counts = summary.FaultCounts.ToLookup(pair => pair.Key.StartsWith(Prefix, StringComparison.Ordinal));
+        string faults = Faults(counts[false].ToDictionary());
+        string followUps = Faults(counts[true].ToDictionary(pair => pair.Key[Prefix.Length..], pair => pair.Value));
         long spent = summary.FaultCounts.GetValueOrDefault("RunSpent");
         Console.Out.WriteLine($"\n{summary.Seeds} seeds from {summary.FirstSeed}: {summary.Seeds - summary.Failures.Count - spent} held, {summary.Failures.Count} failed; " +
             (spent == 0 ? "" : $"{spent} stalled because a round reached the limit of {SeenRun.RevealsMax} unmasking attempts; ") +
@@ -146,6 +160,7 @@ internal static class ChaosCommand
             + $"virtual time in {Figures.Seconds(summary.WallSeconds)} of real time, "
             + $"{summary.Seeds / Math.Max(summary.WallSeconds, 1e-9):0} seeds/s");
         Console.Out.WriteLine(faults.Length == 0 ? "no faults" : $"faults: {faults}");
+        Console.Out.Write(followUps.Length == 0 ? "" : $"follow-ups: {followUps}\n");
     }
 
     /// <summary>Lists the injected faults with their counts, most frequent first.</summary>

@@ -6,9 +6,7 @@ namespace FedActors.Core.Queries;
 /// result and no state.
 /// </summary>
 internal sealed class QueryAggregation(
-    string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states,
-    FollowUpSum? followUp = null)
-    : IAggregation
+    string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states) : IAggregation
 {
     private readonly QuerySum _sum = new(options.IsMasked);
     private Position? _present;
@@ -53,11 +51,14 @@ internal sealed class QueryAggregation(
         _sum.Open(Dimension);
     }
 
+    public Query? NextFollowUp(ReadOnlyMemory<long> sum) =>
+        _present!.Query!.IsInSeries && source.Ask(Reach(sum).State) is { IsInSeries: true } query ? query : null;
+
     public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
     {
         Invariant.Require(total().Count == options.Cohort.Count);
         Sha256Digest summed = _sum.Digest();
-        (byte[] state, bool isCheckpointDue) = _reached ??= Reach(plan);
+        (byte[] state, bool isCheckpointDue) = Reach(default);
         Position next = At(state);
         _next = next with
         {
@@ -82,24 +83,14 @@ internal sealed class QueryAggregation(
 
     public void Advance(RoundRecord committed) => (_present, _next) = (_next, null);
 
-    /// <summary>Applies the round's sum, and then the sums of as many follow-ups as succeed.</summary>
-    private (byte[] State, bool IsCheckpointDue) Reach(RoundPlan plan)
+    /// <summary>Applies the round's sum once, and then a follow-up's sum unless it is empty.</summary>
+    private (byte[] State, bool IsCheckpointDue) Reach(ReadOnlyMemory<long> sum)
     {
-        byte[] state = _present!.IsBehindQuery ? _present.State : source.Update(_present.State, _sum.Values);
-        bool isDue = source.IsCheckpointDue(state);
-        for (int number = 1; followUp is not null && _present.Query!.IsInSeries; number++)
-        {
-            if (source.Ask(state) is not { IsInSeries: true } query
-                || followUp(plan, number, query) is not { IsEmpty: false } sum)
-            {
-                break;
-            }
+        (byte[], bool) After(byte[] state) => (state, _reached?.IsCheckpointDue == true || source.IsCheckpointDue(state));
 
-            state = source.Update(state, sum);
-            isDue = isDue || source.IsCheckpointDue(state);
-        }
-
-        return (state, isDue);
+        _reached ??= After(_present!.IsBehindQuery ? _present.State : source.Update(_present.State, _sum.Values));
+        _reached = sum.IsEmpty ? _reached.Value : After(source.Update(_reached.Value.State, sum));
+        return _reached.Value;
     }
 
     private QueryTask? TaskOf(Position position) => position.Query is { } query ? options.TaskOf(query) : null;

@@ -10,7 +10,7 @@ internal sealed record ServerLimits
     /// The maximum size in bytes of a model or update that is sent inline in a message. In base64, a payload of this size takes
     /// up a third of the maximum message size.
     /// </summary>
-    public const int EnclosedBytesTop = 1 << 14;
+    public const int EnclosedBytesTop = InlineAllowance.AnyLinkBytes;
 
     /// <summary>
     /// Query answers up to this size are buffered in memory, even if they exceed <see cref="MemoryUpdateBytesMax"/>.

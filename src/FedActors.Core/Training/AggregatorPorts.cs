@@ -46,9 +46,6 @@ public sealed record AggregatorPorts : RoundPorts
     /// </summary>
     internal IQuerySource? Queries { get; init; }
 
-    /// <summary>Null if every query takes a round.</summary>
-    internal FollowUpSum? FollowUp { get; init; }
-
     /// <summary>The connection to the parent run if this aggregator leads a region; otherwise null.</summary>
     internal RegionBridge? Above { get; init; }
 

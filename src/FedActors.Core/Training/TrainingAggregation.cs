@@ -34,7 +34,7 @@ internal sealed class TrainingAggregation : IAggregation
     public static IAggregation For(RunOptions options, AggregatorPorts ports) =>
         options is { IsRegion: true, Queries.IsMasked: var isMasked } ? new RegionQueryAggregation(isMasked, ports.Above!, ports.Models)
         : options.Queries is { } queries
-            ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!, ports.FollowUp)
+            ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!)
         : !options.IsRegion ? new TrainingAggregation(options, ports)
         : new RegionAggregation(
             options.RunId, options.Sum.CreateWork(ports.ForSums), ports.ModelAfter, ports.Above!, ports.Models,

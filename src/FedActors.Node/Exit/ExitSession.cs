@@ -8,11 +8,11 @@ namespace FedActors.Node.Exit;
 /// </summary>
 internal sealed class ExitSession(
     NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
-    : IClientPort, IInbox<ClientInput>, IAsyncDisposable
+    : IClientPort, IInbox<ClientInput>, IFollowUpExit, IAsyncDisposable
 {
     private readonly AnswerSeries _series = new(exit, time);
     private volatile ClientMessage.TrainTask? _task;
-    private volatile SentHistograms? _histograms;
+    private volatile SiteLogEntry? _histograms;
 
     // The last logged message of each kind. The client resends messages until they are answered, and repeats are not logged.
     private (SiteRun? Part, TaskKey Key, string? Reason) _answered;
@@ -25,6 +25,8 @@ internal sealed class ExitSession(
 
     /// <summary>Receives the seed node's messages that pass validation.</summary>
     public IInbox<ClientInput>? Client { get; set; }
+
+    public FollowUpAnswerer? FollowUps { get; set; }
 
     public void Start(IInbox<ClientInput> client)
     {
@@ -48,7 +50,8 @@ internal sealed class ExitSession(
                 return TellResult.Accepted;
             }
 
-            (_histograms, _task) = (task.Key == _task?.Key && task.Model == _task.Model ? _histograms : null, task);
+            _task = task;
+            FollowUps?.OnTask(task);
         }
 
         return Client!.Tell(message);
@@ -76,13 +79,21 @@ internal sealed class ExitSession(
         }
     }
 
-    /// <summary>Whether this is the newest task, and the site has answered it with histograms that need no receipt.</summary>
-    public bool MayFollowUp(TaskKey key) =>
-        _histograms?.Key == key && _task is { Terms.Receipts: ReceiptDemand.Off } task && task.Key == key;
+    public long[]? Histograms(IQueryAnswerer answerer, ReadOnlyMemory<byte> query)
+    {
+        try
+        {
+            return answerer.Answer(query, CancellationToken.None) is var values && sum!.IsHistogram ? values : null;
+        }
+        finally
+        {
+            // The round's own answer is logged again if a new leader asks for it.
+            (sum!.IsHistogram, sum.Values) = (true, null);
+        }
+    }
 
-    /// <returns>Whether the answer to a follow-up may be sent.</returns>
-    public bool RecordFollowUp(TaskKey key, long bytes) => _histograms is { } sent && sent.Key == key && Admitted() is not null
-        && _series.Record(sent.Entry with { Time = time.GetUtcNow(), Bytes = bytes, Digest = null }, entry => exit.Record(entry));
+    public bool RecordFollowUp(long bytes) => _histograms is { } sent && Admitted() is not null
+        && _series.Record(sent with { Time = time.GetUtcNow(), Bytes = bytes, Digest = null }, entry => exit.Record(entry));
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => link.Fetch(key, model, replyTo);
 
@@ -229,7 +240,8 @@ internal sealed class ExitSession(
 
         bool isWritten = sum is { IsHistogram: true } ? _series.Record(entry, Write) : Write(entry);
         _uploaded = isWritten ? (part, key, note.Body) : default;
-        _histograms = isWritten && sum is { IsHistogram: true } ? new(key, entry with { Summary = sum.Summary }) : null;
+        _histograms = isWritten && sum is { IsHistogram: true } ? entry with { Summary = sum.Summary } : null;
+        FollowUps?.OnSent(key, _histograms is not null);
         return isWritten;
     }
 
@@ -239,6 +251,4 @@ internal sealed class ExitSession(
             Run = part.Run, DataSet = part.DataSet, Round = key.Round.Value, Decision = decision,
             Digest = _task is { } task && task.Key == key ? task.Model.ToString() : null,
         };
-
-    private sealed record SentHistograms(TaskKey Key, SiteLogEntry Entry);
 }

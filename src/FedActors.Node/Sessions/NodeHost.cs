@@ -44,7 +44,6 @@ internal sealed class NodeHost : IAsyncDisposable
         bool omitsEnd = (addsUp && run.Queries is null) || run.IsOfFolds || !node.Lane.IsQueue;
         _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, omitsEnd) { HasManyRounds = run.HasManyRounds };
         _fit = FitOf(node, task);
-        FollowUpAnswerer? followUps = null;
         bool isLinkEmulated = node.Options.Emulate is not { Upload: null, Download: null };
         var link = new NodeLinkOptions
         {
@@ -55,7 +54,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
             // Follow-ups would bypass an emulated link and a limit on rounds.
             FollowUp = run.IsExactStudy && !isLinkEmulated && node.Options.Rules.Policy?.RoundsPerDay is null
-                ? query => followUps!.Answer(query) : null,
+                ? query => _link!.Tell(query) : null,
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
         _review = _training is null || run.IsOfFolds ? null
@@ -64,13 +63,16 @@ internal sealed class NodeHost : IAsyncDisposable
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
         ClientMachine machine = NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved, gate.Part);
-        followUps = machine.Sum is QueryClient sums ? new(run.Queries!.Value.Answerer, sums, run.Sum!, _link) : null;
+        _link.FollowUps = machine.Sum is QueryClient sums ? new(run.Queries!.Value.Answerer, sums, _link) : null;
 
         // Sums are not persisted, because recomputing them is faster than writing them to disk.
         var executor = new ClientExecutor(
             machine, isLinkEmulated ? new EmulatedLink(_link, node.Options.Emulate, TimeProvider.System) : _link,
             _training?.Service ?? _answering!,
-            OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
+            OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take)
+        {
+            FollowUp = _link.FollowUps is { } followUps ? followUps.Answer : null,
+        };
         _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, OnBroken));
         _client.Tell(new ClientInput.Start(LoadFinished()));
     }

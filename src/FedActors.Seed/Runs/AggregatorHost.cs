@@ -112,7 +112,8 @@ internal sealed class AggregatorHost
             Queries = _options.Queries,
 
             // A receipt is for an answer in a record, so with receipts every query takes a round.
-            FollowUp = _options.FollowUps is null || Receipts is not null ? null : FollowUp,
+            FollowUps = _options.FollowUps is { } links && Receipts is null ? new FencedFollowUps(links, _epoch) : null,
+            FollowedUp = _options.FollowedUp,
             ServerVectors = kept is not null || _options.Queries is not null
                 ? new FencedModels(() => store.OpenServerVectors(federation.Run.RunId, kept, _options.Self, Epoch), (_, _) => { })
                 : null,
@@ -142,17 +143,6 @@ internal sealed class AggregatorHost
             },
             Ended = OnEnded,
         };
-    }
-
-    private ReadOnlyMemory<long> FollowUp(RoundPlan round, int number, Query query)
-    {
-        ReadOnlyMemory<long> sum = _epoch.IsOver ? default : _options.FollowUps!.Sum(round, number, query);
-        if (!sum.IsEmpty)
-        {
-            _options.FollowedUp?.Invoke(query);
-        }
-
-        return sum;
     }
 
     private void OnEnded(RunEnd end)
@@ -210,10 +200,10 @@ internal sealed record AggregatorHostOptions
     public IQuerySource? Queries { get; init; }
 
     /// <summary>Sends the follow-up queries of a computation; null for training.</summary>
-    public FollowUpExchange? FollowUps { get; init; }
+    public FollowUpLinks? FollowUps { get; init; }
 
-    /// <summary>Called on the work pool with each follow-up that all sites have answered.</summary>
-    public Action<Query>? FollowedUp { get; init; }
+    /// <inheritdoc cref="RoundPorts.FollowedUp"/>
+    public Action<Query, FollowUpEnd>? FollowedUp { get; init; }
 
     /// <summary>The sites of a computation; null for training.</summary>
     public QueryOptions? Cohort { get; init; }

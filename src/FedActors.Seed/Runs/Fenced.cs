@@ -84,3 +84,10 @@ internal sealed class FencedUpdateStore(IUpdateStore spool, LeaderEpoch epoch) :
         }
     }
 }
+
+internal sealed class FencedFollowUps(IFollowUpLinks links, LeaderEpoch epoch) : IFollowUpLinks
+{
+    public int AnswerBytesMax(PlannedSlot site) => epoch.IsOver ? 0 : links.AnswerBytesMax(site);
+
+    public void Send(PlannedSlot site, TaskKey key, int number, byte[] query) => links.Send(site, key, number, query);
+}

@@ -41,7 +41,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         ModelVector first = QueryBlob.Pack(source?.Ask(source.Start())!.Body);
         return OptionsFor(rounds, new SeedTask(first.Shape, () => first, new FedAvg(), Evaluator: null)) with
         {
-            Queries = source, Cohort = cohort, FollowUps = new FollowUpExchange(lane.Sessions, cohort.IsMasked, term.Seed.Clock),
+            Queries = source, Cohort = cohort, FollowUps = new FollowUpLinks(lane.Sessions),
         };
     }
 

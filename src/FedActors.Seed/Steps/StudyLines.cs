@@ -25,8 +25,9 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
     /// <summary>Keeps the test metrics for the next log line. May be called on any thread.</summary>
     public void Observe(IterationReport report) => _iteration = report;
 
-    /// <summary>Counts a follow-up. Called on the work pool while the round closes.</summary>
-    public void Observe(Query followUp) => (_purpose, _queries) = (followUp.Purpose, _queries + 1);
+    /// <summary>Counts a follow-up that all sites have answered.</summary>
+    public void Observe(Query followUp, FollowUpEnd end) =>
+        (_purpose, _queries) = end == FollowUpEnd.Summed ? (followUp.Purpose, _queries + 1) : (_purpose, _queries);
 
     public void Observe(Instant now, RunEvent happened)
     {

@@ -90,6 +90,21 @@ internal enum PlantedBug
 
     /// <summary>A site answers on the day after a project's last day.</summary>
     ProjectEndsADayLate,
+
+    /// <summary>A repeated answer to a follow-up is added again.</summary>
+    FollowUpCountsTwice,
+
+    /// <summary>The answer to an earlier follow-up is added to the current one.</summary>
+    LateFollowUpCounts,
+
+    /// <summary>A follow-up has no time-out.</summary>
+    FollowUpWaitsForEver,
+
+    /// <summary>A site masks a repeated follow-up again.</summary>
+    FollowUpMaskedTwice,
+
+    /// <summary>A site answers the follow-ups of a task that a newer one has replaced.</summary>
+    FollowUpOfOlderTask,
 }
 
 internal static class PlantedBugs

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
+using FedActors.Core.Clients;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
 using FedActors.Network.Wire;
@@ -24,7 +25,7 @@ internal sealed class LinkBench : IAsyncDisposable
 
     public string? Design { get; set; }
 
-    public Func<WireMessage.FollowUp, ReadOnlyMemory<byte>>? FollowUp { get; set; }
+    public Action<ClientInput.FollowUp>? FollowUp { get; set; }
 
     public ModelShape? Shape { get; set; }
 

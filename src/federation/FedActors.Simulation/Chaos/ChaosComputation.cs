@@ -11,13 +11,27 @@ internal sealed class ChaosComputation(int rounds) : IQuerySource
 
     public int Rounds => rounds;
 
+    /// <summary>Whether most queries are in a series, as the levels of trees are.</summary>
+    public bool HasSeries { get; init; }
+
+    public int CheckpointEvery { get; init; } = 1;
+
     public SimulatedComputation Among(int sites, bool isMasked) =>
-        new(this, sites, site => new Site(site), isMasked) { RowsOf = _ => ChaosTask.ExamplesMax };
+        new(this, sites, site => new Site(site), isMasked) { RowsOf = _ => ChaosTask.ExamplesMax, HasFollowUps = HasSeries };
 
     public byte[] Start() => new byte[1 + SHA256.HashSizeInBytes];
 
     public Query? Ask(ReadOnlyMemory<byte> state) => state.Span[0] == rounds ? null
-        : new Query([.. state.Span, .. new byte[state.Span[1] % 7]], AnswerLengthOf(state.Span));
+        : new Query([.. state.Span, .. new byte[state.Span[1] % 7]], AnswerLengthOf(state.Span))
+        {
+            IsInSeries = HasSeries && state.Span[3] % 16 != 1,
+        };
+
+    public bool IsCheckpointDue(ReadOnlyMemory<byte> state) => state.Span[0] % CheckpointEvery == 0;
+
+    public (byte[] State, bool MayLag) Restore(byte[] checkpoint) => (checkpoint, CheckpointEvery > 1);
+
+    public Query Describe(byte[] query) => new(query, AnswerLengthOf(query));
 
     public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total) =>
         [(byte)(state.Span[0] + 1), .. SHA256.HashData([.. state.Span, .. MemoryMarshal.AsBytes(total.Span)])];

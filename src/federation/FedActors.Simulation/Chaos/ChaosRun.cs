@@ -56,7 +56,7 @@ internal sealed class ChaosRun
             checker.Finish();
         }
 
-        return Verdict();
+        return Verdict(checkers);
     }
 
     /// <summary>
@@ -97,7 +97,7 @@ internal sealed class ChaosRun
         }
     }
 
-    private ChaosVerdict Verdict()
+    private ChaosVerdict Verdict(IReadOnlyList<WorldChecker> checkers)
     {
         EventLoop loop = _cluster.Loop;
         List<SimulatedJournal> journals = _cluster.Store.Journals;
@@ -123,6 +123,11 @@ internal sealed class ChaosRun
         faults["LeaderChanged"] = _leaders;
         faults["LeaderSteppedDown"] = _steppedDown;
         faults["RunSpent"] = Array.Exists(_runs, run => run.IsSpent) ? 1 : 0;
+        foreach ((string what, long count) in checkers.OfType<FollowUpChecker>().SelectMany(checker => checker.Counts))
+        {
+            faults[FollowUpChecker.Counted + what] = count;
+        }
+
         return new ChaosVerdict(
             _violations.FirstOrDefault(), loop.Trace, loop.Events, _runs.Sum(run => run.Committed),
             loop.Microseconds / 1e6, faults);

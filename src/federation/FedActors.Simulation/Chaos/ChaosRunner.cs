@@ -36,7 +36,8 @@ internal static class ChaosRunner
     /// <param name="lifecycle">Whether the worlds test the life cycle of runs instead of their rounds.</param>
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
-        CancellationToken stop, int threads = 0, int? runs = null, bool computes = false, bool lifecycle = false, bool pacing = false)
+        CancellationToken stop, int threads = 0, int? runs = null, bool computes = false, bool lifecycle = false,
+        bool pacing = false, bool followUps = false)
     {
         double begin = wallSeconds();
         var failures = new List<ChaosFailure>();
@@ -57,7 +58,8 @@ internal static class ChaosRunner
                 ulong seed = firstSeed + (ulong)begun;
                 ahead.Enqueue(jobs.Start(_ =>
                     lifecycle ? Of(LifecycleWorld.Draw(seed), narrate)
-                        : Of(pacing ? PacedWorlds.Draw(seed) : Draw(seed, runs, computes), narrate)));
+                        : followUps ? Of(FollowUpWorlds.Draw(seed), narrate)
+                    : Of(pacing ? PacedWorlds.Draw(seed) : Draw(seed, runs, computes), narrate)));
             }
 
             (ChaosVerdict verdict, bool isRepeated, ChaosFailure? failure) = ahead.Dequeue().Wait();

@@ -43,6 +43,7 @@ internal static class ChaosText
             string name = cluster.HasConcurrentRuns ? $"{run.Name}, " : "";
             run.Observed += (process, _, happened) =>
                 narrate($"{At(cluster)}  {name}aggregator {process.Number} of {process.Seed.Host.Name}: {Tell(happened)}");
+            run.FollowUps?.Ended += (process, end) => narrate($"{At(cluster)}  aggregator {process.Number}: follow-up: {end}");
         }
 
         cluster.SeedObserved += (seed, happened) => narrate($"{At(cluster)}  {seed.Self.Name}: {Tell(happened)}");

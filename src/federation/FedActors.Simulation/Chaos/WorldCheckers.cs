@@ -37,7 +37,8 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
 
     private static WorldChecker[] OfRun(SimulatedRun run, Action<Violation> report) => run.Task.Computation?.Source is ChaosComputation computation ?
     [
-        new CommitChecker(run, report), new LeaderChecker(run, report), new ResultChecker(run, computation, report),
+        new CommitChecker(run, report), new LeaderChecker(run, report),
+        computation.HasSeries ? new FollowUpChecker(run, computation, report) : new ResultChecker(run, computation, report),
         new ModelChecker(run, report), new BoundsChecker(run, report),
     ] :
     [

@@ -137,6 +137,8 @@ internal sealed class AggregatorProcess : IClientLinks
             OpenBook = _cluster.Sites.OpenBook,
             UpdateStore = UpdateStore,
             Links = this,
+            FollowUps = Run.FollowUps?.LinksOf(this),
+            FollowedUp = (_, end) => Run.FollowUps!.Ended?.Invoke(this, end),
             Queries = Run.Task.Computation?.Source,
             Above = Bridge,
             Closed = store,

@@ -18,13 +18,11 @@ internal sealed class SessionHub(SeedLane lane)
         return session;
     }
 
-    public void Send(ClientId client, Incarnation incarnation, ClientMessage message)
-    {
-        if (_sessions.TryGetValue(client.Value, out List<SiteSession>? sessions))
-        {
-            sessions.FindLast(session => session.Centre.Incarnation == incarnation)?.SendDown(message);
-        }
-    }
+    public SiteSession? Find(ClientId client, Incarnation incarnation) =>
+        _sessions.GetValueOrDefault(client.Value)?.FindLast(session => session.Centre.Incarnation == incarnation);
+
+    public void Send(ClientId client, Incarnation incarnation, ClientMessage message) =>
+        Find(client, incarnation)?.SendDown(message);
 
     public void SendToAll(ClientMessage message)
     {

@@ -61,6 +61,8 @@ internal sealed class SimulatedRun
 
     public ModelSteps Steps { get; } = new();
 
+    public SimulatedFollowUps? FollowUps => field ??= Task.Computation is { HasFollowUps: true } ? new() : null;
+
     /// <summary>The total size of the uploaded updates in bytes, after compression.</summary>
     public long UploadedBytes { get; set; }
 

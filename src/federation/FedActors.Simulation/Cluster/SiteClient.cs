@@ -12,6 +12,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private readonly SeededRandom _random;
     private readonly SiteTransfers _transfers;
     private readonly SeedDialler? _dialler;
+    private readonly FollowUpAnswerer? _followUps;
     private SiteTraining? _training;
 
     public SiteClient(SiteProcess process, SimulatedRun run)
@@ -32,7 +33,16 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
         // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
-        _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
+        _followUps = run.FollowUps is { } exit ? new(run.Task.Computation!.AnswererOf(client), (QueryClient)_machine.Sum, exit)
+            : null;
+        var executor = new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk)
+        {
+            FollowUp = _followUps is null ? null : _followUps.Answer,
+        };
+        _process = new(cluster.Loop.Time, executor.Take, cluster.Fail)
+        {
+            WorkTime = _followUps is null ? TimeSpan.Zero : cluster.Options.WorkTime,
+        };
         if (!cluster.Options.OnDemand)
         {
             _dialler = new SeedDialler(cluster, this);
@@ -93,6 +103,12 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public void Receive(ClientMessage message)
     {
+        if (_followUps is not null && message is ClientMessage.TrainTask newest)
+        {
+            _followUps.OnTask(newest);
+            Run.FollowUps!.Tasked?.Invoke(this, newest.Key);
+        }
+
         if (message is ClientMessage.TrainTask task && _machine.Task != task.Key)
         {
             MayVanish(task);
@@ -124,7 +140,11 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => _transfers.Fetch(key, model, replyTo);
 
-    public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo) => _transfers.Upload(key, update, replyTo);
+    public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
+    {
+        _followUps?.OnSent(key, isHistogram: true);
+        _transfers.Upload(key, update, replyTo);
+    }
 
     void IClientPort.Cancel(TaskKey key) => _transfers.Cancel(key);
 

@@ -15,6 +15,9 @@ internal sealed record SimulatedComputation(
 
     public Sha256Digest Configuration { get; init; }
 
+    /// <summary>Whether a round sends the further queries of a series as follow-ups.</summary>
+    public bool HasFollowUps { get; init; }
+
     public ClusterTask ToTask()
     {
         IQueryAnswerer[] answerers = [.. Enumerable.Range(0, Sites).Select(site => AnswererOf(new ClientId(site)))];

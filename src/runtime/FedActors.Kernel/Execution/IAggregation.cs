@@ -36,6 +36,10 @@ internal interface IAggregation
     /// <summary>Prepares <see cref="Sum"/> for a new attempt at a round, sized for that attempt's updates.</summary>
     void OpenSum(RoundEffect.OpenSum attempt);
 
+    /// <summary>Returns a further query that the round may send before it closes, or null.</summary>
+    /// <param name="sum">The sum of the answers to the last such query; empty if there is none.</param>
+    Query? NextFollowUp(ReadOnlyMemory<long> sum) => null;
+
     /// <summary>
     /// Computes and stores the starting model of the next round. The current state must stay available, because the round may
     /// still fail and have to be closed again.

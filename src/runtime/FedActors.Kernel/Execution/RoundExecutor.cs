@@ -13,6 +13,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private readonly RoundWork _work = new(machine.Options, ports, aggregation);
     private readonly List<RoundEffect> _effects = [];
     private readonly Queue<RoundEffect> _waiting = new();
+    private readonly FollowUpMachine _followUps = new(machine.Options.HidesUpdates);
+    private FollowUpDue? _asked;
     private bool _isWorking;
 
     /// <summary>Starts a new run or resumes a run from its journal. Must be called before any input is processed.</summary>
@@ -21,6 +23,11 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
 
     public void Take(RunInput input, IExecutorHost<RunInput> host)
     {
+        if (ports.FollowUps is { } links && TakeFollowUp(input, links, host))
+        {
+            return;
+        }
+
         if (input is RunInput.ForRound)
         {
             _isWorking = false;
@@ -123,9 +130,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                         end => new RoundInput.Folded(order, new AdmissionResult(AdmissionOutcome.BodyMissing, Why(end))));
                     break;
                 case RoundEffect.SumStep step: Run(host, () => _work.Perform(step), end => NotPerformed(step, Why(end))); break;
-                case RoundEffect.Close close:
-                    Run(host, () => new RoundInput.Closed(_work.Close(close.Plan)), end => NotClosed(close.Plan.Round, end));
-                    break;
+                case RoundEffect.Close close: Close(host, close.Plan, mayFollowUp: ports.FollowUps is not null); break;
                 case RoundEffect.Commit commit:
                     AskStore(
                         host, commit.Record.Round, () => _work.Commit(commit),
@@ -137,6 +142,52 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         }
 
         return null;
+    }
+
+    /// <summary>Closes the round, unless it has a follow-up. To the run's machine, a whole series is one work item.</summary>
+    private void Close(IExecutorHost<RunInput> host, RoundPlan plan, bool mayFollowUp, ReadOnlyMemory<long> sum = default) => Run(
+        host,
+        () => mayFollowUp && aggregation.NextFollowUp(sum) is { } query
+            ? new FollowUpDue(plan, query) : new RoundInput.Closed(_work.Close(plan)),
+        end => NotClosed(plan.Round, end));
+
+    /// <returns>Whether the input concerns only the <see cref="FollowUpMachine"/>.</returns>
+    private bool TakeFollowUp(RunInput input, IFollowUpLinks links, IExecutorHost<RunInput> host)
+    {
+        if (input is RunInput.ForRound { Input: FollowUpDue due })
+        {
+            Ask(due, links, host);
+            return true;
+        }
+
+        if (_followUps.Step(ports.Clock(), input) is { } end)
+        {
+            host.CancelTimer((int)RunTimer.FollowUp);
+            ports.FollowedUp?.Invoke(_asked!.Query, end);
+            Close(host, _asked!.Plan, mayFollowUp: end == FollowUpEnd.Summed, _followUps.Sum);
+        }
+
+        return input is RunInput.FollowUpAnswer or RunInput.TimerDue { Timer: RunTimer.FollowUp };
+    }
+
+    private void Ask(FollowUpDue due, IFollowUpLinks links, IExecutorHost<RunInput> host)
+    {
+        (RoundPlan plan, Query query) = _asked = due;
+        if (_followUps.Begin(ports.Clock(), plan, query, plan.Slots.Min(links.AnswerBytesMax)) is not { } number)
+        {
+            Close(host, plan, mayFollowUp: false);
+            return;
+        }
+
+        for (int slot = 0; slot < plan.Slots.Count; slot++)
+        {
+            links.Send(plan.Slots[slot], plan.KeyOf(slot), number, query.Body);
+        }
+
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.FollowUpWaitsForEver) return;
+#endif
+        host.StartTimer((int)RunTimer.FollowUp, FollowUpMachine.Timeout, new RunInput.TimerDue(RunTimer.FollowUp));
     }
 
     private AdmissionResult FoldInTurn(FoldOrder order)
@@ -230,4 +281,6 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
             : $"not enough memory: a model of {aggregation.Dimension} parameters and the sum of its updates need at least "
                 + $"{BytesPerParameter * (long)aggregation.Dimension >> 20} MiB",
         error);
+
+    private sealed record FollowUpDue(RoundPlan Plan, Query Query) : RoundInput;
 }

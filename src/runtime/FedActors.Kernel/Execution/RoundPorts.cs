@@ -18,6 +18,12 @@ public record RoundPorts
     /// <summary>The connections to the clients.</summary>
     public required IClientLinks Links { get; init; }
 
+    /// <summary>Null if every query takes a round.</summary>
+    internal IFollowUpLinks? FollowUps { get; init; }
+
+    /// <summary>Called on the actor's thread when a follow-up query has ended.</summary>
+    internal Action<Query, FollowUpEnd>? FollowedUp { get; init; }
+
     /// <summary>The host's monotonic clock.</summary>
     public required Func<Instant> Clock { get; init; }
 

@@ -39,6 +39,10 @@ public abstract record RunInput
     /// <summary>A control message from a client, with the client's authenticated identity.</summary>
     public sealed record FromClient(ClientId Client, Incarnation Incarnation, AggregatorMessage Message) : RunInput;
 
+    /// <summary>A site's answer to a follow-up query. The values are empty if it wants the query as a task.</summary>
+    internal sealed record FollowUpAnswer(
+        ClientId Client, Incarnation Incarnation, TaskKey Key, int Number, ReadOnlyMemory<byte> Values) : RunInput;
+
     /// <summary>A member's session has ended. The member may reconnect.</summary>
     public sealed record SessionLost(ClientId Client, Incarnation Incarnation) : RunInput;
 

@@ -38,4 +38,7 @@ public enum RunTimer
 
     /// <summary>When this timer fires, automatic pacing reconsiders whom the run waits for.</summary>
     Pace,
+
+    /// <summary>When this timer fires, a round stops waiting for the answers to a follow-up query, and commits.</summary>
+    FollowUp,
 }

@@ -27,7 +27,7 @@ internal sealed class NodeSession : IDisposable
     private readonly TaskCompletionSource _sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SessionOffers _offers;
-    private int _isWoken, _isAnswering;
+    private int _isWoken;
 
     private NodeSession(Uri seed, FrameSocket socket, WelcomeTerms terms) => 
         (Seed, _socket, Terms, _offers, _accepted) = (seed, socket, terms, new SessionOffers(terms), new Timer(_ => _outbox.Writer.TryWrite(null)));
@@ -38,7 +38,7 @@ internal sealed class NodeSession : IDisposable
 
     public bool IsSilent => _socket.IsSilent;
 
-    private Func<WireMessage.FollowUp, ReadOnlyMemory<byte>>? FollowUp { get; init; }
+    private Action<ClientInput.FollowUp>? FollowUp { get; init; }
 
     /// <summary>Connects and performs the handshake. Returns either the session or the refusal.</summary>
     /// <param name="patienceFactor">The multiplier for the timeouts; at least 1.</param>
@@ -296,7 +296,6 @@ internal sealed class NodeSession : IDisposable
         }
     }
 
-    /// <summary>Answers one follow-up at a time, on another thread so that the session goes on reading.</summary>
     private void StartAnswer(WireMessage.FollowUp query)
     {
         if (FollowUp is null)
@@ -304,21 +303,7 @@ internal sealed class NodeSession : IDisposable
             throw new WireException(Reasons.UnknownType, "the seed node sent a follow-up query, but this session has none.");
         }
 
-        if (Interlocked.Exchange(ref _isAnswering, 1) == 0)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(Answer, query, preferLocal: true);
-        }
-        else
-        {
-            _outbox.Writer.TryWrite(new WireMessage.FollowUpAnswer(query.Key, query.Number, default));
-        }
-    }
-
-    private void Answer(WireMessage.FollowUp query)
-    {
-        ReadOnlyMemory<byte> values = FollowUp!(query);
-        Volatile.Write(ref _isAnswering, 0);
-        _outbox.Writer.TryWrite(
-            new WireMessage.FollowUpAnswer(query.Key, query.Number, values.Length <= Terms.AnswerBytesMax ? values : default));
+        FollowUp(new(query.Key, query.Number, query.Query, values => _outbox.Writer.TryWrite(
+            new WireMessage.FollowUpAnswer(query.Key, query.Number, values.Length <= Terms.AnswerBytesMax ? values : default))));
     }
 }

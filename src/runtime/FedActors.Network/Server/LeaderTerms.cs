@@ -36,8 +36,8 @@ internal sealed record LeaderTerms
     /// <summary>Whether tasks are queries, each of which specifies the length of its answers.</summary>
     public bool AsksQueries { get; init; }
 
-    /// <summary>Receives the answers to follow-up queries; null if the aggregator sends none.</summary>
-    public FollowUpExchange? FollowUps { get; init; }
+    /// <summary>Carries the follow-up queries; null if the aggregator sends none.</summary>
+    public FollowUpLinks? FollowUps { get; init; }
 
     /// <summary>The minimum protocol version that supports the run's tasks.</summary>
     public int VersionMin => AsksQueries ? ProtocolVersion.Queries

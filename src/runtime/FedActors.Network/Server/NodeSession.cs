@@ -70,6 +70,13 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public bool AnswersFollowUps { get; set; }
 
+    /// <summary>The last follow-up query; see <see cref="FollowUpLinks.InputOf"/>.</summary>
+    public WireMessage.FollowUp? Asked { get; set; }
+
+    public WireMessage.FollowUp? Answered { get; set; }
+
+    public ArrayBufferWriter<byte> Answer => field ??= new();
+
     public string Software { get; set; } = "";
 
     /// <summary>The number of examples reported in the node's last heartbeat; null before the first heartbeat.</summary>

@@ -297,13 +297,17 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
     private void TakeFollowUp(NodeSession session, LeaderTerms terms, WireMessage.FollowUpAnswer answer)
     {
-        if (!session.AnswersFollowUps || terms.FollowUps is not { } followUps)
+        if (!session.AnswersFollowUps || terms.FollowUps is null)
         {
             throw new WireException(Reasons.UnknownType, "the node answered a follow-up query, but this session has none.");
         }
 
         seed.Metrics.Received(answer.Values.Length);
         session.Peer.Quota.UploadBytes.Charge(answer.Values.Length);
-        followUps.Take(session, answer);
+        if (FollowUpLinks.InputOf(session, answer) is { } input)
+        {
+            // If the mailbox is full, the follow-up times out.
+            terms.Aggregator.Tell(input);
+        }
     }
 }

@@ -381,7 +381,6 @@ internal sealed class SessionHub : IClientLinks
     /// <summary>Removes an ended session and notifies the aggregator, unless a newer session has replaced it.</summary>
     internal void Leave(NodeSession session)
     {
-        session.Terms?.FollowUps?.Leave(session);
         if (session.Terms is { } terms && _sessions.TryRemove(new KeyValuePair<ClientId, NodeSession>(session.Client, session)))
         {
             _left[session.Client] = session.HeardAt;

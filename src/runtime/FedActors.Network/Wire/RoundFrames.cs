@@ -74,7 +74,7 @@ internal sealed class RoundFrames
             (CommitKind, WireSide.Seed) => new WireMessage.FromSeed(new ClientMessage.RoundCommitted(
                 new RoundNumber(frame.Count("round")), frame.Digest(), frame.Digest(), frame.Digest())),
             (FollowUpKind, WireSide.Seed) => new WireMessage.FollowUp(
-                frame.Key(), FollowUpNumber(frame), frame.Block(WireMessage.FollowUp.QueryBytesMax).ToArray()),
+                frame.Key(), FollowUpNumber(frame), frame.Block(FollowUpMachine.QueryBytesMax).ToArray()),
             (FollowUpAnswerKind, WireSide.Node) => new WireMessage.FollowUpAnswer(
                 frame.Key(), FollowUpNumber(frame), frame.Block(ServerLimits.MemoryAnswerBytesMax)),
             var (kind, _) => throw new WireException(Reasons.UnknownType, $"the peer may not send a frame of kind {kind}."),
@@ -83,7 +83,7 @@ internal sealed class RoundFrames
         return message;
     }
 
-    private static int FollowUpNumber(FrameReader frame) => frame.Count("number", 1, WireMessage.FollowUp.NumberMax);
+    private static int FollowUpNumber(FrameReader frame) => frame.Count("number", 1, FollowUpMachine.NumberMax);
 
     private FrameWriter WriteTask(TrainTaskFrame task, FrameWriter frame)
     {

@@ -44,14 +44,12 @@ internal abstract record WireMessage
     /// </summary>
     public sealed record Countersigned(ShortReceipt Receipt) : WireMessage;
 
-    /// <summary>A follow-up query from a seed node. See <see cref="FollowUpSum"/>. It has only a binary form.</summary>
+    /// <summary>A follow-up query from a seed node. See <see cref="FollowUpMachine"/>. It has only a binary form.</summary>
     /// <param name="Key">The task that the node has answered in this round.</param>
     public sealed record FollowUp(TaskKey Key, int Number, ReadOnlyMemory<byte> Query) : WireMessage
     {
         /// <summary>The entry of <see cref="Open.Channels"/> by which a node offers to answer follow-ups.</summary>
         public const string Channel = "follow-ups-1";
-
-        public const int NumberMax = 1023, QueryBytesMax = WireLimits.MessageBytesMax;
     }
 
     /// <summary>A node's answer to a follow-up. It has only a binary form.</summary>

@@ -111,6 +111,9 @@ internal sealed class PairMasks : IDisposable
     {
         lock (_gate)
         {
+#if FEDACTORS_PLANTED_BUG
+            if (PlantedBugs.Selected == PlantedBug.FollowUpMaskedTwice) _lastFollowUp = 0;
+#endif
             if (_isDisposed || _last?.Round != round || number <= _lastFollowUp)
             {
                 return false;

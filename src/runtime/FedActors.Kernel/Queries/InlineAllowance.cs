@@ -1,4 +1,4 @@
-namespace FedActors.Network.Wire;
+namespace FedActors.Core.Queries;
 
 /// <summary>
 /// The size of the largest answer that a link has shown it can carry without delaying heartbeats, which wait behind a frame.
@@ -6,6 +6,9 @@ namespace FedActors.Network.Wire;
 /// </summary>
 internal readonly record struct InlineAllowance(long Bytes)
 {
+    /// <summary>The size that needs no proof.</summary>
+    public const int AnyLinkBytes = 1 << 14;
+
     private const int GrowthMax = 16;
 
     private static readonly TimeSpan FrameTimeMax = TimeSpan.FromMilliseconds(500);

@@ -1,0 +1,61 @@
+using System.Text.RegularExpressions;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Validation;
+using FedActors.Core;
+using FedActors.Core.Rounds;
+using FedActors.Core.Training;
+using FedActors.Hocon;
+using FedActors.Simulation.Scenarios;
+
+namespace FedActors.Simulation.Tests.Scenarios;
+
+/// <summary>Generates docs/COMBINATIONS.md from the rules.</summary>
+internal static partial class CombinationPage
+{
+    public const string Example = "aggregation.encryption = secagg\ntraining.clip-norm = 10\nrun.late = carry\n"
+        + "compression.values = int8";
+
+    public static string Text => $"""
+        # Which settings combine
+
+        A command that reads a run file reports all its conflicts at once, each with its place and a fix. With this `run.conf`:
+
+        ```hocon
+        {Example}
+        ```
+
+        `fedactors run run.conf` exits with code 2:
+
+        ```text
+        fedactors: error: {Record.Exception(() => FederationReader.ReadText(Example, "run.conf"))!.Message}
+        ```
+
+        A malformed or out-of-range value is reported first, and alone. A setting that has no effect gets a
+        [warning](CONFIGURATION.md) instead. This page is generated from the rules in the code.
+
+        | With | These are refused |
+        |---|---|
+        {string.Join('\n', Rules().GroupBy(rule => rule.Feature).Select(Row))}
+
+        """;
+
+    /// <summary>Returns all rules. The file has privacy settings, because those are checked as they are completed.</summary>
+    public static List<SettingRule> Rules(string more = "")
+    {
+        var rules = new SettingRules();
+        var root = new ConfigSection(HoconDocument.ParseText($"privacy.mechanism = central\n{more}", "a"));
+        FederationOptions options = FederationReader.Read(root, rules);
+        new FileRules(rules, root, options, isNode: false).AddStudy();
+        ScenarioRules.Add(rules, ScenarioSettings.Defaults, options);
+        SteeringRules.Add(rules, options.Run, Steering.None);
+        return SteeringRules.AddEffects(rules, options.Run, Steering.None, hasRounds: false, []).Rows;
+    }
+
+    private static string Row(IGrouping<string, SettingRule> rules) => Setting().Replace(
+        $"| {rules.Key} | {string.Join("<br>", rules.Select(rule => rule.Refused).Distinct().Order(StringComparer.Ordinal))} |",
+        "`$0`");
+
+    [GeneratedRegex(@"[a-z-]+(\.[a-z-]+)+( = [a-z0-9-]+)?")]
+    private static partial Regex Setting();
+}
