@@ -32,6 +32,7 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     internal static LocalMessage MessageOf(RunInput input) => input switch
     {
         RunInput.FromClient sent => new FromSite(sent.Client, input),
+        RunInput.FollowUpAnswer answer => new FromSite(answer.Client, input),
         RunInput.SessionLost lost => new FromSite(lost.Client, input),
         _ => new Command(input),
     };
@@ -41,7 +42,7 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     {
         switch (message)
         {
-            // An update (see RoundMachine.Admit), a heartbeat, an accepted or declined task, or a lost session.
+            // An update (see RoundMachine.Admit), a heartbeat, the answer to a task or a follow-up, or a lost session.
             case FromSite site: Take(site.Input); break;
 
             // RunTimer.Deadline closes the round without its stragglers. Silence and Reconnect give up on a dropout.
