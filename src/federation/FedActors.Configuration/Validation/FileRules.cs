@@ -221,7 +221,7 @@ internal sealed partial class FileRules(SettingRules rules, ConfigSection root, 
             .Refuse("aggregation.rule = centered-clipping with fedsgd or a server optimizer",
                 rule is { StartsFromLastChange: true } && (isFedSgd || hasServerState),
                 $"found {rule?.Name}, which assumes that the model's last change equals the last mean update, but strategy.name "
-                + $"= {Strategy.Name} takes a different server step; use fedavg or fedprox, or another rule.");
+                + $"= {Name} takes a different server step; use fedavg or fedprox, or another rule.");
         rules.With("training.optimizer = adam", Local.Optimizer == LocalOptimizer.Adam)
             .Refuse("training.momentum", Local.Momentum != 0,
                 $"found {Local.Momentum}, but training.optimizer is adam, which has its own moments (training.adam.beta1); set "
