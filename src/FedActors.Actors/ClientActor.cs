@@ -30,15 +30,14 @@ public sealed class ClientActor : ExecutorActor<ClientInput>
 
     /// <summary>Chooses the message for an input. The leader's inputs come from the session (<c>NodeLink</c>).</summary>
     internal static LocalMessage MessageOf(ClientInput input) =>
-        input is ClientInput.FromAggregator or ClientInput.Connected or ClientInput.FollowUp
-            ? new FromLeader(input) : new FromNode(input);
+        input is ClientInput.FromAggregator or ClientInput.Connected ? new FromLeader(input) : new FromNode(input);
 
     /// <inheritdoc/>
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            // A new session, a task, a follow-up query, the answer to an update, or the end of the run.
+            // A new session, a task, the answer to an update, or the end of the run.
             case FromLeader leader: Take(leader.Input); break;
 
             // The node starts or leaves, or its link or trainer replies that a download, training or an upload has ended.
@@ -47,7 +46,7 @@ public sealed class ClientActor : ExecutorActor<ClientInput>
             // A heartbeat or a retry is due. ClientTimer.TrainingEnd makes a straggler send its partial result.
             case TimedOut timeout: Take(new ClientInput.TimerDue(timeout.Timer)); break;
 
-            // The update has been masked or saved, or the answer to a follow-up has been computed.
+            // The update has been masked or saved.
             case WorkDone done: Take(done.ToInput()); break;
 
             // After a crash, the client greets the aggregator again and repeats its current step.

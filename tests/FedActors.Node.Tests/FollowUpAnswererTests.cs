@@ -18,6 +18,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     private readonly MaskedSites _sites = new();
     private readonly SumRelease _sum = new(SumRelease.AnswerKind, "the answer to a query", needsMasks: false);
     private readonly PeerTransport _transport = new(null!);
+    private readonly Queue<Action> _work = new();
     private readonly SiteLog _log;
     private readonly SiteRun _part;
     private readonly ExitSession _exit;
@@ -31,7 +32,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
         _exit = new SiteExit(_transport, ["https://localhost:1"], _log, NullLogger.Instance, TimeProvider.System)
             .Open(new() { Seeds = [], Software = "" }, new SingleRunGate(_part), _part.Rules, 100, _sum, _ => { });
         _exit.Client = this;
-        _exit.FollowUps = _followUps = new(this, new QueryClient(isMasked: false, null, null, _ => null), _exit);
+        _exit.FollowUps = _followUps = new(this, new QueryClient(isMasked: false, null, null, _ => null), _exit, _work.Enqueue);
     }
 
     public async ValueTask DisposeAsync()
@@ -82,6 +83,20 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
         Assert.False(IsAnswered(1));
     }
 
+    [Fact]
+    public void A_site_computes_one_follow_up_at_a_time()
+    {
+        Ask(1);
+        Upload(1);
+        List<int> lengths = [];
+        var query = new FollowUpQuery(KeyOf(1), 1, new byte[1], values => lengths.Add(values.Length));
+
+        Array.ForEach([query, query, query], _followUps.Take);
+        Assert.Single(_work)();
+
+        Assert.Equal([0, 0, 8], lengths);
+    }
+
     long[] IQueryAnswerer.Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
     {
         _sum.IsHistogram = query.Length == 1;
@@ -104,6 +119,11 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
         _exit.Upload(KeyOf(round), QueryWork.UpdateOf([7]), this);
     }
 
-    private bool IsAnswered(int round, int queryBytes = 1) =>
-        !_followUps.Answer(new(KeyOf(round), 1, new byte[queryBytes], _ => { })).IsEmpty;
+    private bool IsAnswered(int round, int queryBytes = 1)
+    {
+        bool? isAnswered = null;
+        _followUps.Take(new(KeyOf(round), 1, new byte[queryBytes], values => isAnswered = !values.IsEmpty));
+        _work.Dequeue()();
+        return Assert.NotNull(isAnswered);
+    }
 }

@@ -54,7 +54,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
             // Follow-ups would bypass an emulated link and a limit on rounds.
             FollowUp = run.IsExactStudy && !isLinkEmulated && node.Options.Rules.Policy?.RoundsPerDay is null
-                ? query => _link!.Tell(query) : null,
+                ? query => _link!.FollowUps!.Take(query) : null,
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
         _review = _training is null || run.IsOfFolds ? null
@@ -63,16 +63,15 @@ internal sealed class NodeHost : IAsyncDisposable
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
         ClientMachine machine = NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved, gate.Part);
-        _link.FollowUps = machine.Sum is QueryClient sums ? new(run.Queries!.Value.Answerer, sums, _link) : null;
+        _link.FollowUps = machine.Sum is not QueryClient sums ? null : new(
+            run.Queries!.Value.Answerer, sums, _link,
+            work => ThreadPool.UnsafeQueueUserWorkItem(queued => queued(), work, preferLocal: true));
 
         // Sums are not persisted, because recomputing them is faster than writing them to disk.
         var executor = new ClientExecutor(
             machine, isLinkEmulated ? new EmulatedLink(_link, node.Options.Emulate, TimeProvider.System) : _link,
             _training?.Service ?? _answering!,
-            OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take)
-        {
-            FollowUp = _link.FollowUps is { } followUps ? followUps.Answer : null,
-        };
+            OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
         _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, OnBroken));
         _client.Tell(new ClientInput.Start(LoadFinished()));
     }

@@ -138,10 +138,10 @@ public sealed class FollowUpLinksTests : IAsyncLifetime
     }
 
     /// <summary>Answers with the follow-up's number, as many times as the query says.</summary>
-    private static byte[] ValuesOf(ClientInput.FollowUp query) =>
+    private static byte[] ValuesOf(FollowUpQuery query) =>
         Enumerable.Repeat((long)query.Number, BitConverter.ToInt32(query.Query.Span)).SelectMany(BitConverter.GetBytes).ToArray();
 
-    private static void Echo(ClientInput.FollowUp query) => query.Reply(ValuesOf(query));
+    private static void Echo(FollowUpQuery query) => query.Reply(ValuesOf(query));
 
     /// <summary>Returns the sum of the next follow-up. If there is none, the next call is in a new round.</summary>
     private async Task<long[]> SumAsync(int length = 1)
@@ -162,7 +162,7 @@ public sealed class FollowUpLinksTests : IAsyncLifetime
     }
 
     /// <summary>Connects two sites, and returns the second one's link.</summary>
-    private async Task<NodeLink> ConnectAsync(Action<ClientInput.FollowUp>? second)
+    private async Task<NodeLink> ConnectAsync(Action<FollowUpQuery>? second)
     {
         _links = new(_seed.Sessions);
         _seed.Sessions.Lead(_seed.Terms with { AsksQueries = true, FollowUps = _links });

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
-using FedActors.Core.Clients;
+using FedActors.Core.Queries;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
 using FedActors.Network.Wire;
@@ -25,7 +25,7 @@ internal sealed class LinkBench : IAsyncDisposable
 
     public string? Design { get; set; }
 
-    public Action<ClientInput.FollowUp>? FollowUp { get; set; }
+    public Action<FollowUpQuery>? FollowUp { get; set; }
 
     public ModelShape? Shape { get; set; }
 

@@ -56,6 +56,6 @@ internal static partial class CombinationPage
         $"| {rules.Key} | {string.Join("<br>", rules.Select(rule => rule.Refused).Distinct().Order(StringComparer.Ordinal))} |",
         "`$0`");
 
-    [GeneratedRegex(@"[a-z-]+(\.[a-z-]+)+( = [a-z0-9-]+)?")]
+    [GeneratedRegex(@"[a-z-]+(\.[a-z-]+)+( = [a-z0-9-]+)?|(?<=<br>)[a-z-]+(?=<br>)")]
     private static partial Regex Setting();
 }

@@ -79,7 +79,7 @@ internal sealed class FollowUpChecker : WorldChecker
         Count(Options.HidesUpdates ? "SentMasked" : "SentPlain");
     }
 
-    private void OnAnswered(SiteClient site, ClientInput.FollowUp asked, byte[] values)
+    private void OnAnswered(SiteClient site, FollowUpQuery asked, byte[] values)
     {
         if (values.Length == 0)
         {

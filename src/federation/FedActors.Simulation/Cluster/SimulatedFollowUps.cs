@@ -9,7 +9,7 @@ internal sealed class SimulatedFollowUps : IFollowUpExit
 
     public Action<SiteClient, TaskKey>? Tasked { get; set; }
 
-    public Action<SiteClient, ClientInput.FollowUp, byte[]>? Answered { get; set; }
+    public Action<SiteClient, FollowUpQuery, byte[]>? Answered { get; set; }
 
     public Action<AggregatorProcess, RunInput.FollowUpAnswer>? Arrived { get; set; }
 
@@ -34,12 +34,12 @@ internal sealed class SimulatedFollowUps : IFollowUpExit
             }
 
             SiteSession session = SessionOf(site)!;
-            ClientInput.FollowUp? asked = null;
+            FollowUpQuery? asked = null;
             asked = new(key, number, query, values => Reply(session, asked!, values.ToArray()));
-            Carry(session, LinkDirection.Down, () => _ = session.IsOpenAtCentre ? session.Centre.Inbox.Tell(asked) : default);
+            Carry(session, LinkDirection.Down, () => session.Centre.Receive(asked));
         }
 
-        private void Reply(SiteSession session, ClientInput.FollowUp asked, byte[] values)
+        private void Reply(SiteSession session, FollowUpQuery asked, byte[] values)
         {
             SiteClient site = session.Centre;
             hooks.Answered?.Invoke(site, asked, values);
@@ -53,7 +53,7 @@ internal sealed class SimulatedFollowUps : IFollowUpExit
 
         private void Carry(SiteSession session, LinkDirection direction, Action arrive)
         {
-            if (session.IsOpenAtCentre)
+            if (session is { IsOpenAtCentre: true, Centre.IsAlive: true })
             {
                 aggregator.Run.Cluster.Network.Send(
                     session.Centre.Client.Value, direction, new LoopAction(arrive), aggregator.Seed.Host.Index);

@@ -33,16 +33,10 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
         // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
-        _followUps = run.FollowUps is { } exit ? new(run.Task.Computation!.AnswererOf(client), (QueryClient)_machine.Sum, exit)
-            : null;
-        var executor = new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk)
-        {
-            FollowUp = _followUps is null ? null : _followUps.Answer,
-        };
-        _process = new(cluster.Loop.Time, executor.Take, cluster.Fail)
-        {
-            WorkTime = _followUps is null ? TimeSpan.Zero : cluster.Options.WorkTime,
-        };
+        _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
+        _followUps = run.FollowUps is not { } exit ? null : new(
+            run.Task.Computation!.AnswererOf(client), (QueryClient)_machine.Sum, exit,
+            work => cluster.Loop.After(cluster.Options.WorkTime, work));
         if (!cluster.Options.OnDemand)
         {
             _dialler = new SeedDialler(cluster, this);
@@ -100,6 +94,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             dialler.OnSessionLost();
         }
     }
+
+    public void Receive(FollowUpQuery query) => _followUps!.Take(query);
 
     public void Receive(ClientMessage message)
     {

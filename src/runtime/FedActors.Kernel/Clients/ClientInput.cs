@@ -19,13 +19,6 @@ public abstract record ClientInput
 
     public sealed record FromAggregator(ClientMessage Message) : ClientInput;
 
-    /// <summary>A follow-up query to the task that the site has answered last.</summary>
-    /// <param name="Reply">Sends the answer on the session that brought the query. No bytes ask for a task instead.</param>
-    internal sealed record FollowUp(TaskKey Key, int Number, ReadOnlyMemory<byte> Query, Action<ReadOnlyMemory<byte>> Reply)
-        : ClientInput;
-
-    internal sealed record FollowedUp(FollowUp Asked, ReadOnlyMemory<byte> Values) : ClientInput;
-
     /// <summary>A global model has been downloaded.</summary>
     /// <param name="Digest">The requested digest, against which the model was verified.</param>
     /// <param name="BytesPerSecond">The download speed, or null if it was not measured.</param>

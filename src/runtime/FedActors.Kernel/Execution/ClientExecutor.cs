@@ -28,23 +28,11 @@ public sealed class ClientExecutor(
 
     private readonly List<ClientEffect> _effects = [];
     private ClientEffect? _toStore;
-    private bool _isStoring, _isFollowingUp;
-
-    /// <summary>Computes the answer to a follow-up query on the work pool; null if every query must be a task.</summary>
-    internal Func<ClientInput.FollowUp, ReadOnlyMemory<byte>>? FollowUp { get; init; }
+    private bool _isStoring;
 
     /// <summary>Processes one input.</summary>
     public void Take(ClientInput message, IExecutorHost<ClientInput> host)
     {
-        switch (message)
-        {
-            case ClientInput.FollowUp query: StartFollowUp(query, host); return;
-            case ClientInput.FollowedUp done:
-                _isFollowingUp = false;
-                done.Asked.Reply(done.Values);
-                return;
-        }
-
         _isStoring &= message is not ClientInput.Stored;
         _effects.Clear();
         machine.Step(message, _effects);
@@ -118,19 +106,6 @@ public sealed class ClientExecutor(
                 break;
             default: throw new Core.InvariantBrokenException($"A client cannot perform {effect.GetType().Name}.");
         }
-    }
-
-    /// <summary>Answers one follow-up at a time. If the work fails, the task that repeats the query reports that.</summary>
-    private void StartFollowUp(ClientInput.FollowUp query, IExecutorHost<ClientInput> host)
-    {
-        if (_isFollowingUp || FollowUp is not { } answer)
-        {
-            query.Reply(default);
-            return;
-        }
-
-        _isFollowingUp = true;
-        host.RunWork(() => answer(query), outcome => new ClientInput.FollowedUp(query, outcome.Result));
     }
 
     private static void Mask(ClientEffect.Mask mask, IExecutorHost<ClientInput> host) => host.RunWork(

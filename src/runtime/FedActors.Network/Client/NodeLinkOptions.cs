@@ -61,8 +61,8 @@ internal sealed record NodeLinkOptions
     /// <summary>Whether a concurrent run's first session sends its hello before the welcome, which saves a round trip.</summary>
     public bool GreetsEarly { get; init; }
 
-    /// <summary>Passes a follow-up query to the client. Null if every query must be a task.</summary>
-    public Action<ClientInput.FollowUp>? FollowUp { get; init; }
+    /// <summary>Takes a follow-up query without blocking. Null if every query must be a task.</summary>
+    public Action<FollowUpQuery>? FollowUp { get; init; }
 
     /// <summary>The interval between pings to the seed node.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);

@@ -38,7 +38,7 @@ internal sealed class NodeSession : IDisposable
 
     public bool IsSilent => _socket.IsSilent;
 
-    private Action<ClientInput.FollowUp>? FollowUp { get; init; }
+    private Action<FollowUpQuery>? FollowUp { get; init; }
 
     /// <summary>Connects and performs the handshake. Returns either the session or the refusal.</summary>
     /// <param name="patienceFactor">The multiplier for the timeouts; at least 1.</param>
