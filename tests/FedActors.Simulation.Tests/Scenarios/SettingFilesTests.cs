@@ -13,7 +13,8 @@ public sealed class SettingFilesTests
         [ReferenceConfiguration.Run, ReferenceConfiguration.Seed, ReferenceConfiguration.Node, ScenarioSettings.Reference];
 
     public static TheoryData<string, string> Files { get; } =
-        new([.. References.Select(file => ($"hocon/{file.Name}", file.Text)), ("docs/CONFIGURATION.md", SettingPage.Of(References)),
+        new([.. References.Select(file => ($"hocon/{file.Name}", file.Text)),
+            ("docs/CONFIGURATION.md", SettingPage.Of(References)),
             ("docs/COMBINATIONS.md", CombinationPage.Text)]);
 
     public static TheoryData<string, string> Settings { get; } = new(References.SelectMany(file => file.Entries).SelectMany(entry => SettingsOf(entry, "")));
