@@ -12,6 +12,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private readonly SeededRandom _random;
     private readonly SiteTransfers _transfers;
     private readonly SeedDialler? _dialler;
+    private readonly FollowUpAnswerer? _followUps;
     private SiteTraining? _training;
 
     public SiteClient(SiteProcess process, SimulatedRun run)
@@ -33,6 +34,9 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
+        _followUps = run.FollowUps is not { } exit ? null : new(
+            run.Task.Computation!.AnswererOf(client), (QueryClient)_machine.Sum, exit,
+            work => cluster.Loop.After(cluster.Options.WorkTime, work));
         if (!cluster.Options.OnDemand)
         {
             _dialler = new SeedDialler(cluster, this);
@@ -91,8 +95,16 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         }
     }
 
+    public void Receive(FollowUpQuery query) => _followUps!.Take(query);
+
     public void Receive(ClientMessage message)
     {
+        if (_followUps is not null && message is ClientMessage.TrainTask newest)
+        {
+            _followUps.OnTask(newest);
+            Run.FollowUps!.Tasked?.Invoke(this, newest.Key);
+        }
+
         if (message is ClientMessage.TrainTask task && _machine.Task != task.Key)
         {
             MayVanish(task);
@@ -124,7 +136,11 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => _transfers.Fetch(key, model, replyTo);
 
-    public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo) => _transfers.Upload(key, update, replyTo);
+    public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
+    {
+        _followUps?.OnSent(key, isHistogram: true);
+        _transfers.Upload(key, update, replyTo);
+    }
 
     void IClientPort.Cancel(TaskKey key) => _transfers.Cancel(key);
 
