@@ -21,7 +21,6 @@ internal sealed class RunFollower(
     private readonly ILogger _log = node.Log;
     private readonly StopRequest _stop = node.Stop;
     private SiteRun? _described, _withoutSums;
-    private Rehearsal? _rehearsal;
     private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
     private (SiteRun? Part, SiteScores? Scores) _evaluated = evaluated;
     private int _evaluationReportedIn;
@@ -50,11 +49,6 @@ internal sealed class RunFollower(
                 + "using only its own rows");
             return SessionFollower.Run(node, node.TaskFor(node.Options));
         }
-        finally
-        {
-            // If the host program restarts the node, a late warm-up connection would supersede the new session.
-            _rehearsal?.End();
-        }
 
         return _end ?? _stop.Wait().Exit;
     }
@@ -73,11 +67,6 @@ internal sealed class RunFollower(
         if (brief.Stage is RunStage.Ended or RunStage.Judge or RunStage.AddScores)
         {
             return Finish(brief);
-        }
-
-        if (brief.Stage is RunStage.Sum or RunStage.Train or RunStage.Compute or RunStage.TrainFold or RunStage.ScoreFolds)
-        {
-            _rehearsal?.End();
         }
 
         SiteRun part = Consider(brief);
@@ -157,10 +146,6 @@ internal sealed class RunFollower(
 
             // Every other step would disclose something without noise.
             case not RunStage.Compute when part.Data?.Private is not null:
-                break;
-            case RunStage.Wait when node.Lane.IsQueue && _rehearsal is null && part.Data is not (null or { Rows: null, Study: null }):
-                _rehearsal = new Rehearsal(node, part, brief.IsMasked);
-                _rehearsal.Begin();
                 break;
             case RunStage.Sum when SiteExit.GivesSums(part) && _withoutSums != part:
                 Sum(brief, part);

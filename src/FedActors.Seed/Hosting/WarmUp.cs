@@ -6,10 +6,6 @@ namespace FedActors.Seed.Hosting;
 /// </summary>
 internal static class WarmUp
 {
-    private const string Play = """
-        name = warm-up, run { rounds = 3, cohort = 6, uploads-min = 1 }, data { source = none, centres = 6 }, model { kind = none, parameters = 64 }, threads = 1
-        """;
-
     /// <summary>Starts the warm-up on a dedicated thread.</summary>
     /// <param name="dial">Connects to this seed node's own server.</param>
     public static Task Begin(SeedOptions options, FederationStore store, Func<Task> dial, ILogger log, CancellationToken stopping) =>
@@ -35,11 +31,6 @@ internal static class WarmUp
             if (store is PostgresStore)
             {
                 TakeoverRehearsal.Run(options.State, stopping);
-            }
-            else
-            {
-                // A seed node with a SQLite store has no standby, so only the code for the first round needs warming up.
-                InProcessFederation.Rehearse(Play, stopping);
             }
 
             log.Event(LogLevel.Information, "warmed-up", "this seed node can take over without delay: its code is compiled and "

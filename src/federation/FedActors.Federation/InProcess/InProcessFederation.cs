@@ -6,9 +6,6 @@ namespace FedActors.Federation.InProcess;
 /// </summary>
 internal static class InProcessFederation
 {
-    // A process compiles its code once, however many runs or sites it hosts.
-    private static readonly ConcurrentDictionary<string, bool> Rehearsed = new();
-
     /// <summary>Starts the run, or resumes it after the last round in the journal, and returns when the run has ended.</summary>
     /// <param name="journal">The journal of committed rounds. The caller owns it.</param>
     /// <param name="models">The store of global models. The caller owns it.</param>
@@ -19,27 +16,7 @@ internal static class InProcessFederation
     /// </exception>
     public static RunEnd Run(
         FederationOptions options, FederatedTask task, ILocalJournal journal, IModelStore models, RunLog log, CancellationToken stop,
-        ContributionMeter? contributions = null) => Run(ActorTree.Local, options, task, journal, models, log, contributions, stop);
-
-    /// <summary>
-    /// Executes a run in memory to warm up the JIT compiler. No actor system is started, because a cluster member must run only
-    /// the cluster's actor system.
-    /// </summary>
-    public static void Rehearse(string settings, CancellationToken stop)
-    {
-        if (!Rehearsed.TryAdd(settings, true))
-        {
-            return;
-        }
-
-        FederationOptions options = FederationReader.ReadText(settings, "rehearsal");
-        Run(new ActorTree(), options, FederatedTaskFactory.Create(options), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0),
-            contributions: null, stop);
-    }
-
-    private static RunEnd Run(
-        ActorTree tree, FederationOptions options, FederatedTask task, ILocalJournal journal, IModelStore models, RunLog log,
-        ContributionMeter? contributions, CancellationToken stop)
+        ContributionMeter? contributions = null)
     {
         LocalCentre CentreOf(ClientId client)
         {
@@ -66,6 +43,6 @@ internal static class InProcessFederation
                 log.Observe(now, happened);
             },
         };
-        return host.Run(tree, ports, options.Configuration, stop);
+        return host.Run(ports, options.Configuration, stop);
     }
 }

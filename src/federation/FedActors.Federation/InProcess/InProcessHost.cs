@@ -64,9 +64,9 @@ internal sealed class InProcessHost : IDisposable
 
     /// <summary>Starts the run, or resumes it after the last round in the journal, and returns when the run has ended.</summary>
     /// <param name="stop">Stops the run within two seconds. Committed rounds are kept.</param>
-    public RunEnd Run(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration, CancellationToken stop)
+    public RunEnd Run(AggregatorPorts ports, Sha256Digest configuration, CancellationToken stop)
     {
-        IInbox<RunInput> aggregator = SpawnAll(tree, ports, configuration);
+        IInbox<RunInput> aggregator = SpawnAll(ports, configuration);
         using (stop.Register(() => aggregator.Tell(new RunInput.StopRequested("stopped on request"))))
         {
             ((IAsyncResult)_ended.Task).AsyncWaitHandle.WaitOne();
@@ -129,15 +129,15 @@ internal sealed class InProcessHost : IDisposable
         _identities.Dispose();
     }
 
-    private RunInbox<RunInput> SpawnAll(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration)
+    private RunInbox<RunInput> SpawnAll(AggregatorPorts ports, Sha256Digest configuration)
     {
         var machine = new RunMachine(_run, ports.Strategy, CohortSamplers.For(_run, SystemRandomness.Instance), configuration);
         int mailboxMax = Math.Min(1 << 24, Math.Max(MailboxLeast, _sites.Count * MessagesPerClient));
         var limits = new ActorLimits(_aggregatorWork, mailboxMax, Failed);
-        RunInbox<RunInput> aggregator = tree.StartAggregator(_run.RunId, machine, _run, ports, limits);
+        RunInbox<RunInput> aggregator = ActorTree.Local.StartAggregator(_run.RunId, machine, _run, ports, limits);
         _actors.Add(() => aggregator.StopAsync(EndMax));
         IInbox<ClientInput>[] clients =
-            [.. Enumerable.Range(0, _sites.Count).Select(id => SpawnClient(tree, new ClientId(id), aggregator, ports.Models))];
+            [.. Enumerable.Range(0, _sites.Count).Select(id => SpawnClient(new ClientId(id), aggregator, ports.Models))];
         _links.Connect(clients);
 
         // Connect all sites, then register them all, and only then start them. The first round can then select from every site,
@@ -151,7 +151,7 @@ internal sealed class InProcessHost : IDisposable
         return aggregator;
     }
 
-    private RunInbox<ClientInput> SpawnClient(ActorTree tree, ClientId id, IInbox<RunInput> aggregator, IModelStore models)
+    private RunInbox<ClientInput> SpawnClient(ClientId id, IInbox<RunInput> aggregator, IModelStore models)
     {
         ClientMachine machine = new SiteSecurity
         {
@@ -164,7 +164,7 @@ internal sealed class InProcessHost : IDisposable
         // Use the sites' threads for queries, so that answers are masked in parallel. In a training run, use the aggregator's
         // threads, so that the key exchange is not queued behind training.
         var limits = new ActorLimits(_run.Queries is null ? _aggregatorWork : _siteWork.Threads, MailboxLeast, Failed);
-        RunInbox<ClientInput> actor = tree.StartClient($"{_run.RunId}~site{id.Value}", executor, limits);
+        RunInbox<ClientInput> actor = ActorTree.Local.StartClient($"{_run.RunId}~site{id.Value}", executor, limits);
         _actors.Add(() => actor.StopAsync(EndMax));
         return actor;
     }

@@ -25,6 +25,6 @@ internal static class InProcessQueries
             ServerVectors = journal.OpenServerVectors(null),
             Observe = observe,
         };
-        return QueryOutcome.Of(host.Run(ActorTree.Local, ports, configuration, stop), models);
+        return QueryOutcome.Of(host.Run(ports, configuration, stop), models);
     }
 }
