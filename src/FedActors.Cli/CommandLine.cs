@@ -79,7 +79,7 @@ internal static class CommandLine
             RunCommand.Build(), SimulateCommand.Build(Live.LiveSimulation.Execute), SweepCommand.Build(), ChaosCommand.Build(),
             AttackCommands.Build()),
         new("Deploy on several machines", ProvisionCommand.Build(Joining.AuthorityCommands.BuildPublish()),
-            Joining.AuthorityCommands.BuildInvite(), Joining.JoinCommand.Build(), Joining.AuthorityCommands.BuildRevoke(),
+            Joining.InviteCommand.Build(), Joining.JoinCommand.Build(), Joining.AuthorityCommands.BuildRevoke(),
             InstallTrainerCommand.Build(), AbsentCommands.BuildSeed(), AbsentCommands.BuildNode()),
         new("Control a cluster's runs",
             StartCommand.Build(), RunControlCommands.BuildPause(), RunControlCommands.BuildResume(),

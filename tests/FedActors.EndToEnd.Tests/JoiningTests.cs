@@ -97,6 +97,57 @@ public sealed class JoiningTests : IDisposable
     }
 
     [Fact]
+    public void The_tutorials_eight_commands_give_predictions_and_trees_follow_once_the_sites_grant_what_they_were_told()
+    {
+        string page = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "tutorials", "several-machines.md"));
+        string[] steps = Tutorial.Commands(page).Replace("seed.example.org", $"127.0.0.1:{_port}").Trim().Split('\n');
+        string[] Step(int number, string line = "") => steps[number - 1].Replace("LINE", line).Split(' ')[1..];
+        Assert.Equal(8, steps.Length);
+        foreach ((int site, string file) in ((string[])["north/patients.csv", "south/patients.csv", "laptop/new.csv"]).Index())
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(At(file))!);
+            File.WriteAllLines(At(file), Enumerable.Range(0, 300).Select(row =>
+                $"{20 + (row % 60)},{50 + ((row + site) % 47)},{((row % 60) + (row % 13) < 36 ? "no" : "yes")}")
+                .Prepend("age,weight,disease"));
+        }
+
+        Run("office", Step(1));
+        Directory.CreateDirectory(At("server"));
+        Directory.Move(At("office/hospitals/kits/seed-1"), At("server/seed-1"));
+        ReadUntil(Begin("server", Step(2)), $"{_port}");
+        Process invite = Begin("office", Step(3));
+        string[] lines = [.. Enumerable.Range(0, 3).Select(_ => ReadUntil(invite, "join", isLast: false).Split(' ')[2])];
+        Run("laptop", [.. Step(6, lines[2]), "--start"], code: 2);
+        Run("north", ["join", lines[0], "--start"], code: 2);
+        Run("laptop", Step(6, lines[2]));
+
+        // An interrupted command resumes with the guests who are still missing.
+        Assert.Contains("rita has joined.", Enumerable.Range(0, 20).Select(_ => invite.StandardError.ReadLine()));
+        invite.Kill();
+        invite = Begin("office", Step(3));
+        Process[] Sites(params string[] more) =>
+            [Begin("north", [.. Step(4, lines[0]), .. more]), Begin("south", [.. Step(5, lines[1]), .. more])];
+        Process[] nodes = Sites();
+        string grant = Assert.Single(nodes.Select(node => ReadUntil(node, "has 2 sites").Split('\'')[1]).Distinct());
+        Assert.Contains("rita has already joined", End(invite), StringComparison.Ordinal);
+        void TrainAndPredict(params string[] more)
+        {
+            (int code, string output, string errors) = OperatorCommand.In(At("laptop"), [.. Step(7), .. more]);
+            Assert.True(code == 0, errors);
+            Assert.Contains("2 sites", output, StringComparison.Ordinal);
+            Run("laptop", Step(8));
+            string[] predictions = File.ReadAllLines(At("laptop/predictions.csv"));
+            Assert.Equal(("no", "yes"), (predictions[1].Split(',')[0], predictions[60].Split(',')[0]));
+        }
+
+        TrainAndPredict();
+        Assert.Contains(grant, Run("laptop", [.. Step(7), "--model", "trees"], code: 4), StringComparison.Ordinal);
+        Array.ForEach(nodes, node => node.Kill());
+        Array.ForEach(Sites("--set", grant), node => ReadUntil(node, "already joined"));
+        TrainAndPredict("--model", "trees", "--set", "name=granted");
+    }
+
+    [Fact]
     public void A_seed_node_a_node_and_a_command_start_with_certificates_that_expired_during_a_holiday()
     {
         using var federation = new TestFederation(time: new HundredDaysAgo());
@@ -140,6 +191,22 @@ public sealed class JoiningTests : IDisposable
         }
 
         Directory.Delete(_root, recursive: true);
+    }
+
+    private static string ReadUntil(Process command, string text, bool isLast = true)
+    {
+        using var timeout = new Timer(_ => command.Kill(), null, TimeSpan.FromMinutes(2), Timeout.InfiniteTimeSpan);
+        while (command.StandardOutput.ReadLine() is { } line)
+        {
+            if (line.Contains(text, StringComparison.Ordinal))
+            {
+                // A full pipe would block the process.
+                _ = isLast ? command.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken) : null;
+                return line;
+            }
+        }
+
+        throw new InvalidOperationException($"The command ended without \"{text}\": {command.StandardError.ReadToEnd()}");
     }
 
     private static string End(Process command)

@@ -51,6 +51,11 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         return plain;
     }
 
+    /// <summary>Returns the sites of the named or default project; null if it is open to all, or if there is none.</summary>
+    public IReadOnlyList<string>? SitesOf(string? project, ClusterConnection cluster) =>
+        (project ?? usual) is { } name and not Project.None
+            ? Projects(cluster).FirstOrDefault(each => each.Name == name)?.Sites : null;
+
     public IReadOnlyList<Project> Projects(ClusterConnection cluster)
     {
         IReadOnlyList<Project> known = cluster.AskAny(client => client.ProjectsAsync());

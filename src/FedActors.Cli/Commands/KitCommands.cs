@@ -16,14 +16,14 @@ internal static class KitCommands
     public static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30. "
         + "A shorter certificate is not renewed, unless its key already has renewals.");
 
-    public static PeerRole RoleOf(string word) => word switch
+    public static PeerRole RoleOf(string word, string what = "--role") => word switch
     {
         "node" or "steward" => PeerRole.Node,
         "seed" => PeerRole.Seed,
         "operator" or "administrator" => PeerRole.Operator,
         "researcher" => PeerRole.Researcher,
         "auditor" => PeerRole.Auditor,
-        _ => throw new UsageException($"--role is '{word}'; allowed: {Roles}."),
+        _ => throw new UsageException($"{what} is '{word}'; allowed: {Roles}."),
     };
 
     public static Command BuildIssue()

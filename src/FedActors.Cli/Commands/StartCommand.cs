@@ -8,20 +8,26 @@ internal static class StartCommand
 
     public static Command Build()
     {
-        var file = new Argument<string>("FILE.conf") { Description =
-            "The run file. Its \"name\" setting must differ from the names of the cluster's other runs." };
+        var file = new Argument<string?>("FILE.conf")
+        {
+            Description = "The run file. Its \"name\" setting must differ from the names of the cluster's other runs. Without a "
+                + "file, --label, --model or --analysis describes a run on all sites, with automatic pacing and training.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         Option<bool> now = Options.Flag("--now", "Start immediately, concurrently with the active runs, instead of queueing.");
         Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and print its outcome or result. Exit codes: "
             + "0 finished, 3 failed or stopped, 4 declined, 5 expired.");
         return new DocumentedCommand(
             "start",
-            "Start another run on a running cluster. It is queued behind earlier runs unless --now is given.",
+            "Start a run on a running cluster. It is queued behind earlier runs unless --now is given.",
+            "fedactors start --label outcome --model mlp --wait --to out --kit rita",
+            "fedactors start --analysis describe --set name=overview --wait --kit rita",
             "fedactors start second.conf --kit kits/olga",
             "fedactors start second.conf --set training.learning-rate=0.01 --kit kits/olga",
             "fedactors start quick.conf --now --kit kits/olga",
             "fedactors start regression.conf --now --wait --kit kits/olga")
         {
-            file, now, wait, To, Options.Set,
+            file, RunChoice.Chosen, now, wait, To, Options.Set,
         }.Asks((connection, parsed) =>
         {
             if (parsed.GetValue(To) is { } directory)
@@ -30,9 +36,7 @@ internal static class StartCommand
                     "--to", parsed.GetValue(wait) ? directory : throw new UsageException("--to applies only with --wait."));
             }
 
-            ConfigSection settings = ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), parsed.Settings);
-            FederationOptions run = SettingWarnings.Read(SettingPlace.Start, settings);
-
+            FederationOptions run = StartChoice.Read(parsed, parsed.GetValue(file), connection);
             RunRow started = connection.Start(run, parsed.GetValue(now));
             if (parsed.GetValue(wait))
             {

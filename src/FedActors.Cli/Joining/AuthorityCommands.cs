@@ -5,43 +5,10 @@ namespace FedActors.Cli.Joining;
 /// <summary>The commands that need both the certificate authority and a running seed node.</summary>
 internal static class AuthorityCommands
 {
-    private const int HoursDefault = 24, HoursMax = 720, DaysMin = 60, DaysMax = 800;
+    private const int DaysMin = 60, DaysMax = 800;
 
     private static readonly Option<string?> Authority = Options.Text("--ca", "DIR",
         "The certificate authority's directory. Default: ca. Without another kit, kits/operator beside it is used.");
-
-    public static Command BuildInvite()
-    {
-        var name = new Argument<string>("NAME") { Description = "The new member's name: a-z, 0-9 and hyphen." };
-        Option<string?> role = Options.Text("--role", "ROLE",
-            "node (a site; the default), researcher, auditor or administrator.");
-        role.CompletionSources.Add("node", "researcher", "auditor", "administrator");
-        Option<double?> hours = Options.Positive("--hours", $"How long the invitation is valid. Default: {HoursDefault}.");
-        var command = new DocumentedCommand("invite",
-            "Print a line with which a site or a person can join once, and wait for it.",
-            "fedactors invite berlin", "fedactors invite rita --role researcher --ca ca --kit kits/olga") { name, role, hours };
-        return Connected(command, (parsed, authority, seeds, registrar) =>
-        {
-            (string who, PeerRole wanted) = (parsed.GetValue(name)!, KitCommands.RoleOf(parsed.GetValue(role) ?? "node"));
-            string? mistake = wanted == PeerRole.Seed ? "a seed node cannot be invited. Use `fedactors provision issue`."
-                : parsed.GetValue(hours) > HoursMax ? $"--hours is {parsed.GetValue(hours)}; allowed: up to {HoursMax}." : null;
-            SiteNames.Require("NAME", mistake is null ? who : throw new UsageException(mistake));
-            ErrorLine.Warn(registrar.Find(who) is null ? [] : [$"resuming the open invitation of {who}, with its expiry time."]);
-            Invitation invitation = registrar
-                .InviteAsync(wanted, who, TimeSpan.FromHours(parsed.GetValue(hours) ?? HoursDefault), default)
-                .GetAwaiter().GetResult();
-            ErrorLine.Warn(!seeds.Seeds.All(seed => new Uri(seed).IsLoopback) ? []
-                : Around(authority) is var local && File.Exists(local.RunFile) && Directory.Exists(local.OperatorKit)
-                    ? [LocalFederation.Limits]
-                : [$"{invitation.Seeds} works only on this machine. For another one, pass --seed with a public address."]);
-            Console.Error.WriteLine($"Send this line to {who} privately, and leave this command running. The line works once, "
-                + $"until {invitation.Expires:u}.");
-            Console.Out.WriteLine(
-                $"fedactors join {(invitation.Line.Contains('[') ? $"\"{invitation.Line}\"" : invitation.Line)}");
-            Polling.Until(() => registrar.AnswerAsync(invitation, default), invitation.Expires, $"{who} to join");
-            Console.Error.WriteLine($"{who} has joined. Certificates renew themselves until you run `fedactors revoke`.");
-        });
-    }
 
     public static Command BuildRevoke()
     {
@@ -119,10 +86,10 @@ internal static class AuthorityCommands
         return sent;
     }
 
-    private static LocalFederation Around(CertificateAuthority authority) =>
+    public static LocalFederation Around(CertificateAuthority authority) =>
         new(Path.GetFullPath(Path.Combine(authority.Directory, "..")));
 
-    private static DocumentedCommand Connected(
+    public static DocumentedCommand Connected(
         DocumentedCommand command, Action<ParseResult, CertificateAuthority, RelayClient, Registrar> action)
     {
         command.Add([Authority, .. ClusterConnection.Chosen]);

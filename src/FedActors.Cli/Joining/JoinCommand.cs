@@ -2,9 +2,15 @@ using FedActors.Network.Joining;
 
 namespace FedActors.Cli.Joining;
 
-/// <summary><c>fedactors join</c>: turns an invitation into a kit.</summary>
+/// <summary><c>fedactors join</c>: turns an invitation into a kit and, on request, into a running node.</summary>
 internal static class JoinCommand
 {
+    // Holds the public id of the invitation that made a kit.
+    private const string OriginFile = "invitation.id";
+
+    private static readonly Option<bool> Start = Options.Flag("--start", "For a site: run its node after joining. Repeat the "
+        + "same command to run it again; new values of --data and --set are then saved in the kit.");
+
     private static readonly Option<string[]> Approved = Options.Several("--approve", "VERSION",
         "Approve a project without a prompt, by the 12-digit version at the top of its summary.");
 
@@ -19,7 +25,10 @@ internal static class JoinCommand
         Option<string[]> set = Options.SettingChanges("A setting for the site, for example --set node.policy.approval=manual.");
         return new DocumentedCommand("join", "Accept an invitation: create a key on this machine and write a kit. "
             + "A site's steward is then asked to approve each project that includes the site.",
-            "fedactors join LINE --data patients.csv") { line, to, data, set, Approved, DefaultProject }.Does(parsed =>
+            "fedactors join LINE --data patients.csv --start", "fedactors join LINE")
+        {
+            line, to, data, Start, set, Approved, DefaultProject,
+        }.Does(parsed =>
         {
             var invitation =
                 Invitation.Parse(parsed.GetValue(line) is not "-" and { } given ? given : Console.In.ReadLine() ?? "");
@@ -27,26 +36,85 @@ internal static class JoinCommand
             OutputPlace.RequireDirectory("--to", kit);
             string settings = SiteSettings(invitation, kit, parsed.GetValue(data), parsed.GetValue(set)!)
                 + ProjectSetting(invitation.Role, parsed);
-            SeedProxy? proxy = SeedProxy.Of(SeedProxy.Environment, Environment.GetEnvironmentVariable);
-            Newcomer newcomer =
-                Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default).GetAwaiter().GetResult();
-            Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
-                $"the administrator, whose `fedactors invite {invitation.Name}` must be running");
             string file = Path.Combine(kit, KitDirectory.ConfigurationFile(invitation.Role));
-            File.AppendAllText(file, settings);
-            PeerIdentity self = SiteKit.Load(kit).Identity;
-            Console.Out.WriteLine($"Joined '{self.Federation}' as {self}. The kit is in {kit}; keep {SiteKit.KeyFile} secret.");
-            if (self.Role == PeerRole.Node)
+            if (parsed.GetValue(Start))
             {
-                OfferProjects(kit, file, parsed.GetValue(Approved)!);
+                return RunNode(invitation, kit, file, settings, parsed.GetValue(Approved)!);
             }
 
-            Console.Out.WriteLine(self.Role != PeerRole.Node ? $"Next: {CommandText.Of("project", "list", "--kit", kit)}"
-                : $"The site takes part in every run without a project, unless node.policy in {file} says otherwise.\n"
-                    + $"Next{(parsed.GetValue(data) is null ? ", once that file describes the site's data" : "")}: "
-                    + CommandText.Of("node", "--kit", kit));
+            Join(invitation, kit, file, settings, parsed.GetValue(Approved)!);
+            Console.Out.WriteLine(invitation.Role switch
+            {
+                PeerRole.Node => $"Next{(parsed.GetValue(data) is null ? $", once {file} describes the site's data" : "")}: "
+                    + CommandText.Of("node", "--kit", kit),
+                PeerRole.Auditor => $"Next: {CommandText.Of("project", "list", "--kit", kit)}",
+                _ => $"Next: {CommandText.Of("start", "--label", "COLUMN", "--wait", "--to", "out", "--kit", kit)}\n"
+                    + $"Your projects: {CommandText.Of("project", "list", "--kit", kit)}",
+            });
+            return ExitCode.Done;
         });
     }
+
+    private static int RunNode(Invitation invitation, string kit, string file, string settings, string[] approved)
+    {
+        if (invitation.Role != PeerRole.Node)
+        {
+            throw new UsageException($"--start runs a site's node, but the role is {JsonAnswer.Word(invitation.Role)}.");
+        }
+
+        if (KitFiles.Read(kit, OriginFile) == invitation.Id)
+        {
+            Resume(kit, file, settings, approved);
+        }
+        else if (Parse(invitation, settings) is var stated && (stated.HasValue("data") || stated.HasValue("node.data-sets")))
+        {
+            Join(invitation, kit, file, settings, approved);
+        }
+        else
+        {
+            throw new UsageException("--start needs the site's data. Add --data FILE.");
+        }
+
+        Console.Out.WriteLine(
+            $"Starting the node. To start it again, repeat this command or run: {CommandText.Of("node", "--kit", kit)}");
+        return AbsentCommands.RunHost("node", ["--kit", kit]);
+    }
+
+    private static void Join(Invitation invitation, string kit, string file, string settings, string[] approved)
+    {
+        NodeOptions? node = invitation.Role == PeerRole.Node ? NodeReader.Read(Parse(invitation, settings)) : null;
+        SeedProxy? proxy = SeedProxy.Of(node?.Proxy ?? SeedProxy.Environment, Environment.GetEnvironmentVariable);
+        Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default).GetAwaiter().GetResult();
+        Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
+            () => $"the administrator, whose `fedactors invite {invitation.Name}` must be running");
+        File.AppendAllText(file, settings);
+        DurableFile.Write(Path.Combine(kit, OriginFile), invitation.Id);
+        PeerIdentity self = SiteKit.Load(kit).Identity;
+        Console.Out.WriteLine($"Joined '{self.Federation}' as {self}. The kit is in {kit}; keep {SiteKit.KeyFile} secret.");
+        if (node is not null)
+        {
+            Console.Out.WriteLine(
+                $"The site takes part in every run without a project, unless node.policy in {file} says otherwise.");
+            PermissionNotice.OfSite(node.Rules.Permissions, newcomer.Sites).ToList().ForEach(Console.Out.WriteLine);
+            OfferProjects(kit, file, approved);
+        }
+    }
+
+    /// <summary>Needs no seed node, and repeats no approval, because the steward may have withdrawn it since.</summary>
+    private static void Resume(string kit, string file, string settings, string[] approved)
+    {
+        FileOwner.RequireNotForeign(kit);
+        ErrorLine.Warn(approved is [] ? [] : ["--approve applies only when the site joins. Use `fedactors site approve` now."]);
+        Console.Out.WriteLine($"The site has already joined; its kit is in {kit}.");
+        if (!File.ReadAllText(file).EndsWith(settings, StringComparison.Ordinal))
+        {
+            File.AppendAllText(file, $"\n{settings}");
+            Console.Out.WriteLine($"This command's settings are now at the end of {file}. Other settings there still apply.");
+        }
+    }
+
+    private static ConfigSection Parse(Invitation invitation, string settings) =>
+        ConfigurationLoader.Parse($"node.seeds = [{HoconText.Quoted(invitation.Addresses[0])}]\n{settings}", "--set", []);
 
     private static void OfferProjects(string kit, string file, string[] approved)
     {
@@ -95,8 +163,7 @@ internal static class JoinCommand
             : Path.Exists(data) ? $"data {{ source = {source} = {HoconText.PathFrom(kit, data)} }}\n"
             : throw new UsageException($"--data is {data}, which does not exist.");
         text += HoconText.Lines(changes);
-        NodeReader.Read(ConfigurationLoader.Parse(
-            $"node.seeds = [{HoconText.Quoted(invitation.Addresses[0])}]\n{text}", "--set", []));
+        NodeReader.Read(Parse(invitation, text));
         return text;
     }
 }

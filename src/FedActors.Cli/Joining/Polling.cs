@@ -5,7 +5,7 @@ internal static class Polling
     private const int AttemptsBeforeNotice = 5, AttemptsPerNotice = 600;
 
     /// <summary>Repeats a step every second, also through outages of the seed nodes, and says what it waits for.</summary>
-    public static void Until(Func<Task<bool>> step, DateTimeOffset end, string waitingFor)
+    public static void Until(Func<Task<bool>> step, DateTimeOffset end, Func<string> waitingFor)
     {
         string? outage = null;
         for (int attempt = 0; ; attempt++)
@@ -27,7 +27,7 @@ internal static class Polling
 
             if (attempt % AttemptsPerNotice == AttemptsBeforeNotice)
             {
-                Console.Error.WriteLine($"Waiting until {end:u} for {waitingFor}. After Ctrl-C, the same command resumes.");
+                Console.Error.WriteLine($"Waiting until {end:u} for {waitingFor()}. After Ctrl-C, the same command resumes.");
             }
 
             Thread.Sleep(TimeSpan.FromSeconds(1));

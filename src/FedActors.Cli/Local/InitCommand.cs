@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Local;
 
-/// <summary><c>fedactors init</c>: creates a federation on this machine from the given site names and data.</summary>
+/// <summary><c>fedactors init</c>: creates a federation on this machine or, with <c>--host</c>, on several.</summary>
 internal static class InitCommand
 {
     public static Command Build()
@@ -9,34 +9,55 @@ internal static class InitCommand
         {
             Description = "A site's name (a-z, 0-9 and hyphen) and, optionally, its table or its image folder, which has one "
                 + "subfolder per class. The data are read in place, not copied. Without files, --label or --analysis, "
-                + "the sites use synthetic data.",
-            Arity = ArgumentArity.OneOrMore,
+                + "the sites use synthetic data. With --host, give only names, or none.",
+            Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "
             + "after the directory.");
         Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.*, data.csv.* and, with image folders, "
             + "data.pictures.* settings go into every site's node.conf, and all others into run.conf. Paths are relative to the "
             + "file that receives the setting.");
-        Option<int?> port = Options.Port("--port", $"The seed node's port on 127.0.0.1. Default: {LocalFederation.DefaultPort}.");
+        Option<int?> port = Options.Port("--port", "The port that the seed node listens on. Default: the port in --host, "
+            + $"unless that names an ingress; otherwise {LocalFederation.DefaultPort}.");
+        Option<string?> host = Options.Text("--host", "NAME[:PORT]", "Set up several machines. Give the seed node's public name "
+            + "or IP address, or wss://NAME if an HTTPS ingress ends TLS in front of it. The sites then join by invitation, and "
+            + "--set takes only settings of the seed node and of a first run.");
         Option<bool> noRun =
             Options.Flag("--no-run", "Let the federation start without a run. The run file is only an example for "
             + "fedactors start.");
         return new DocumentedCommand(
             "init",
-            "Create a federation on this machine: a certificate authority, all kits and a run file.",
+            "Create a federation on this machine: a certificate authority, all kits and a run file. With --host, create "
+            + "one for several machines.",
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome",
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model trees",
             "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
             "fedactors init --to photos north=photos-north south=photos-south --model cnn",
-            "fedactors init --to trial north south east")
+            "fedactors init --to trial north south east",
+            "fedactors init --to hospitals --host seed.example.org north south")
         {
-            sites, to, RunChoice.Chosen, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
+            sites, to, host, RunChoice.Chosen, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
             var federation = new LocalFederation(parsed.GetValue(to)!);
             RequireEmpty(federation.Root);
             IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
+            TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
+            if (parsed.GetValue(host) is { } address)
+            {
+                return parsed.GetValue(noRun) && RunChoice.FirstGiven(parsed) is { } idle
+                    ? throw new UsageException(
+                        $"with --host and --no-run, {idle.Name} has no effect. Pass it to `fedactors start`.")
+                    : Print(new InitDeployment(federation, InitHost.Parse(address, parsed.GetValue(port)), named)
+                        .Create(parsed, parsed.GetValue(set)!, lifetime));
+            }
+
+            if (named is [])
+            {
+                throw new UsageException("fedactors init needs SITE[=FILE], or --host NAME. See fedactors init --help.");
+            }
+
             IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed, named[0].HasImages);
             bool needsExample = parsed.GetValue(noRun) && chosen is [] && RunChoice.FileOf(parsed) is null
                 && named.Any(site => site.File is not null);
@@ -47,12 +68,16 @@ internal static class InitCommand
                 HasRun = !parsed.GetValue(noRun),
             };
             (long?[] rows, Schema? schema) = Check(plan, parsed.GetValue(InitClasses.Distinct));
-            TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
-            Summary(federation, plan, rows, schema).ToList().ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
-            return ExitCode.Done;
+            return Print(Summary(federation, plan, rows, schema));
         }));
+    }
+
+    private static int Print(IEnumerable<string> lines)
+    {
+        lines.ToList().ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
+        return ExitCode.Done;
     }
 
     private static (long?[] Rows, Schema? Schema) Check(InitPlan plan, bool hasDistinctClasses)

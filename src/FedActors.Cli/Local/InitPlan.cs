@@ -10,9 +10,6 @@ internal sealed class InitPlan
     public const string DefaultTable = "data.csv";
 
     private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
-    private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
-    private static readonly string[] FixedCohort =
-        ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
 
     private static readonly string[] Generated =
         ["data.source=synthetic", "data.synthetic.examples-max=2000"];
@@ -28,14 +25,12 @@ internal sealed class InitPlan
         string name, IReadOnlyList<InitSite> sites, string? runFile, OwnNetwork? network, IReadOnlyList<string> settings)
     {
         (Sites, _runFile, Network) = (sites, runFile, network);
-        string[] prefixes = HasImages ? [.. NodePrefixes, "data.pictures."] : NodePrefixes;
-        ILookup<bool, string> isOfNode = settings.ToLookup(setting =>
-            prefixes.Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal)));
+        ILookup<bool, string> isOfNode = settings.ToLookup(setting => IsOfNode(setting, HasImages));
         (NodeSettings, _runSettings) = ([.. isOfNode[true]], [.. isOfNode[false]]);
         ConfigSection stated = Parse([]);
         UsesSiteData = NeedsSiteData(stated);
-        _defaults = [.. Defaults(stated, name).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
-        _defaults = [.. _defaults, .. Training(stated).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
+        _defaults = [.. RunDefaults.Unstated(stated, Defaults(stated, name))];
+        _defaults = [.. _defaults, .. RunDefaults.Unstated(stated, Training(stated))];
         ConfigSection root = Parse(_defaults);
         Run = FederationReader.ReadAlone(root);
         SettingWarnings.Print(IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run));
@@ -70,6 +65,10 @@ internal sealed class InitPlan
     /// Whether the nodes need the run file, which is the case if it describes their data or names their script or network.
     /// </summary>
     public bool NodesIncludeRun => !UsesSiteData || (Run.Model.IsKnownToSites && Network is null);
+
+    /// <summary>Whether a value of <c>--set</c> belongs in the sites' node.conf.</summary>
+    public static bool IsOfNode(string setting, bool hasImages) => NodePrefixes.Concat(hasImages ? ["data.pictures."] : [])
+        .Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>Adds a setting of the run that follows from the sites' data, as <c>path=value</c>.</summary>
     public void Add(string setting)
@@ -164,7 +163,8 @@ internal sealed class InitPlan
             yield break;
         }
 
-        foreach (string setting in Pacing(stated))
+        int least = ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1);
+        foreach (string setting in RunDefaults.Pacing(stated, Sites.Count, least))
         {
             yield return setting;
         }
@@ -177,48 +177,10 @@ internal sealed class InitPlan
         }
     }
 
-    /// <summary>Turns automatic training on where it takes effect. A user's own run file keeps its meaning.</summary>
-    private IEnumerable<string> Training(ConfigSection stated)
-    {
-        if (_runFile is not null)
-        {
-            return [];
-        }
-
-        const string Automatic = "training.automatic=true";
-        FederationOptions tried = FederationReader.ReadAlone(Parse([.. _defaults, Automatic]));
-
-        // At the general default rate of 0.1, the first steps of these overshoot, and a short run does not recover.
-        string[] manual = tried.Run.Automatic is { ChoosesOptimizer: true, Family: not ModelFamily.Own } ? []
-            : tried.Model.Kind == ModelKind.Resnet18 ? ["training.learning-rate=0.003"]
-            : !UsesSiteData && !stated.HasValue("data.source") ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
-        return tried.IsAutomatic ? [Automatic, .. manual] : manual;
-    }
-
-    /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>
-    private IEnumerable<string> Pacing(ConfigSection stated)
-    {
-        int sites = Sites.Count, least = stated.String("aggregation.encryption", "none") == "none" ? 1 : SecAggSetting.CohortMin;
-        least = Math.Max(least, ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1));
-        yield return $"run.members-min={sites}";
-        bool hasRounds = stated.String("run.mode", "rounds") == "rounds";
-        if (hasRounds && !FixedPacing.Any(path => stated.Bool(path, false)))
-        {
-            yield return "run.deadline=auto";
-        }
-
-        if (hasRounds && !FixedCohort.Any(stated.HasValue))
-        {
-            int majority = Math.Min(Math.Min(sites - 1, (sites / 2) + 1), stated.Int("run.members-min", sites));
-            yield return "run.cohort=all";
-            yield return $"run.uploads-min={Math.Min(sites, Math.Max(least, majority))}";
-        }
-        else if (!((string[])["run.cohort", "run.members-min", "run.uploads-min"]).Any(stated.HasValue))
-        {
-            yield return $"run.cohort={sites}";
-            yield return $"run.uploads-min={sites}";
-        }
-    }
+    /// <summary>A user's own run file keeps its meaning.</summary>
+    private string[] Training(ConfigSection stated) => _runFile is not null ? []
+        : RunDefaults.Training(
+            setting => Parse([.. _defaults, setting]), isGenerated: !UsesSiteData && !stated.HasValue("data.source"));
 
     /// <summary>Rejects a run that would wait indefinitely for more sites or leave some data partitions unused.</summary>
     private void RequireSites()

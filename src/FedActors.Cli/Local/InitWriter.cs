@@ -8,30 +8,37 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     /// <summary>
     /// Writes into the federation's directory, which must be new or empty. On failure, everything written is removed.
     /// </summary>
-    /// <param name="schema">The result of <see cref="InitSchema.Of"/>.</param>
-    public void Write(Schema? schema, CancellationToken stop)
+    public static void AllOrNothing(LocalFederation federation, Action write)
     {
         bool existed = Directory.Exists(federation.Root);
         try
         {
-            WriteAll(stop);
-            WriteNetwork();
-            WriteFirstModel(schema);
-            federation.Validate();
-            InitProject.Write(federation, [.. plan.Sites.Where(site => site.File is not null).Select(site => site.Name)]);
+            write();
         }
         catch
         {
-            Remove(existed);
+            Remove(federation, existed);
             throw;
         }
     }
 
+    public static CertificateAuthority CreateAuthority(LocalFederation federation) => CertificateAuthority.Init(
+        federation.Authority, SiteNames.IsName(federation.Name) ? federation.Name : "local",
+        CertificateAuthority.DefaultRootLifetime, ProvisionCommand.Passphrase());
+
+    /// <param name="schema">The result of <see cref="InitSchema.Of"/>.</param>
+    public void Write(Schema? schema, CancellationToken stop) => AllOrNothing(federation, () =>
+    {
+        WriteAll(stop);
+        WriteNetwork();
+        WriteFirstModel(schema);
+        federation.Validate();
+        InitProject.Write(federation, [.. plan.Sites.Where(site => site.File is not null).Select(site => site.Name)]);
+    });
+
     private void WriteAll(CancellationToken stop)
     {
-        string name = SiteNames.IsName(federation.Name) ? federation.Name : "local";
-        CertificateAuthority authority = CertificateAuthority.Init(
-            federation.Authority, name, CertificateAuthority.DefaultRootLifetime, ProvisionCommand.Passphrase());
+        CertificateAuthority authority = CreateAuthority(federation);
         DurableFile.Write(federation.RunFile, plan.RunText(federation.Root));
         string address = LocalFederation.AddressOf(port);
         void Issue(IssueOrder order, KitSettings settings) =>
@@ -115,7 +122,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         },
     };
 
-    private void Remove(bool keepsRoot)
+    private static void Remove(LocalFederation federation, bool keepsRoot)
     {
         foreach (string directory in ((string[])[federation.Authority, federation.Kits]).Where(Directory.Exists))
         {

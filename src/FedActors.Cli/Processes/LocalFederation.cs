@@ -9,8 +9,8 @@ internal sealed record LocalFederation(string Root)
     public const string SeedName = "seed-1", OperatorName = "operator", RunFileName = "run.conf";
     public const int DefaultPort = 7443;
 
-    public const string Limits = "A federation from init serves only this machine, and keeps its root key beside the seed node. "
-        + "For several machines, create one with `fedactors provision`, as docs/CERTIFICATES.md shows.";
+    public const string Limits = "This federation serves only this machine, and keeps its root key beside the seed node. "
+        + "For several machines, create one with `fedactors init --host NAME`.";
 
     public string Name => Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Root)));
 

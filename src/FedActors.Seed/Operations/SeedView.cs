@@ -116,6 +116,7 @@ internal sealed class SeedView : ISeedView, IRunResults
             Cluster = cluster,
             RegionOf = Above?.Address,
             StandingBy = status.Standing == "leading" ? Watchers?.Invoke() : null,
+            KnownSites = State.IsLoaded && Sites.Roster() is var roster ? roster.Known.Count - roster.Revoked.Count : null,
             Revoked = Sites.Revoked is { Count: > 0 } revoked ? [.. revoked.Order(StringComparer.Ordinal)] : null,
         };
     }

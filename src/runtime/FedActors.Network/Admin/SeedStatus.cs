@@ -23,6 +23,10 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunStatus>? Runs { get; init; }
 
+    /// <summary>The number of sites that have ever connected or are expected, without revoked ones; only at the leader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? KnownSites { get; init; }
+
     /// <summary>The known sites whose certificates are revoked; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Revoked { get; init; }

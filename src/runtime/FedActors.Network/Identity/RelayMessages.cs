@@ -85,8 +85,9 @@ internal sealed record RevocationOffer(string Revocations);
 internal sealed record JoinRequest(string Invitation, string SigningRequest, string Mac);
 
 /// <summary>A seed node's record of an invitation: the latest request, and the authority's answer to it.</summary>
+/// <param name="Sites">With a certificate: the number of certified and invited sites. It only informs the newcomer.</param>
 internal sealed record InvitationState(
-    DateTimeOffset Expires, JoinRequest? Request = null, string? Certificate = null, string? Refusal = null);
+    DateTimeOffset Expires, JoinRequest? Request = null, string? Certificate = null, string? Refusal = null, int? Sites = null);
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

@@ -5,6 +5,9 @@ namespace FedActors.Network.Joining;
 /// <summary>The invited member's side of joining. The private key is created in the kit and never leaves it.</summary>
 internal sealed class Newcomer(Invitation invitation, string directory, RelayClient seeds, TrustBulletin bulletin)
 {
+    /// <summary>The number of certified and invited sites, if the authority has reported it with the certificate.</summary>
+    public int? Sites { get; private set; }
+
     /// <summary>Checks the authority's fingerprint, and creates a key unless an interrupted attempt has left one.</summary>
     public static async Task<Newcomer> BeginAsync(
         Invitation invitation, string directory, SeedProxy? proxy, TimeProvider time, CancellationToken stop)
@@ -33,7 +36,7 @@ internal sealed class Newcomer(Invitation invitation, string directory, RelayCli
         string request = await File.ReadAllTextAsync(Path.Combine(directory, SigningRequest.FileName), stop);
         string key = await File.ReadAllTextAsync(Path.Combine(directory, SiteKit.KeyFile), stop);
         KitDirectory.RequireRoom(directory, request);
-        if ((await seeds.JoinAsync(invitation.RequestFor(request), stop)).Certificate is not { } pem)
+        if (await seeds.JoinAsync(invitation.RequestFor(request), stop) is not { Certificate: { } pem } answer)
         {
             return false;
         }
@@ -56,6 +59,7 @@ internal sealed class Newcomer(Invitation invitation, string directory, RelayCli
         var kit = new IssuedKit(verdict.Identity.Federation, entry,
             $"{certificate.ExportCertificatePem()}\n", key, bulletin.Roots, bulletin.Revocations);
         KitDirectory.Create(directory, kit, new KitSettings { Seeds = seeds.Seeds });
+        Sites = answer.Sites;
         return true;
     }
 }

@@ -8,6 +8,8 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
 {
     private const int MembersPerRequest = 50;
 
+    private string Folder => Path.Combine(authority.Directory, "invitations");
+
     /// <summary>Signs the missing renewals, and hands them to the seed nodes with the roots and revocation lists.</summary>
     /// <returns>The publication, and the seed nodes that confirmed that it is in force.</returns>
     public async Task<(Publication Sent, List<string> Confirmed)> PublishAsync(int? days, CancellationToken stop)
@@ -76,7 +78,7 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
 
         await PublishAsync(null, stop);
         await seeds.InviteAsync(invitation.Id, new InvitationState(invitation.Expires), stop);
-        Directory.CreateDirectory(Path.GetDirectoryName(FileOf(name))!);
+        Directory.CreateDirectory(Folder);
         SecretFile.WriteSecret(FileOf(name), invitation.Line);
         return invitation;
     }
@@ -138,7 +140,9 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
         {
             var order =
                 new IssueOrder { Role = invitation.Role, Name = invitation.Name, SigningRequest = request.SigningRequest };
-            return invitation.Authenticates(request) ? state with { Certificate = authority.Issue(order).Certificate }
+            int sites = CountSites();
+            return invitation.Authenticates(request)
+                ? state with { Certificate = authority.Issue(order).Certificate, Sites = sites }
                 : state with { Refusal = "The request was altered, or was not made with this invitation." };
         }
         catch (Exception error) when (error is ArgumentException or MalformedInputException)
@@ -149,5 +153,10 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
         }
     }
 
-    private string FileOf(string name) => Path.Combine(authority.Directory, "invitations", name);
+    private int CountSites() => authority.Read().Certificates
+        .Where(each => each.Role == PeerRole.Node && each.IsInForce(seeds.Time.GetUtcNow())).Select(each => each.Name)
+        .Union(new DirectoryInfo(Folder).GetFiles().Select(file => file.Name).Where(name => Find(name)?.Role == PeerRole.Node))
+        .Count();
+
+    private string FileOf(string name) => Path.Combine(Folder, name);
 }

@@ -1,6 +1,6 @@
 using System.Text.Encodings.Web;
 
-namespace FedActors.Cli.Local;
+namespace FedActors.Cli.Arguments;
 
 /// <summary>Formats the text of generated configuration files.</summary>
 internal static class HoconText

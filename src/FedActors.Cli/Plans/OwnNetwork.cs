@@ -1,4 +1,4 @@
-namespace FedActors.Cli.Local;
+namespace FedActors.Cli.Plans;
 
 /// <summary>The user's own network: an assembly with a TorchSharp module, or a TorchScript file.</summary>
 /// <param name="Class">The module's class; null if the user named none.</param>
@@ -16,6 +16,12 @@ internal sealed record OwnNetwork(ModelKind Kind, string File, string? Class)
     public string Text(string directory) =>
         "# Your network. The nodes include this file, and `fedactors predict --config` reads it. Seed nodes never load code.\n"
         + $"model.kind = {SettingType.Kebab(Kind)}\n"
-        + $"model.{(Kind == ModelKind.Module ? "assembly" : "script")} = {HoconText.PathFrom(directory, File)}\n"
-        + (Class is null ? "" : $"model.class = {HoconText.Quoted(Class)}\n");
+        + HoconText.Lines(Settings(directory));
+
+    /// <summary>Returns the settings that name the code, with a path relative to the given directory.</summary>
+    public string[] Settings(string directory) =>
+    [
+        $"model.{(Kind == ModelKind.Module ? "assembly" : "script")}={HoconText.PathFrom(directory, File)}",
+        .. Class is null ? [] : (string[])[$"model.class={HoconText.Quoted(Class)}"],
+    ];
 }

@@ -1,17 +1,18 @@
-namespace FedActors.Cli.Local;
+namespace FedActors.Cli.Plans;
 
-/// <summary>The options of <c>fedactors init</c> that choose what the run computes, and their equivalent settings.</summary>
+/// <summary>The options of <c>init</c> and <c>start</c> that choose what a run computes, and their settings.</summary>
 internal static class RunChoice
 {
     private const string Linear = "linear", Describe = "describe", Glm = "glm";
 
-    private static readonly string[] TableModels = ["softmax", Linear, "mlp", "trees"];
+    private static readonly string[] TableModels = ["softmax", "logistic", Linear, "mlp", "trees"];
     private static readonly string[] ImageModels = ["cnn", "resnet18", "softmax", "mlp"];
 
     private static readonly Option<string?> Label = Options.Text("--label", "COLUMN", "Train a model that predicts this column.");
 
     private static readonly Option<string?> Model = Options.Text("--model", "KIND|FILE", "With --label: softmax (logistic "
-        + "regression), linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
+        + "regression), logistic (the same for two classes), "
+        + "linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
         + "resnet18, softmax or mlp. With either: your own network, as a .dll (TorchSharp) or a .pt file (TorchScript). "
         + "Default: softmax, linear with --regression, or cnn for images.");
 
@@ -49,6 +50,14 @@ internal static class RunChoice
 
     public static OwnNetwork? NetworkOf(ParseResult parsed) => OwnNetwork.Of(parsed.GetValue(Model), parsed.GetValue(Class));
 
+    /// <summary>Returns the first of these options that the user has given, or null.</summary>
+    public static Option? FirstGiven(ParseResult parsed) => Given(parsed, [.. Chosen]).FirstOrDefault();
+
+    /// <summary>Returns the run's settings if the data are on other machines. A model without a label is for images.</summary>
+    public static IReadOnlyList<string> SettingsOf(ParseResult parsed) => SettingsOf(parsed,
+        hasImages: Given(parsed, Label, Analysis, Regression) is []
+            && (ImageModels.Contains(parsed.GetValue(Model)) || NetworkOf(parsed) is not null));
+
     /// <summary>Returns the run's settings as <c>path=value</c>. The list is empty if the options define no run.</summary>
     /// <exception cref="UsageException">The options contradict each other or are incomplete.</exception>
     public static IReadOnlyList<string> SettingsOf(ParseResult parsed, bool hasImages)
@@ -84,9 +93,9 @@ internal static class RunChoice
     {
         bool isRegression = parsed.GetValue(Regression) || parsed.GetValue(Model) == Linear;
         string model = KindOf(parsed, TableModels, "tables") ?? (isRegression ? Linear : "softmax");
-        return isRegression && model == "softmax"
+        return isRegression && model is "softmax" or "logistic"
             ? throw new UsageException(
-                "--model softmax predicts classes, but --regression predicts a number. Remove one of them.")
+                $"--model {model} predicts classes, but --regression predicts a number. Remove one of them.")
             : [$"model.kind={model}", $"data.label={HoconText.Quoted(label)}", .. isRegression
                 ? ["data.regression=true"] : (string[])[]];
     }

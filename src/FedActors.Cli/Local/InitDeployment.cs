@@ -1,0 +1,88 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>
+/// <c>init --host</c>: writes the authority and the kits of the seed node and the administrator. It writes nothing for the
+/// sites, which create their own keys and policies when they join.
+/// </summary>
+/// <param name="sites">The sites that runs wait for even before they have joined.</param>
+internal sealed class InitDeployment(LocalFederation federation, InitHost host, IReadOnlyList<InitSite> sites)
+{
+    private string SeedKit => federation.KitOf(LocalFederation.SeedName);
+
+    private string SiteList => $"[{string.Join(", ", sites.Select(site => HoconText.Quoted(site.Name)))}]";
+
+    /// <summary>Writes the federation, and returns the lines that tell the user how to continue.</summary>
+    /// <param name="changes">The values of <c>--set</c>.</param>
+    public IEnumerable<string> Create(ParseResult parsed, string[] changes, TimeSpan lifetime)
+    {
+        RefuseWhatSitesDecide(parsed, changes);
+        ILookup<bool, string> isOfSeed = changes.ToLookup(setting => setting.StartsWith("seed-node.", StringComparison.Ordinal));
+        string[] settings = FirstRun(parsed, [.. isOfSeed[false]]);
+        FederationOptions? run = settings is [] ? null : SettingWarnings.Read(SettingPlace.Start, RemoteRun.Parse(settings));
+        string[] notices = run is null ? []
+            : [$"The run {run.Name} begins when the sites have joined.", .. PermissionNotice.OfRun(run, sites.Count)];
+        InitWriter.AllOrNothing(
+            federation, () => Write(lifetime, [$"seed-node.sites={SiteList}", .. isOfSeed[true], .. settings]));
+        return
+        [
+            $"Created a federation in {federation.Root}, whose seed node will be at {host.Address}.",
+            $"{federation.Authority} contains the root key. Back it up, and keep it off the seed node.",
+            host.Firewall,
+            .. notices,
+            "",
+            $"1. Move only {SeedKit} to the server, and run there: {CommandText.Of("seed", "--kit", LocalFederation.SeedName)}",
+            "2. Then invite the sites, and people as NAME:researcher: " + CommandText.Of(
+                ["invite", .. sites.Select(site => site.Name).DefaultIfEmpty("NAME..."), "--ca", federation.Authority]),
+        ];
+    }
+
+    private void RefuseWhatSitesDecide(ParseResult parsed, string[] changes)
+    {
+        string? mistake = sites.FirstOrDefault(site => site.File is not null) is { } given
+            ? $"each site names its own data when it joins. Write {given.Name} instead of {given.Name}={given.File}."
+            : Array.Find(changes, setting => InitPlan.IsOfNode(setting, hasImages: true)) is { } own
+            ? $"each site decides its own settings. A site can set {own.Split('=')[0]} with `fedactors join --set`."
+            : parsed.GetValue(InitClasses.Distinct)
+            ? $"init reads no data, so it cannot list the classes for {InitClasses.Distinct.Name}. State them in data.schema."
+            : null;
+        if (mistake is not null)
+        {
+            throw new UsageException($"with --host, {mistake}");
+        }
+    }
+
+    /// <summary>Returns the settings of the run that the seed node starts by itself, if the options describe one.</summary>
+    private string[] FirstRun(ParseResult parsed, string[] changes)
+    {
+        IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
+        ConfigSection stated = RemoteRun.Parse([.. chosen, .. changes]);
+        if (RunChoice.FileOf(parsed) is not null || RunChoice.NetworkOf(parsed) is not null || stated.HasValue("model.from"))
+        {
+            throw new UsageException("with --host, the seed node cannot read this machine's files. Pass a run file, a network "
+                + "or model.from to `fedactors start` when the sites have joined.");
+        }
+
+        if (chosen is [])
+        {
+            return changes is [] ? [] : throw new UsageException($"--set {changes[0].Split('=')[0]} has no effect without a "
+                + "run. Add --label or --analysis, or pass the setting to `fedactors start` later.");
+        }
+
+        string[] listed = sites is [] ? [] : StudyRun.IsIn(stated) ? [$"run.sites={SiteList}"] : [$"data.centres={sites.Count}"];
+        return new RemoteRun([.. listed, .. chosen, .. changes]).Complete(federation.Name, sites.Count);
+    }
+
+    private void Write(TimeSpan lifetime, string[] seedSettings)
+    {
+        CertificateAuthority authority = InitWriter.CreateAuthority(federation);
+        void Issue(IssueOrder order, KitSettings settings) => KitDirectory.Create(
+            federation.KitOf(order.Name), authority.Issue(order with { Lifetime = lifetime, SignsAhead = true }), settings);
+
+        Issue(new IssueOrder { Role = PeerRole.Seed, Name = LocalFederation.SeedName, Hosts = [host.Name] },
+            new KitSettings { Listen = $"{host.Listen}", Advertise = host.Address });
+        Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName },
+            new KitSettings { Seeds = [host.Address] });
+        File.AppendAllText(federation.SeedFile, HoconText.Lines(seedSettings));
+        SeedReader.Read(ConfigurationLoader.Load(federation.SeedFile, []));
+    }
+}

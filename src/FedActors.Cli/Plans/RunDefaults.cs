@@ -1,0 +1,52 @@
+namespace FedActors.Cli.Plans;
+
+/// <summary>The automatic pacing and training of a run that options describe, as <c>path=value</c> settings.</summary>
+internal static class RunDefaults
+{
+    private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
+    private static readonly string[] FixedCohort =
+        ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
+
+    public static IEnumerable<string> Unstated(ConfigSection stated, IEnumerable<string> defaults) =>
+        defaults.Where(setting => !stated.HasValue(setting.Split('=')[0]));
+
+    /// <summary>Turns automatic training on where it takes effect.</summary>
+    /// <param name="parseWith">Parses the run with one more default.</param>
+    /// <param name="isGenerated">Whether the run uses the synthetic data of <c>init</c>.</param>
+    public static string[] Training(Func<string, ConfigSection> parseWith, bool isGenerated)
+    {
+        const string Automatic = "training.automatic=true";
+        FederationOptions tried = FederationReader.ReadAlone(parseWith(Automatic));
+
+        // At the general default rate of 0.1, the first steps of these overshoot, and a short run does not recover.
+        string[] manual = tried.Run.Automatic is { ChoosesOptimizer: true, Family: not ModelFamily.Own } ? []
+            : tried.Model.Kind == ModelKind.Resnet18 ? ["training.learning-rate=0.003"]
+            : isGenerated ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
+        return tried.IsAutomatic ? [Automatic, .. manual] : manual;
+    }
+
+    /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>
+    /// <param name="least">The lowest quorum to choose.</param>
+    public static IEnumerable<string> Pacing(ConfigSection stated, int sites, int least)
+    {
+        least = Math.Max(least, stated.String("aggregation.encryption", "none") == "none" ? 1 : SecAggSetting.CohortMin);
+        yield return $"run.members-min={sites}";
+        bool hasRounds = stated.String("run.mode", "rounds") == "rounds";
+        if (hasRounds && !FixedPacing.Any(path => stated.Bool(path, false)))
+        {
+            yield return "run.deadline=auto";
+        }
+
+        if (hasRounds && !FixedCohort.Any(stated.HasValue))
+        {
+            int majority = Math.Min(Math.Min(sites - 1, (sites / 2) + 1), stated.Int("run.members-min", sites));
+            yield return "run.cohort=all";
+            yield return $"run.uploads-min={Math.Min(sites, Math.Max(least, majority))}";
+        }
+        else if (!((string[])["run.cohort", "run.members-min", "run.uploads-min"]).Any(stated.HasValue))
+        {
+            yield return $"run.cohort={sites}";
+            yield return $"run.uploads-min={sites}";
+        }
+    }
+}

@@ -1,0 +1,69 @@
+namespace FedActors.Cli.Plans;
+
+/// <summary>Reads the run of <c>fedactors start</c> from a file, or composes it from options.</summary>
+internal static class StartChoice
+{
+    // A seed node that has just started or taken over reads its store first.
+    private static readonly TimeSpan LoadingMax = TimeSpan.FromSeconds(10), LoadingPause = TimeSpan.FromMilliseconds(250);
+
+    /// <param name="file">The command's argument, or null.</param>
+    public static FederationOptions Read(ParseResult parsed, string? file, ClusterConnection cluster)
+    {
+        if (file is not null && RunChoice.FirstGiven(parsed) is { } option)
+        {
+            throw new UsageException($"{file} and {option.Name} both define the run. Specify only one of them; --set changes "
+                + "a file's settings.");
+        }
+
+        IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
+        return (file is null ? RunChoice.FileOf(parsed) : ConfigurationFile.Require(file)) is { } path
+            ? SettingWarnings.Read(SettingPlace.Start, ConfigurationLoader.Load(path, parsed.Settings))
+            : chosen is [] ? throw new UsageException("fedactors start needs FILE.conf, or options that say what to compute: "
+                + "--label COLUMN trains a model, --model cnn classifies images, and --analysis KIND computes statistics.")
+            : Compose(
+                new RemoteRun([.. chosen, .. RunChoice.NetworkOf(parsed)?.Settings(".") ?? [], .. parsed.Settings]), cluster);
+    }
+
+    private static FederationOptions Compose(RemoteRun plan, ClusterConnection cluster)
+    {
+        int sites = cluster.Signer.SitesOf(plan.Project, cluster)?.Count ?? KnownSites(cluster);
+
+        // A researcher cannot see which names other people's runs have taken.
+        string name = $"{plan.Kind}-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
+        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, RemoteRun.Parse(plan.Complete(name, sites)));
+        if (run.Model is { IsKnownToSites: true, From: null })
+        {
+            throw new UsageException("your own network needs an initial model, because seed nodes run no code and this machine "
+                + "has no data. Name the network in each site's node.conf, write the model at one site with `fedactors model "
+                + "first node.conf --to first.safetensors`, and add --set model.from=first.safetensors.");
+        }
+
+        PermissionNotice.OfRun(run, sites).ToList().ForEach(Console.Error.WriteLine);
+        if (run.Study is null)
+        {
+            Console.Error.WriteLine($"The run begins with {Figures.Count(run.Run.MembersMin, "site")}, and each round needs "
+                + $"{run.Run.UploadsMin}.");
+        }
+
+        return run;
+    }
+
+    private static int KnownSites(ClusterConnection cluster)
+    {
+        for (long began = TimeProvider.System.GetTimestamp(); ; Thread.Sleep(LoadingPause))
+        {
+            SeedStatus status = cluster.Ask(client => client.StatusAsync());
+            if (status.KnownSites is { } count)
+            {
+                return count;
+            }
+
+            if (TimeProvider.System.GetElapsedTime(began) > LoadingMax)
+            {
+                throw new MalformedInputException($"seed node {status.Seed}", "it does not report how many sites there are, "
+                    + $"because the cluster has no leader or runs an earlier release ({status.Software}). See `fedactors "
+                    + "status`, or describe the run in a file.");
+            }
+        }
+    }
+}
