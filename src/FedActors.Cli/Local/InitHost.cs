@@ -7,11 +7,9 @@ namespace FedActors.Cli.Local;
 /// <param name="Address">The address that members connect to.</param>
 internal sealed record InitHost(string Name, string Address, IPEndPoint Listen)
 {
-    public bool IsIngress => new Uri(Address).Scheme == Uri.UriSchemeWss;
-
     /// <summary>What the network's administrators must allow.</summary>
     public string Firewall => $"All other machines connect to TCP port {new Uri(Address).Port} of {Name}, and need no open port."
-        + (IsIngress ? $" The ingress must pass WebSockets on to port {Listen.Port} of the seed node, over HTTPS."
+        + (new Uri(Address).IsIngress() ? $" The ingress must pass WebSockets on to port {Listen.Port} of the seed node."
             : new Uri(Address).Port != Listen.Port ? $" Forward it to port {Listen.Port} of the seed node." : "");
 
     /// <param name="port">The port to listen on; null for the address's port or, behind an ingress, the default one.</param>
@@ -31,7 +29,7 @@ internal sealed record InitHost(string Name, string Address, IPEndPoint Listen)
             var uri = new Uri(address);
             return uri.Port == 0 || name is "0.0.0.0" or "::" || authority.EndsWith(':') ? throw Mistake(text)
                 : new InitHost(name, address, new IPEndPoint(
-                    InterfaceFor(uri), port ?? (uri.Scheme == Uri.UriSchemeWss ? LocalFederation.DefaultPort : uri.Port)));
+                    InterfaceFor(uri), port ?? (uri.IsIngress() ? LocalFederation.DefaultPort : uri.Port)));
         }
         catch (ArgumentException)
         {
