@@ -216,7 +216,7 @@ def connect(kit: FilePath | None = None, *, seed: str | None = None, program: Fi
     """Connects to a cluster, and raises FedActorsError if no seed node responds.
 
     kit      the folder of an operator's kit; by default the variable FEDACTORS_KIT.
-    seed     the https address of a seed node, instead of those in the kit.
+    seed     the https or wss address of a seed node, instead of those in the kit.
     program  the path of the fedactors command, if it is neither on the PATH nor in the variable FEDACTORS_PROGRAM.
     """
     kit = kit or os.environ.get("FEDACTORS_KIT")

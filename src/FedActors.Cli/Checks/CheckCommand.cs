@@ -7,7 +7,13 @@ internal static class CheckCommand
 
     public static Command Build()
     {
-        var file = new Argument<string>("FILE.conf") { Description = "A run file with data settings, or a node's node.conf." };
+        var file = new Argument<string?>("FILE.conf")
+        {
+            Description = "A run file with data settings, or a node's node.conf. With --connection: a kit, its configuration "
+                + "file, an invitation, or - to read an invitation from standard input.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Option[] ofConnection = [ConnectionCommand.Connection, ConnectionCommand.Kit, ConnectionCommand.Seeds];
         Option<string?> run = Options.Text(
             "--run", "FILE", "The run file to check against when FILE.conf is a node.conf. The run file defines either the "
                 + "analyses or the model, training settings and deadline.");
@@ -24,13 +30,27 @@ internal static class CheckCommand
         Option<string?> data = Options.Text("--data", "DIR", "Override the data set's directory.");
         return new DocumentedCommand(
             "check", "Test a site's data and script on one short task, and report what the site would send and how long a "
-                + "round takes.",
-            "fedactors check run.conf", "fedactors check kits/berlin/node.conf --run run.conf --json")
+                + "round takes. With --connection, test the network instead.",
+            "fedactors check run.conf", "fedactors check kits/berlin/node.conf --run run.conf --json",
+            "fedactors check --connection kits/berlin")
         {
-            file, run, dataSet, centre, seconds, data, Options.Set, Options.Json,
+            file, run, dataSet, centre, seconds, data, ofConnection, Options.Set, Options.Json,
         }.Does(parsed =>
         {
-            string path = parsed.GetValue(file)!;
+            bool isOfConnection = parsed.GetValue(ConnectionCommand.Connection);
+            Option[] others = isOfConnection ? [run, dataSet, centre, seconds, data] : ofConnection[1..];
+            if (others.FirstOrDefault(each => parsed.GetResult(each) is { Implicit: false }) is { } other)
+            {
+                throw new UsageException($"{other.Name} has no effect {(isOfConnection ? "with" : "without")} --connection.");
+            }
+
+            if (isOfConnection)
+            {
+                return ConnectionCommand.Run(parsed.GetValue(file), parsed);
+            }
+
+            string path = parsed.GetValue(file)
+                ?? throw new UsageException("check needs FILE.conf, or --connection with a kit or an invitation.");
             (string? runFile, string? set) = (parsed.GetValue(run), parsed.GetValue(dataSet));
             if (StudyCheck.Read(path, parsed.Settings, runFile, set) is { } study)
             {

@@ -5,7 +5,7 @@ namespace FedActors.Cli.Cluster;
 
 internal sealed class ClusterConnection : IDisposable
 {
-    private const string Variable = "FEDACTORS_KIT";
+    public const string Variable = "FEDACTORS_KIT";
 
     private static readonly TimeSpan LeaderKnownFor = TimeSpan.FromSeconds(1);
 
@@ -13,12 +13,12 @@ internal sealed class ClusterConnection : IDisposable
         + $"${Variable}.");
     private static readonly Option<string?> Config = Options.Text("--config", "FILE", "An operator.conf or seed.conf to use "
         + "instead of a kit.");
-    private static readonly Option<string[]> Seeds = Options.Several("--seed", "URL", "The https address of a seed node, "
+    private static readonly Option<string[]> Seeds = Options.Several("--seed", "URL", "The https or wss address of a seed node, "
         + "overriding the configuration.");
 
     private readonly PeerTransport _transport;
     private readonly IReadOnlyList<string> _seeds;
-    private volatile Tuple<string?, long>? _leader;
+    private volatile Tuple<Uri, SeedStatus, long>? _answered;
 
     private ClusterConnection(PeerTransport transport, IReadOnlyList<string> seeds) => (_transport, _seeds) = (transport, seeds);
 
@@ -74,9 +74,10 @@ internal sealed class ClusterConnection : IDisposable
         var relay = new RelayClient(seeds, proxy, TimeProvider.System) { Kit = kit };
         var renewal = KitRenewal.Start(kit, relay, (text, isWarning) => ErrorLine.Warn(isWarning ? [text] : []));
         ErrorLine.Warn(kit.Warnings(DateTimeOffset.UtcNow));
-        return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: proxy), seeds)
+        var transport = new PeerTransport(new SiteCredentials(kit), proxy: proxy) { Waiting = ErrorLine.WarnOnce };
+        return new ClusterConnection(transport, seeds)
         {
-            Relay = relay,
+            Relay = relay with { Waiting = ErrorLine.WarnOnce },
             Renewal = renewal,
             Identity = kit.Identity,
             Signer = new(kit, settings.Project),
@@ -105,7 +106,7 @@ internal sealed class ClusterConnection : IDisposable
     public TAnswer Ask<TAnswer>(Func<SeedClient, Task<TAnswer>> question)
     {
         // A site may not read the status.
-        IEnumerable<string> leader = Site is null && Leader() is { } address ? [address] : [];
+        IEnumerable<string> leader = Site is null ? Leader() : [];
         return Wait(question(new SeedClient(_transport, [.. leader.Concat(_seeds).Distinct(StringComparer.OrdinalIgnoreCase)])));
     }
 
@@ -178,15 +179,26 @@ internal sealed class ClusterConnection : IDisposable
 
     private SeedStatus AskStatus()
     {
-        SeedStatus status = AskAny(client => client.StatusAsync());
-        _leader = new(status.LeaderAddress, Stopwatch.GetTimestamp());
+        (Uri seed, SeedStatus status) = AskAny(client => client.LocatedStatusAsync());
+        _answered = new(seed, status, Stopwatch.GetTimestamp());
         return status;
     }
 
-    private string? Leader() =>
-        _leader is ({ } address, var at) && Stopwatch.GetElapsedTime(at) < LeaderKnownFor ? address : Status().LeaderAddress;
+    /// <summary>Returns the addresses at which the leader may be. Its own address can be one that only its network reaches.</summary>
+    private string[] Leader()
+    {
+        if (_answered is not (_, { LeaderAddress: not null }, var at) || Stopwatch.GetElapsedTime(at) >= LeaderKnownFor)
+        {
+            Status();
+        }
 
-    private static string InKit(string directory, bool isForNodes)
+        (Uri seed, SeedStatus status, _) = _answered!;
+        return status.LeaderAddress is not { } advertised ? []
+            : status.Leader == status.Seed ? [seed.Text(), advertised]
+            : [advertised, .. _seeds.Where(other => other != seed.Text())];
+    }
+
+    public static string InKit(string directory, bool isForNodes)
     {
         foreach (PeerRole role in (PeerRole[])[PeerRole.Operator, PeerRole.Seed, .. isForNodes ? [PeerRole.Node] : Array.Empty<PeerRole>()])
         {

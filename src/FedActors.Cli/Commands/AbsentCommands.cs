@@ -8,7 +8,7 @@ internal static class AbsentCommands
         "Run a seed node: the server that the sites' nodes connect to, either as the leader or as a standby.",
         Options.Text("--store", "STORE", "The store: sqlite:DIRECTORY or a postgres:// address."),
         Options.Text("--listen", "ADDRESS", "The address and port to listen on."),
-        Options.Several("--upstream", "URL", "The https address of a seed node of the parent run."),
+        Options.Several("--upstream", "URL", "The https or wss address of a seed node of the parent run."),
         Options.TensorBoard);
 
     public static Command BuildNode() => BuildForHost("node", "Run a site's node.");
@@ -44,7 +44,7 @@ internal static class AbsentCommands
         [
             Options.Text("--kit", "DIR", "The kit's directory."),
             Options.Text("--config", "FILE", "A configuration file to use instead of a kit."),
-            Options.Several("--seed", "URL", "The https address of a seed node."),
+            Options.Several("--seed", "URL", "The https or wss address of a seed node."),
             Options.Flag("--with-parent", "Stop when standard input is closed."),
             Options.Set,
             .. options,

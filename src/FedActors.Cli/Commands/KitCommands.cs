@@ -35,7 +35,7 @@ internal static class KitCommands
             + "the signing request was created.");
         Option<string[]> hosts = Options.Several("--host", "HOST", "A host name or address at which nodes reach the seed "
             + "node."), seeds = Options.Several("--seed", "URL",
-            "The https address of a seed node. It is written to the kit's settings.");
+            "The https or wss address of a seed node. It is written to the kit's settings.");
         Option<int?> number = new("--number") { Description = "The number that identifies the node in the federation. Default: "
             + "the lowest unused number.", HelpName = "N" };
         Option<string?> csr = Options.Text("--csr", "FILE", "The site's certificate signing request. With this option, the "
@@ -48,7 +48,7 @@ internal static class KitCommands
             + "postgres://USER@HOST:PORT/DATABASE for several seed nodes. Default: a SQLite store in the kit.");
         Option<string?> listen = Options.Text("--listen", "ADDRESS", "The address and port that the seed node listens on. "
             + "Default: 0.0.0.0:7443.");
-        Option<string?> advertise = Options.Text("--advertise", "URL", "The https address that the seed node advertises. "
+        Option<string?> advertise = Options.Text("--advertise", "URL", "The https or wss address that the seed node advertises. "
             + "Default: the first --host value with the --listen port.");
         return new DocumentedCommand("issue", "Issue a certificate and write the kit for a node, seed node or operator.",
             "fedactors provision issue --ca ca --role seed --name seed-1 --host seed-1.example.org --host 10.0.0.5 --to kits/seed-1",

@@ -24,14 +24,9 @@ internal static class SeedSettings
             return null;
         }
 
-        if (!Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) || uri is not { Scheme: "https", AbsolutePath: "/", Query: "", Fragment: "", UserInfo: "" })
-        {
-            throw new UsageException($"--advertise is '{url}'; expected an https address without a path, such as "
-                + "https://seed-1.example.org:7443.");
-        }
-
+        Uri uri = SeedUri.Parse(url) ?? throw new UsageException($"--advertise is '{url}'; expected {SeedUri.Rule}.");
         string host = uri.IdnHost.Trim('[', ']');
-        return order.Hosts.Contains(host, StringComparer.OrdinalIgnoreCase) ? uri.GetLeftPart(UriPartial.Authority)
+        return order.Hosts.Contains(host, StringComparer.OrdinalIgnoreCase) ? uri.Text()
             : throw new UsageException($"--advertise is {url}, but {host} is not one of the --host values "
                 + $"({string.Join(", ", order.Hosts)}), so nodes would reject the seed node's certificate. Add --host {host}.");
     }

@@ -3,6 +3,8 @@ namespace FedActors.Cli.Failures;
 /// <summary>Reports an error as one message on standard error and an exit code. FEDACTORS_DEBUG=1 adds the stack trace.</summary>
 internal static class ErrorLine
 {
+    private static string? s_lastWarning;
+
     /// <returns>The exit code for the error.</returns>
     public static int Report(Exception error)
     {
@@ -23,6 +25,9 @@ internal static class ErrorLine
             Console.Error.WriteLine($"fedactors: warning: {Screen.Printable(sentence)}");
         }
     }
+
+    /// <summary>Warns unless the last such warning was the same, as in a command that polls.</summary>
+    public static void WarnOnce(string sentence) => Warn(Interlocked.Exchange(ref s_lastWarning, sentence) == sentence ? [] : [sentence]);
 
     public static void Print(string message) => Console.Error.WriteLine($"fedactors: error: {Screen.Printable(message)}");
 

@@ -6,7 +6,7 @@ namespace FedActors.Core.Identity;
 internal static class SeedUri
 {
     /// <summary>What to expect, for error messages.</summary>
-    public const string Rule = "an https address without a path, such as https://seed-1.example.org:7443, or "
+    public const string Rule = "an https address with only a host and port, such as https://seed-1.example.org:7443, or "
         + "wss://HOST[:PORT][/PATH] behind an HTTPS ingress";
 
     /// <summary>Returns null if the text is not such an address.</summary>

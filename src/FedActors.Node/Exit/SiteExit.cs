@@ -25,7 +25,7 @@ internal sealed class SiteExit(
     public SiteExit ForLane(string run, ILogger runLog)
     {
         Uri[] known = _seeds.Leader is { } leader ? [.. _seeds.Seeds.Prepend(leader).Distinct()] : [.. _seeds.Seeds];
-        return new(transport, [.. known.Select(seed => seed.GetLeftPart(UriPartial.Authority))], record, runLog, time, run)
+        return new(transport, [.. known.Select(seed => seed.Text())], record, runLog, time, run)
         {
             FirstStep = _firstSteps.TryRemove(run, out JsonElement step) ? step : null,
         };
@@ -355,7 +355,8 @@ internal sealed class SiteExit(
                 transport.Contact.Missed(null, error.Message);
             }
 
-            Warn("not-connected", error.Message);
+            Warn("not-connected", error is ProblemException { Problem: { Reason: Reasons.WrongRole, Retryable: false } }
+                ? $"{error.Message} {DialFailure.LostCertificate}" : error.Message);
             return null;
         }
     }

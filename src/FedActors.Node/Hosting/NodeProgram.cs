@@ -15,7 +15,7 @@ internal static class NodeProgram
 
           --config FILE      The configuration file; hocon/node.conf explains every setting.
           --kit DIR          Uses the node.conf in this kit, as created by fedactors provision.
-          --seed URL         A seed node's https address; overrides the file. Can be repeated.
+          --seed URL         A seed node's https or wss address; overrides the file. Can be repeated.
           --set path=value   Changes a setting, for example --set threads=2. Can be repeated.
           --with-parent      Stops when standard input is closed; for programs that start nodes.
 
@@ -129,6 +129,7 @@ internal static class NodeProgram
         using var transport = new PeerTransport(new SiteCredentials(kit), bulkConnectionsMax: ConnectionsMax, proxy: proxy)
         {
             Cluster = link, Contact = contact,
+            IngressSeen = text => log.Event(LogLevel.Information, "ingress", text),
         };
         try
         {

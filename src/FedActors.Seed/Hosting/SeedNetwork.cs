@@ -22,6 +22,7 @@ internal sealed class SeedNetwork : IDisposable
         {
             Endpoints = [IPEndPoint.Parse(options.Listen)],
             Kit = kit,
+            AcceptsTunnels = options.Seeds.Append(options.Advertise).Any(address => SeedUri.Parse(address)?.IsIngress() == true),
             Relay = _renewal.Endpoint,
             Expiries = view.Expiries,
             Lanes = Router,
@@ -99,7 +100,7 @@ internal static class SeedAddress
     /// <exception cref="MalformedInputException">The certificate is not valid for the host, so no node could connect.</exception>
     public static string Of(SeedOptions options, X509Certificate2 certificate, IPEndPoint listening)
     {
-        string[] hosts = Hosts(certificate);
+        string[] hosts = SeedNames.HostsOf(certificate);
         if (options.Advertise is not { } address)
         {
             return hosts.Length > 0
@@ -116,10 +117,4 @@ internal static class SeedAddress
                 $"the address is {address}, but the certificate is for {string.Join(", ", hosts)}: nodes would refuse to "
                 + $"connect. Use one of these host names, or issue the kit with --host {host}.");
     }
-
-    private static string[] Hosts(X509Certificate2 certificate) =>
-    [
-        .. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString()))),
-    ];
 }

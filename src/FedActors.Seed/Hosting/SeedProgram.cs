@@ -15,7 +15,7 @@ internal static class SeedProgram
           --kit DIR          A kit from fedactors provision; uses the seed.conf in it.
           --store STORE      sqlite:DIRECTORY, or postgres://USER@HOST:PORT/DATABASE, which several seed nodes may share.
           --listen ADDRESS   Address and port, for example 0.0.0.0:7443.
-          --seed URL         Another seed node's https address, which is passed on to the nodes. Repeatable.
+          --seed URL         Another seed node's https or wss address, which is passed on to the nodes. Repeatable.
           --upstream URL     A seed node of the parent federation, if this one is a region. Needs a kit in upstream/. Repeatable.
           --tensorboard DIR  Writes event files for tensorboard --logdir DIR.
           --set path=value   Changes a setting, for example --set run.rounds=100. Repeatable.

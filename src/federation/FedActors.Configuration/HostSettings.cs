@@ -1,3 +1,4 @@
+using FedActors.Core.Identity;
 using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration;
@@ -24,13 +25,13 @@ internal static class HostSettings
 
     public static SettingType<string?> AddressOrNull { get; } = TextOrNull with
     {
-        Words = "https address, or null",
+        Words = "https or wss address, or null",
         Read = (section, name, usual) => section.HasValue(name) ? Address(section, name, section.RequiredString(name)) : usual,
     };
 
     public static SettingType<IReadOnlyList<string>> Addresses { get; } = Texts with
     {
-        Words = $"list of https addresses, at most {SeedsMax}",
+        Words = $"list of https or wss addresses, at most {SeedsMax}",
         Read = (section, name, usual) => section.Strings(name, usual) is { Count: <= SeedsMax } written
             ? [.. written.Select(address => Address(section, name, address)).Distinct(StringComparer.OrdinalIgnoreCase)]
             : throw section.Error(name, $"found {section.Strings(name).Count} addresses; expected at most {SeedsMax}."),
@@ -39,7 +40,7 @@ internal static class HostSettings
     /// <summary>The type of a setting that accepts a list of addresses, a single address, or null for no addresses.</summary>
     public static SettingType<IReadOnlyList<string>> AddressOrSeveral { get; } = Addresses with
     {
-        Words = $"https address, list of at most {SeedsMax}, or null",
+        Words = $"https or wss address, list of at most {SeedsMax}, or null",
         Read = (section, name, usual) => !section.HasValue(name) || section.HasList(name) ? Addresses.Read(section, name, usual) : [Address(section, name, section.RequiredString(name))],
         Text = addresses => addresses.Count == 0 ? "null" : Addresses.Text(addresses),
     };
@@ -95,12 +96,7 @@ internal static class HostSettings
         : $"found \"{written}\"; expected a local IP address and a port, for example 0.0.0.0:{example} or [::]:{example} for "
             + "all addresses of this machine.";
 
-    /// <summary>Returns the normalised form of an https address, which must not have a path.</summary>
+    /// <summary>Returns the normalised form of a seed node's address.</summary>
     private static string Address(ConfigSection section, string name, string written) =>
-        Uri.TryCreate(written, UriKind.Absolute, out Uri? address) && address.Scheme == Uri.UriSchemeHttps && address.PathAndQuery == "/"
-            && address.UserInfo.Length == 0 && address.Fragment.Length == 0
-            ? address.GetLeftPart(UriPartial.Authority)
-            : throw section.Error(name,
-                $"found \"{written}\"; expected an https address with only a host and port, for example "
-                + "https://seed.example:7443.");
+        SeedUri.Parse(written)?.Text() ?? throw section.Error(name, $"found \"{written}\"; expected {SeedUri.Rule}.");
 }

@@ -117,7 +117,7 @@ internal static class NodeSettings
             "The directory that contains this node's certificate and key and the federation's root certificates, as written by "
             + "fedactors provision.")
         .Set("seeds", HostSettings.Addresses, o => o.Seeds,
-            "The https addresses of one or more seed nodes; required. The node discovers the other seed nodes from the first "
+            "The addresses of one or more seed nodes; required. The node discovers the other seed nodes from the first "
             + "one that responds.")
         .Set("proxy", HostSettings.Proxy, o => o.Proxy,
             "How the node connects to seed nodes. \"environment\" uses the HTTP proxy in HTTPS_PROXY or ALL_PROXY, except for "

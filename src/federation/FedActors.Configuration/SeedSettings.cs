@@ -155,8 +155,8 @@ internal static class SeedSettings
             "The address and port to listen on. 0.0.0.0 means all IPv4 addresses of the machine, \"[::]:7443\" also includes "
             + "IPv6, and 127.0.0.1 accepts only local connections. Port 0 selects a free port.")
         .Set("advertise", HostSettings.AddressOrNull, o => o.Advertise,
-            "The https address at which nodes and other seed nodes reach this one. null uses the certificate's first host name "
-            + "and the listen port.")
+            "The address at which nodes and other seed nodes reach this one. null uses the certificate's first host name "
+            + "and the listen port. A wss address, here or in seeds, makes the listen port accept tunnels from an HTTPS ingress.")
         .Set("store", Store, o => o.Store,
             "The store for rounds, the lease, members and models. sqlite:DIRECTORY supports one seed node. "
             + "postgres://USER@HOST:PORT/DATABASE supports several, with failover. Put the password in "
@@ -169,10 +169,10 @@ internal static class SeedSettings
             "A local directory for incoming updates and cached models. If the directory is lost, some work is repeated, but no "
             + "committed round is lost.")
         .Set("seeds", HostSettings.Addresses, o => o.Seeds,
-            "The https addresses of the other seed nodes. This list is passed on to nodes, which can find the leader even if "
+            "The addresses of the other seed nodes. This list is passed on to nodes, which can find the leader even if "
             + "it is not listed.")
         .Set("upstream", HostSettings.AddressOrSeveral, o => o.Upstream,
-            "Makes this federation a region of a parent federation: the https address of one of the parent's seed nodes, or a "
+            "Makes this federation a region of a parent federation: the address of one of the parent's seed nodes, or a "
             + "list of them. In the parent run, the region acts as one site whose update is the sum of its own sites' updates. "
             + "Models, the random seed and the training settings come from the parent run. null means an independent "
             + "federation.")

@@ -1,4 +1,5 @@
 // Global usings for this project and the projects that reference it.
+global using FedActors.Core.Identity;
 global using FedActors.Network.Admin;
 global using FedActors.Network.Channels;
 global using FedActors.Network.Client;

@@ -83,7 +83,8 @@ function drawHead() {
   const share = shown?.roundsMax ? shown.committed / shown.roundsMax : shown?.treesMax ? shown.trees / shown.treesMax : null;
   if (share === null) $('progress').removeAttribute('value'); else $('progress').value = share;
   $('detail').replaceChildren(...(data.leaderAddress
-    ? ['This seed node is a standby. The leader is at ', element('a', data.leaderAddress, { href: data.leaderAddress }), '.']
+    ? ['This seed node is a standby. The leader is at ', data.leaderAddress.startsWith('wss:')
+      ? data.leaderAddress : element('a', data.leaderAddress, { href: data.leaderAddress }), '.']
     : richText(detailText()).filter(Boolean)));
   const advice = shown?.next ? `${hasEnded() && !shown.isFailing ? 'Next' : 'What to do'}: ${shown.next}.`
     : label !== 'No leader' ? ''

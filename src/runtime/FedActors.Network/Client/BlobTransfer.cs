@@ -29,7 +29,7 @@ internal static class BlobTransfer
         PeerTransport transport, Uri seed, Sha256Digest digest, IBlobSink sink, CancellationToken cancellation,
         Sha256Digest? before = null, string? lane = null)
     {
-        var address = new Uri(seed, LaneQuery.Add(WirePaths.Blob(digest), lane));
+        var address = seed.At(LaneQuery.Add(WirePaths.Blob(digest), lane));
         using var request = new HttpRequestMessage(HttpMethod.Get, address) { Version = HttpVersion.Version11 };
         request.Headers.Range = sink.Position > 0 ? new RangeHeaderValue(sink.Position, null) : null;
         if (before is not null)

@@ -54,7 +54,10 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         Refusal refusal;
         try
         {
-            using FrameSocket socket = await FrameSocket.DialAsync(transport, new Uri(seed, WirePaths.Cluster + _query), cancellation);
+            Reached reached = await transport.ReachAsync(route.Candidates(seed), isBulk: false, retries: true, cancellation);
+            seed = reached.Seed;
+            reached.ThrowIfFailed();
+            using FrameSocket socket = await FrameSocket.DialAsync(transport, seed.At(WirePaths.Cluster + _query), cancellation);
             route.Welcomed();
             long began = Environment.TickCount64;
             await ExchangeAsync(socket, attach, cancellation);

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace FedActors.Network.Client;
 
 /// <summary>
@@ -111,13 +109,13 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
     }
 
     private static Task<FrameSocket> DialAsync(PeerTransport transport, Uri seed, CancellationToken cancellation) =>
-        FrameSocket.DialAsync(transport, new Uri(seed, WirePaths.Peer), cancellation);
+        FrameSocket.DialAsync(transport, seed.At(WirePaths.Peer), cancellation);
 
     /// <summary>
     /// A dying process closes its sockets one by one, so its port can still accept connections briefly after the monitoring
     /// connection breaks.
     /// </summary>
-    private static async Task<bool> IsSoonRefusedAsync(Uri leader, CancellationToken cancellation)
+    private async Task<bool> IsSoonRefusedAsync(Uri leader, CancellationToken cancellation)
     {
         for (int pause = 2; !await IsRefusedAsync(leader, cancellation); pause *= 2)
         {
@@ -132,23 +130,19 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
         return true;
     }
 
-    private static async Task<bool> IsRefusedAsync(Uri leader, CancellationToken cancellation)
+    private async Task<bool> IsRefusedAsync(Uri leader, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(ProbeTimeout);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        using var trace = new DialTrace(patience.Token);
         try
         {
-            await socket.ConnectAsync(leader.IdnHost, leader.Port, patience.Token);
+            await using Stream line = await transport.Dialer.OpenAsync(leader, trace);
             return false;
         }
-        catch (SocketException error)
+        catch (Exception error) when (DialFailure.IsExpected(error) && !cancellation.IsCancellationRequested)
         {
-            return error.SocketErrorCode == SocketError.ConnectionRefused;
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return false;
+            return error is DialException { IsSeedDown: true };
         }
     }
 }

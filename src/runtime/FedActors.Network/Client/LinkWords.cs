@@ -85,13 +85,14 @@ internal sealed class LinkWords(TimeProvider time)
     private static string Advice(Refusal refusal) =>
         refusal.Reason == Reasons.BadTensors ? "This node is skipping the run and will retry later."
         : refusal.Retryable ? TryingAgain
+        : refusal.Reason == Reasons.WrongRole ? DialFailure.LostCertificate
         : refusal.Reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid
             ? "If this machine's clock is right and the certificate is within its validity period, correct that seed node's "
                 + "clock. Otherwise replace this node's kit with a renewed one; no restart is needed. The node keeps running "
                 + "and retries each seed node within 30 seconds."
         : "The node will try the other seed nodes and exit only if all of them refuse it.";
 
-    private static string Address(Uri seed) => seed.GetLeftPart(UriPartial.Authority);
+    private static string Address(Uri seed) => seed.Text();
 }
 
 /// <summary>A log line that describes a link event.</summary>

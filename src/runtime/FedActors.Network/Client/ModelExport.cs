@@ -18,10 +18,12 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         int failures = 0;
         for (int turn = 0; failures < Patience.TriesMax; turn++)
         {
-            Uri seed = left[turn % left.Count];
+            Reached reached = await transport.ReachInTurnAsync(left, turn, cancellation);
+            Uri seed = reached.Seed;
             long before = LengthOf(part);
             try
             {
+                reached.ThrowIfFailed();
                 await FetchAsync(seed, part, cancellation);
                 long length = await RequireDigestAsync(part, cancellation);
                 DurableFile.Move(part, path);

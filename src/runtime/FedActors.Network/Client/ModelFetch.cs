@@ -43,10 +43,12 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
         for (int turn = 0; failures < options.TriesMax; turn++)
         {
             IReadOnlyList<Uri> seeds = sources();
-            Uri seed = seeds[turn % seeds.Count];
+            Reached reached = await transport.ReachInTurnAsync(seeds, turn, cancellation);
+            Uri seed = reached.Seed;
             long before = download.Position;
             try
             {
+                reached.ThrowIfFailed();
                 return await TryAsync(seed, cancellation);
             }
             catch (Exception error) when (DialFailure.IsExpected(error) && !cancellation.IsCancellationRequested)

@@ -188,9 +188,10 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
                 }
 
                 (news, _awaitsRun) = (_transport.Contact.News.Next, false);
-                if (await VisitAsync(seed, client) is { } final)
+                Reached reached = await _transport.ReachAsync(_route.Candidates(seed), !_hasDialled, retries: true, _stopping.Token);
+                if (await VisitAsync(reached, client) is { } final)
                 {
-                    _observe(new LinkEvent.GaveUp(seed, final));
+                    _observe(new LinkEvent.GaveUp(reached.Seed, final));
                     return;
                 }
             }
@@ -203,11 +204,13 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     }
 
     /// <summary>Connects to one seed node and serves the session until it ends. Returns the refusal if it is final.</summary>
-    private async Task<Refusal?> VisitAsync(Uri seed, IInbox<ClientInput> client)
+    private async Task<Refusal?> VisitAsync(Reached reached, IInbox<ClientInput> client)
     {
+        Uri seed = reached.Seed;
         try
         {
             (bool isFirst, _hasDialled) = (!_hasDialled, true);
+            reached.ThrowIfFailed();
             (NodeSession? session, Refusal? refusal) = await NodeSession.OpenAsync(
                 seed, _transport, _options, _route.Patience, isFirst, () => _earlyHello, _stopping.Token);
             using (session)
@@ -272,6 +275,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         _shape = shape ?? _shape;
         _route.Welcomed();
         _route.Learn(session.Terms.Seeds);
+        _route.Alias(seed, session.Terms.Seeds is [var advertised, ..] ? advertised : null);
         long began = Environment.TickCount64;
         Refusal? refusal = null;
         string reason;

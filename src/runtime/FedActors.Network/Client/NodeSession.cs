@@ -53,7 +53,7 @@ internal sealed class NodeSession : IDisposable
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(transport.ConnectTimeout * patienceFactor);
         Func<ChannelQueue, IChannelEnd>? cluster = options.IsConcurrent ? null : transport.Cluster?.PrepareAttach();
-        var address = new Uri(seed, LaneQuery.Add(WirePaths.Session, options.Lane));
+        var address = seed.At(LaneQuery.Add(WirePaths.Session, options.Lane));
         FrameSocket socket = await FrameSocket.DialAsync(
             isFirst ? transport.Bulk : transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token);
         try

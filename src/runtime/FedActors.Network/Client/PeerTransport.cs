@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Client;
 
@@ -15,20 +13,12 @@ namespace FedActors.Network.Client;
 /// </remarks>
 internal sealed class PeerTransport : IDisposable
 {
-    private static readonly TimeSpan PooledLifetime = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan PooledIdle = TimeSpan.FromMinutes(1);
-
-    // An upper bound on the connection timeout. Callers set the actual timeout through their cancellation token, and extend it
-    // if seed nodes respond slowly.
-    private static readonly TimeSpan ControlConnectMax = TimeSpan.FromMinutes(1);
-
-    private readonly Lock _renewing = new();
-    private readonly TimeProvider _time;
-    private readonly TimeSpan _connectTimeout;
+    private readonly CancellationTokenSource _closing = new();
+    private readonly Dictionary<Uri, SeedPool> _pools = [];
+    private readonly ConcurrentDictionary<(Uri Seed, DialStage Stage), string> _noticed = new();
     private readonly int _bulkConnectionsMax;
-    private readonly TcpDialer _dialling;
-    private readonly SeedProxy? _proxy;
-    private Pools? _pools;
+    private SslStreamCertificateContext? _certificate;
+    private long _lastDialTicks;
 
     /// <summary>Creates the transport without opening a connection.</summary>
     /// <param name="bulkConnectionsMax">The maximum number of concurrent transfers to one seed node.</param>
@@ -36,15 +26,21 @@ internal sealed class PeerTransport : IDisposable
         IPeerCredentials credentials, TimeSpan? connectTimeout = null, int bulkConnectionsMax = 8, TimeProvider? time = null,
         Func<string, CancellationToken, Task<IPAddress[]>>? resolve = null, SeedProxy? proxy = null)
     {
-        _proxy = proxy;
-        _dialling = new TcpDialer(resolve ?? Dns.GetHostAddressesAsync);
-        Credentials = credentials;
-        _connectTimeout = connectTimeout ?? TimeSpan.FromSeconds(3);
+        var dialer = new SeedDialer(credentials, proxy, resolve is null ? HostNames.OfSystem : new(resolve), time ?? TimeProvider.System);
+        ConnectTimeout = connectTimeout ?? TimeSpan.FromSeconds(3);
+        Dialer = ConnectTimeout > dialer.AnswerMax ? dialer with { AnswerMax = ConnectTimeout } : dialer;
         _bulkConnectionsMax = bulkConnectionsMax;
-        _time = time ?? TimeProvider.System;
+        Control = new HttpMessageInvoker(new Router(this, isBulk: false));
+        Bulk = new HttpMessageInvoker(new Router(this, isBulk: true));
     }
 
-    public IPeerCredentials Credentials { get; }
+    public SeedDialer Dialer { get; }
+
+    /// <summary>Is told once what a slow connection waits for.</summary>
+    public Action<string>? Waiting { get; init; }
+
+    /// <summary>Is told who issued an ingress's certificate, at first and after each change.</summary>
+    public Action<string>? IngressSeen { get; init; }
 
     /// <summary>The cluster membership that a node's sessions attach to; null for a non-member node.</summary>
     public IClusterMembership? Cluster { get; init; }
@@ -52,105 +48,107 @@ internal sealed class PeerTransport : IDisposable
     /// <summary>Tracks whether a seed node responds to this node's links and requests.</summary>
     public SeedContact Contact { get; init; } = new();
 
-    internal TimeSpan ConnectTimeout => _connectTimeout;
+    /// <summary>How long a connection may take before it is reported as slow. The attempt stays open.</summary>
+    internal TimeSpan ConnectTimeout { get; }
 
     /// <summary>The HTTP invoker for WebSockets. Each WebSocket has a dedicated connection.</summary>
-    internal HttpMessageInvoker Control => Current().Control;
+    internal HttpMessageInvoker Control { get; }
 
-    /// <summary>The HTTP invoker for requests, and for a link's first session. It uses pooled connections.</summary>
-    internal HttpMessageInvoker Bulk => Current().Bulk;
+    /// <summary>The HTTP invoker for requests, and for a link's first session. Addresses come from <see cref="SeedUri.At"/>.</summary>
+    internal HttpMessageInvoker Bulk { get; }
 
-    internal string Explain(Exception error, Uri seed) =>
-        DialFailure.Explain(error, seed, _proxy?.GetProxy(seed), Credentials.TlsContext.TargetCertificate, DateTimeOffset.UtcNow);
+    /// <summary>Dials until one of the seed nodes is connected or has failed. Call it before starting a request's clock.</summary>
+    /// <param name="isBulk">Whether the request will use <see cref="Bulk"/>.</param>
+    /// <param name="retries">
+    /// Whether the caller tries again by itself. If so, a slow attempt counts as a failure, and the next call continues it.
+    /// </param>
+    internal async Task<Reached> ReachAsync(IReadOnlyList<Uri> seeds, bool isBulk, bool retries, CancellationToken cancellation)
+    {
+        // A caller with one try must not lose its preferred seed node only because all connections are slow here.
+        TimeSpan headStart = (ConnectTimeout / 3) + TimeSpan.FromTicks(retries ? 0 : 2 * Volatile.Read(ref _lastDialTicks));
+        using var race = new SeedRace(PoolOf, headStart, isBulk);
+        while (true)
+        {
+            if (await race.RunAsync(seeds, retries ? ConnectTimeout : 2 * ConnectTimeout, cancellation) is { } reached)
+            {
+                return reached;
+            }
+
+            if (retries)
+            {
+                return new Reached(seeds[0], new DialException(race.Late));
+            }
+
+            Notice(Waiting, seeds[0], race.Late.Stage, $"{race.Late.Cause}. Still trying.");
+        }
+    }
+
+    /// <summary>Like <see cref="ReachAsync"/> for a transfer, each of whose turns prefers the next seed node.</summary>
+    internal Task<Reached> ReachInTurnAsync(IReadOnlyList<Uri> seeds, int turn, CancellationToken cancellation) => ReachAsync(
+        [.. seeds.Skip(turn % seeds.Count), .. seeds.Take(turn % seeds.Count)], isBulk: true, retries: false, cancellation);
+
+    internal string Explain(Exception error, Uri seed) => DialFailure.Explain(error, seed, Dialer);
 
     public void Dispose()
     {
-        lock (_renewing)
+        _closing.Cancel();
+        lock (_pools)
         {
-            _pools?.Dispose();
-            _pools = null;
+            foreach (SeedPool pool in _pools.Values)
+            {
+                pool.Dispose();
+            }
         }
     }
 
-    private Pools Current()
+    private SeedPool PoolOf(Uri seed)
     {
-        SslStreamCertificateContext context = Credentials.TlsContext;
-        Pools? present = Volatile.Read(ref _pools);
-        if (present is not null && ReferenceEquals(present.Context, context))
+        SslStreamCertificateContext? certificate = Dialer.Credentials.TlsContext;
+        lock (_pools)
         {
-            return present;
-        }
-
-        lock (_renewing)
-        {
-            if (_pools is null || !ReferenceEquals(_pools.Context, context))
+            if (!ReferenceEquals(certificate, _certificate))
             {
                 // After a certificate renewal, the old pools are not disposed. Running transfers still use them, and they close
                 // when idle.
-                _pools = new Pools(context, Pool(context, int.MaxValue, ControlConnectMax), Pool(context, _bulkConnectionsMax, _connectTimeout));
+                _pools.Clear();
+                _certificate = certificate;
             }
 
-            return _pools;
+            return _pools.GetValueOrDefault(seed) ?? (_pools[seed] = new SeedPool(new(() => Begin(seed)), _bulkConnectionsMax));
         }
     }
 
-    private HttpMessageInvoker Pool(SslStreamCertificateContext context, int connectionsMax, TimeSpan connectTimeout) => new(new SocketsHttpHandler
+    private DialAttempt Begin(Uri seed)
     {
-        SslOptions = new SslClientAuthenticationOptions
+        var trace = new DialTrace(_closing.Token)
         {
-            ClientCertificateContext = context,
-            RemoteCertificateValidationCallback = RequireSeed,
-            CertificateChainPolicy = TrustAnchors.HandshakePolicy(),
-            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        },
-        ConnectTimeout = connectTimeout,
-        ConnectCallback = (connection, cancellation) => _dialling.ConnectAsync(connection.DnsEndPoint, cancellation),
-        PooledConnectionLifetime = PooledLifetime,
-        PooledConnectionIdleTimeout = PooledIdle,
-        MaxConnectionsPerServer = connectionsMax,
-        ResponseDrainTimeout = TimeSpan.FromSeconds(2),
-        Expect100ContinueTimeout = TimeSpan.FromSeconds(1),
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        UseProxy = _proxy is not null,
-        Proxy = _proxy,
-        AutomaticDecompression = DecompressionMethods.None,
-        ActivityHeadersPropagator = null,
-    });
+            Passed = (stage, found, _) => Notice(stage == DialStage.Ingress ? IngressSeen : null, seed, stage, found),
+        };
+        return new DialAttempt(trace, DialAsync());
 
-    /// <summary>
-    /// Validates the server's certificate. It throws instead of returning false, because only an exception carries the reason
-    /// to the caller.
-    /// </summary>
-    private bool RequireSeed(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
-    {
-        if (certificate is not X509Certificate2 seed)
+        async Task<SeedStream> DialAsync()
         {
-            throw new AuthenticationException("it presented no certificate; a seed node must present one with the role 'seed'.");
+            using (trace)
+            {
+                SeedStream connection = await Dialer.ConnectAsync(seed, trace);
+                Volatile.Write(ref _lastDialTicks, trace.Elapsed.Ticks);
+                return connection;
+            }
         }
-
-        if (Credentials.SeedFlaw(seed, _time.GetUtcNow()) is { } flaw)
-        {
-            throw new AuthenticationException(flaw);
-        }
-
-        if ((errors & SslPolicyErrors.RemoteCertificateNameMismatch) != 0)
-        {
-            string host = sender is SslStream tls ? tls.TargetHostName : "this host";
-            throw new AuthenticationException($"its certificate ({seed.Subject}) does not name the host '{host}' that was used "
-                + $"to connect; it names {SeedNames.Of(seed)}. Connect with one of these names, or reissue the certificate with "
-                + $"'{host}' among its hosts.");
-        }
-
-        return true;
     }
 
-    private sealed record Pools(SslStreamCertificateContext Context, HttpMessageInvoker Control, HttpMessageInvoker Bulk) : IDisposable
+    private void Notice(Action<string>? listener, Uri seed, DialStage stage, string text)
     {
-        public void Dispose()
+        if (listener is not null && _noticed.GetValueOrDefault((seed, stage)) != text)
         {
-            Control.Dispose();
-            Bulk.Dispose();
+            listener(_noticed[(seed, stage)] = text);
         }
+    }
+
+    /// <summary>One handler would pool by host and port, which seed nodes behind one ingress can share.</summary>
+    private sealed class Router(PeerTransport transport, bool isBulk) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            transport.PoolOf(SeedUri.Of(request.RequestUri!)).SendAsync(request, isBulk, cancellationToken);
     }
 }

@@ -22,9 +22,8 @@ internal sealed class SeedClient
     public SeedClient(PeerTransport transport, IReadOnlyList<string> seeds)
     {
         _transport = transport;
-        Seeds = [.. seeds.Select(seed => SeedRoute.Parse(seed)
-            ?? throw new ArgumentException($"'{seed}' is not a valid seed node address; use the form "
-                + "https://seed-1.example:7443.", nameof(seeds)))];
+        Seeds = [.. seeds.Select(seed => SeedUri.Parse(seed)
+            ?? throw new ArgumentException($"'{seed}' is not a valid seed node address; use {SeedUri.Rule}.", nameof(seeds)))];
         ArgumentOutOfRangeException.ThrowIfZero(Seeds.Count, nameof(seeds));
     }
 
@@ -46,6 +45,10 @@ internal sealed class SeedClient
     /// <exception cref="ProblemException">A seed node refused the request.</exception>
     public Task<SeedStatus> StatusAsync(CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Status, AdminJson.Default.SeedStatus, cancellation);
+
+    /// <summary>Like <see cref="StatusAsync"/>, with the address that answered.</summary>
+    public Task<(Uri Seed, SeedStatus Status)> LocatedStatusAsync() => AskEachAsync(Seeds, async seed =>
+        (seed, await AskOneAsync(seed, HttpMethod.Get, AdminPaths.Status, null, AdminJson.Default.SeedStatus, default)), default);
 
     public Task<IReadOnlyList<MemberRow>> MembersAsync(CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Members, AdminJson.Default.IReadOnlyListMemberRow, cancellation);
@@ -210,22 +213,28 @@ internal sealed class SeedClient
             }
             catch (ProblemException error) when (error.Problem.Leader is { } named)
             {
-                Leader = SeedRoute.Parse(named);
+                Leader = SeedUri.Parse(named);
                 throw;
             }
-        }, cancellation);
+        }, cancellation, retries: true);
 
     private static Func<HttpContent>? Json(byte[]? body) =>
         body is null ? null : () => new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
 
-    private async Task<T> AskEachAsync<T>(IReadOnlyList<Uri> seeds, Func<Uri, Task<T>> ask, CancellationToken cancellation)
+    /// <param name="retries">See <see cref="PeerTransport.ReachAsync"/>.</param>
+    private async Task<T> AskEachAsync<T>(
+        IReadOnlyList<Uri> seeds, Func<Uri, Task<T>> ask, CancellationToken cancellation, bool retries = false)
     {
         var reasons = new List<string>();
         ProblemException? refused = null;
-        foreach (Uri seed in seeds)
+        for (List<Uri> left = [.. seeds]; left.Count > 0;)
         {
+            Reached reached = await _transport.ReachAsync(left, isBulk: true, retries, cancellation);
+            Uri seed = reached.Seed;
+            left.Remove(seed);
             try
             {
+                reached.ThrowIfFailed();
                 return await ask(seed);
             }
             catch (ProblemException error) when (error.Problem.Retryable)
@@ -261,7 +270,8 @@ internal sealed class SeedClient
 
     private async Task<SeedAnswer> SendAsync(Uri seed, HttpMethod method, string path, Func<HttpContent>? body, bool isRefusalPassedOn, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(method, new Uri(seed, path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
+        using var request = new HttpRequestMessage(method, seed.At(path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
+        request.Headers.Add(WirePaths.AcceptAddresses, Uri.UriSchemeWss);
         double mebibytes = (request.Content?.Headers.ContentLength ?? 0) / (double)(1 << 20);
         using var clock = new TransferClock(AnswerTimeout + (UploadTimeout * mebibytes), cancellation);
         using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, clock.Token);
@@ -294,4 +304,8 @@ internal sealed record SeedAnswer(int Status, string? ContentType, string? Polic
 
 /// <summary>Thrown if no seed node responded. The message gives the reason for each seed node.</summary>
 internal sealed class NoSeedException(IReadOnlyList<string> reasons)
-    : Exception($"no seed node answered: {string.Join(" ", reasons.Distinct(StringComparer.Ordinal))}");
+    : Exception($"no seed node answered: {string.Join(" ", reasons.Distinct(StringComparer.Ordinal))}")
+{
+    /// <summary>Whether all attempts are known to have failed before mutual TLS, so that other credentials cannot help.</summary>
+    public bool IsUnreachable { get; init; }
+}

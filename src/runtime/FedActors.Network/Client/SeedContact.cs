@@ -49,7 +49,7 @@ internal sealed class SeedContact
             if (seed is null || _answering is null || seed == _answering)
             {
                 Misses++;
-                (_answering, _trouble) = (null, seed is null ? reason : $"{seed.GetLeftPart(UriPartial.Authority)}: {reason}");
+                (_answering, _trouble) = (null, seed is null ? reason : $"{seed.Text()}: {reason}");
             }
         }
     }

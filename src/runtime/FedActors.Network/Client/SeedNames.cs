@@ -4,10 +4,11 @@ namespace FedActors.Network.Client;
 
 internal static class SeedNames
 {
-    public static string Of(X509Certificate2 certificate)
-    {
-        string[] names = [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(extension => extension.EnumerateDnsNames().Concat(extension.EnumerateIPAddresses().Select(address => address.ToString())))];
-        return names.Length == 0 ? "no host" : string.Join(", ", names);
-    }
+    public static string Of(X509Certificate2 certificate) => HostsOf(certificate) is [_, ..] names ? string.Join(", ", names) : "no host";
+
+    public static string[] HostsOf(X509Certificate2 certificate) =>
+    [
+        .. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(each => $"{each}"))),
+    ];
 }

@@ -6,7 +6,7 @@ namespace FedActors.Network.Client;
 /// The HTTP proxy for connections to seed nodes. It tunnels them with CONNECT, so it sees the destination but only ciphertext.
 /// Mutual TLS remains end to end.
 /// </summary>
-internal sealed class SeedProxy : IWebProxy
+internal sealed class SeedProxy
 {
     /// <summary>The value of the proxy setting that selects the proxy from environment variables.</summary>
     public const string Environment = "environment";
@@ -25,7 +25,7 @@ internal sealed class SeedProxy : IWebProxy
         Credentials = names[0].Length > 0 ? new NetworkCredential(Uri.UnescapeDataString(names[0]), Uri.UnescapeDataString(names.Length > 1 ? names[1] : "")) : null;
     }
 
-    public ICredentials? Credentials { get; set; }
+    public ICredentials? Credentials { get; }
 
     /// <summary>Returns the proxy that the setting specifies, or null for direct connections.</summary>
     /// <param name="setting">
@@ -71,7 +71,7 @@ internal sealed class SeedProxy : IWebProxy
     /// </summary>
     public Uri? GetProxy(Uri destination) => IsBypassed(destination) ? null : _address;
 
-    public bool IsBypassed(Uri host) => _except is not null && (host.IsLoopback || _except.Any(entry => Covers(entry, host)));
+    private bool IsBypassed(Uri host) => _except is not null && (host.IsLoopback || _except.Any(entry => Covers(entry, host)));
 
     /// <summary>
     /// Whether a no_proxy entry matches the seed node. An entry is *, a domain with its subdomains, an IP address or a range,

@@ -40,6 +40,7 @@ internal sealed class SeedRoute(Func<double> jitter)
     // The seed nodes that gave a non-retryable refusal, with the reason. An entry is cleared by a retryable response or by any
     // successful handshake.
     private readonly Dictionary<Uri, string> _against = [];
+    private readonly Dictionary<Uri, Uri> _aliases = [];
     private (Uri Seed, long Until)? _hanging;
     private Uri? _named;
     private TimeSpan _asked;
@@ -74,14 +75,14 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Adds seed nodes, ignoring duplicates and invalid https addresses.</summary>
+    /// <summary>Adds seed nodes, ignoring duplicates and invalid addresses.</summary>
     public void Learn(IEnumerable<string> addresses)
     {
         lock (_seeds)
         {
             foreach (string address in addresses)
             {
-                if (_seeds.Count < SeedsMax && Parse(address) is { } seed && !_seeds.Contains(seed))
+                if (_seeds.Count < SeedsMax && SeedUri.Parse(address) is { } seed && !_seeds.Contains(seed))
                 {
                     _seeds.Add(seed);
                 }
@@ -109,6 +110,27 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
+    /// <summary>Returns a seed node, followed by those to dial as well if it is slow.</summary>
+    public IReadOnlyList<Uri> Candidates(Uri first)
+    {
+        lock (_seeds)
+        {
+            return [first, .. _seeds.Skip(_next).Concat(_seeds.Take(_next)).Where(seed => seed != first && !Hangs(seed))];
+        }
+    }
+
+    /// <summary>Records the address that a seed node gives itself, which a site behind a port forwarding cannot reach.</summary>
+    public void Alias(Uri dialled, string? advertised)
+    {
+        lock (_seeds)
+        {
+            if (SeedUri.Parse(advertised) is { } own && _seeds.Contains(own))
+            {
+                _aliases[own] = dialled;
+            }
+        }
+    }
+
     /// <summary>Records a connection attempt that was neither accepted nor refused.</summary>
     /// <param name="isLate">Whether the seed node timed out, as opposed to being down.</param>
     public void Failed(bool isLate)
@@ -123,7 +145,7 @@ internal sealed class SeedRoute(Func<double> jitter)
     public void Refused(string? leader, int? retryAfterMilliseconds)
     {
         Failed(isLate: false);
-        _named = leader is not null && Parse(leader) is { } named && !Hangs(named) ? named : null;
+        _named = leader is not null && SeedUri.Parse(leader) is { } named && !Hangs(named) ? named : null;
         _asked = TimeSpan.FromMilliseconds(Math.Min(retryAfterMilliseconds ?? 0, AskedWaitMax.TotalMilliseconds));
     }
 
@@ -152,7 +174,7 @@ internal sealed class SeedRoute(Func<double> jitter)
                 _against[seed] = refusal.Reason;
             }
 
-            if (_against.Count < _seeds.Count)
+            if (!_seeds.All(each => _against.ContainsKey(each) || _against.ContainsKey(_aliases.GetValueOrDefault(each, each))))
             {
                 return false;
             }
@@ -167,9 +189,9 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Whether time or a renewed kit can end the refusal, as when the seed node has retired the kit's root.</summary>
+    /// <summary>Whether time, a renewed kit or a repaired ingress (<see cref="DialFailure.LostCertificate"/>) can end it.</summary>
     public static bool IsTemporary(string reason) =>
-        reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid or CertificateVerdict.Untrusted;
+        reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid or CertificateVerdict.Untrusted or Reasons.WrongRole;
 
     /// <summary>Records a successful handshake, which clears all earlier refusals.</summary>
     public void Welcomed()
@@ -210,11 +232,6 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     private bool Hangs(Uri seed) => _hanging is { } hanging && hanging.Seed == seed && Environment.TickCount64 < hanging.Until && _seeds.Count > 1;
-
-    public static Uri? Parse(string address) =>
-        Uri.TryCreate(address, UriKind.Absolute, out Uri? seed) && seed.Scheme == Uri.UriSchemeHttps && seed.UserInfo.Length == 0
-            ? new Uri(seed.GetLeftPart(UriPartial.Authority))
-            : null;
 
     /// <summary>
     /// Whether the refusal is based on the shared store rather than on one seed node's files or clock. Every seed node would

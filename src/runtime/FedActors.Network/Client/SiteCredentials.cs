@@ -25,8 +25,8 @@ internal sealed class SiteCredentials(SiteKit kit) : IPeerCredentials
 /// </summary>
 internal interface IPeerCredentials
 {
-    /// <summary>The newest certificate with its key, prepared for TLS.</summary>
-    SslStreamCertificateContext TlsContext { get; }
+    /// <summary>The newest certificate with its key, prepared for TLS; null for a caller without a kit.</summary>
+    SslStreamCertificateContext? TlsContext { get; }
 
     /// <summary>Returns the reason why a certificate is not that of a seed node of this federation, or null if it is.</summary>
     string? SeedFlaw(X509Certificate2 certificate, DateTimeOffset now);

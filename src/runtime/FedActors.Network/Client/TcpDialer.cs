@@ -7,25 +7,18 @@ namespace FedActors.Network.Client;
 /// Connects to a host with several addresses using Happy Eyeballs (RFC 8305): attempts are staggered, and the first to succeed
 /// wins. A dead address therefore costs 250 ms instead of the whole timeout.
 /// </summary>
-/// <param name="resolve">
-/// Resolves a host name. It is called for each connection, so that a seed node can change its address.
-/// </param>
-internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]>> resolve)
+internal static class TcpDialer
 {
     private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Opens a TCP connection to the endpoint.</summary>
-    /// <exception cref="SocketException">
-    /// The name cannot be resolved, or all addresses failed. In the latter case, the exception is the first address's error.
-    /// </exception>
-    public async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, CancellationToken cancellation)
-    {
-        IPAddress[] addresses = IPAddress.TryParse(endpoint.Host, out IPAddress? literal) ? [literal] : Interleaved(await resolve(endpoint.Host, cancellation));
-        if (addresses.Length == 0)
-        {
-            throw new SocketException((int)SocketError.HostNotFound);
-        }
+    // The system repeats a lost SYN ever more rarely, so only a fresh attempt notices a repaired line quickly.
+    private static readonly TimeSpan Again = TimeSpan.FromSeconds(2);
 
+    /// <summary>Opens a TCP connection. Only the token limits the time.</summary>
+    /// <exception cref="SocketException">All addresses failed.</exception>
+    public static async Task<Socket> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellation)
+    {
+        addresses = Interleaved(addresses);
         using var others = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         List<Task<Socket>> tries = [];
         Socket? connected = null;
@@ -33,15 +26,21 @@ internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]
         {
             while (connected is null)
             {
-                if (tries.Count < addresses.Length)
+                tries.Add(TryAsync(addresses[tries.Count % addresses.Length], port, others.Token));
+                connected = await FirstOf(tries, Task.Delay(tries.Count % addresses.Length == 0 ? Again : Stagger, others.Token));
+                if (connected is null)
                 {
-                    tries.Add(TryAsync(addresses[tries.Count], endpoint.Port, others.Token));
+                    cancellation.ThrowIfCancellationRequested();
+                    if (tries.Count >= addresses.Length && tries.TakeLast(addresses.Length).All(each => each.IsFaulted))
+                    {
+                        // A refusal says more than a missing route in the other address family.
+                        await (tries.Find(each => each.Exception?.InnerException
+                            is SocketException { SocketErrorCode: SocketError.ConnectionRefused }) ?? tries[^1]);
+                    }
                 }
-
-                connected = await FirstOf(tries, isLast: tries.Count == addresses.Length, cancellation);
             }
 
-            return new NetworkStream(connected, ownsSocket: true);
+            return connected;
         }
         finally
         {
@@ -50,30 +49,19 @@ internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]
         }
     }
 
-    /// <summary>
-    /// Returns the first established connection, or null if the next address should be tried because the attempts failed or are
-    /// slow.
-    /// </summary>
-    private static async Task<Socket?> FirstOf(List<Task<Socket>> tries, bool isLast, CancellationToken cancellation)
+    /// <summary>Returns the first established connection, or null once all attempts have failed or the next is due.</summary>
+    private static async Task<Socket?> FirstOf(List<Task<Socket>> tries, Task due)
     {
-        Task due = isLast ? Task.Delay(Timeout.InfiniteTimeSpan, cancellation) : Task.Delay(Stagger, cancellation);
         while (true)
         {
+            List<Task<Socket>> open = tries.FindAll(attempt => !attempt.IsCompleted);
             if (tries.Find(attempt => attempt.IsCompletedSuccessfully) is { } success)
             {
                 return await success;
             }
 
-            List<Task<Socket>> open = tries.FindAll(attempt => !attempt.IsCompleted);
-            if (open.Count == 0)
+            if (open.Count == 0 || await Task.WhenAny([.. open, due]) == due)
             {
-                // All attempts have failed. Try the next address immediately, or rethrow the first error if none is left.
-                return isLast ? await tries[0] : null;
-            }
-
-            if (await Task.WhenAny([.. open, due]) == due)
-            {
-                cancellation.ThrowIfCancellationRequested();
                 return null;
             }
         }

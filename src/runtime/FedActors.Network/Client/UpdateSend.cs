@@ -104,7 +104,7 @@ internal sealed class UpdateSend
     private async Task<bool> TryAsync(Uri seed, CancellationToken cancellation)
     {
         using var clock = new TransferClock(_options.IdleTimeout, cancellation);
-        var address = new Uri(seed, _path);
+        var address = seed.At(_path);
         if (!_isOffsetKnown)
         {
             await AskOffsetAsync(address, clock.Token);

@@ -30,10 +30,7 @@ internal sealed record KitSettings
     public string? Advertise { get; init; }
 
     /// <summary>Returns a seed node's address in the canonical form used in configuration files.</summary>
-    /// <exception cref="ArgumentException">The text is not a valid https address for a seed node.</exception>
+    /// <exception cref="ArgumentException">The text is not a valid address for a seed node.</exception>
     public static string RequireSeed(string address) =>
-        Uri.TryCreate(address, UriKind.Absolute, out Uri? uri) && uri is { Scheme: "https", AbsolutePath: "/", Query: "", Fragment: "", UserInfo: "" } && uri.Host.Length > 0
-            ? uri.GetLeftPart(UriPartial.Authority)
-            : throw new ArgumentException($"--seed is '{address}'; expected an https address without a path, such as "
-                + $"https://seed-1.example.org:7443.");
+        SeedUri.Parse(address)?.Text() ?? throw new ArgumentException($"--seed is '{address}'; expected {SeedUri.Rule}.");
 }

@@ -21,9 +21,15 @@ internal sealed record Invitation(
         line.Trim().Split(',') is ["fa1", var word, var name, var end, var seeds, { Length: 43 } root, { Length: 32 } secret]
         && Enum.TryParse(word, ignoreCase: true, out PeerRole role) && PeerUrn.IsName(name)
         && uint.TryParse(end, out uint seconds)
-        && seeds.Split('+').All(seed => SeedRoute.Parse(seed) is not null)
+        && seeds.Split('+').All(seed => SeedUri.Parse(seed) is not null)
             ? new Invitation(role, name, DateTimeOffset.FromUnixTimeSeconds(seconds), root, secret, seeds)
             : throw new MalformedInputException("the invitation", "it is incomplete or altered. Copy the whole line again.");
+
+    /// <summary>Returns the roots of a server's bulletin, once the fingerprint has vouched for them.</summary>
+    public TrustBundle RootsIn(TrustBulletin? bulletin) =>
+        bulletin?.Parse().Roots.FirstOrDefault(each => FingerprintOf(each) == Fingerprint) is { } root ? bulletin.Verify(root)
+        : throw new MalformedInputException(Seeds, "this server's authority does not have the invitation's fingerprint, so "
+            + "nothing was sent. The line was altered, or another server answers at this address.");
 
     public JoinRequest RequestFor(string signingRequest) => new(Id, signingRequest, Mac($"request\n{signingRequest}"));
 

@@ -28,7 +28,8 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
         updater.ApplyLocal();
         if (isDue)
         {
-            renewal.RefreshAsync(stop).GetAwaiter().GetResult();
+            // Only this check keeps its caller waiting, so only it reports a slow connection.
+            renewal.RefreshAllAsync(seeds with { Waiting = text => report(text, true) }, stop).GetAwaiter().GetResult();
         }
 
         _ = renewal.RepeatAsync();
@@ -36,11 +37,13 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
     }
 
     /// <summary>Asks every seed node, because a revoked one could withhold its own revocation.</summary>
-    public Task RefreshAsync(CancellationToken stop) => Task.WhenAll(seeds.Each
-        .Where(seed => _skippedUntil.GetValueOrDefault(seed.Seeds[0]) <= seeds.Time.GetUtcNow())
-        .Select(seed => RefreshAsync(seed, stop)));
+    public Task RefreshAsync(CancellationToken stop) => RefreshAllAsync(seeds, stop);
 
     public void Dispose() => _stop.Cancel();
+
+    private Task RefreshAllAsync(RelayClient all, CancellationToken stop) => Task.WhenAll(all.Each
+        .Where(seed => _skippedUntil.GetValueOrDefault(seed.Seeds[0]) <= seeds.Time.GetUtcNow())
+        .Select(seed => RefreshAsync(seed, stop)));
 
     private async Task RepeatAsync()
     {
@@ -109,7 +112,7 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
         {
             return await (seed with { Kit = updater.Kit }).FetchAsync(updater.KeyId, stop);
         }
-        catch (NoSeedException)
+        catch (NoSeedException error) when (!error.IsUnreachable)
         {
             // After a missed root rotation, neither side accepts the other's certificate.
             return await (seed with { Kit = null }).FetchAsync(updater.KeyId, stop);

@@ -7,16 +7,13 @@ internal sealed class Newcomer(Invitation invitation, string directory, RelayCli
 {
     /// <summary>Checks the authority's fingerprint, and creates a key unless an interrupted attempt has left one.</summary>
     public static async Task<Newcomer> BeginAsync(
-        Invitation invitation, string directory, SeedProxy? proxy, TimeProvider time, CancellationToken stop)
+        Invitation invitation, string directory, SeedProxy? proxy, TimeProvider time, CancellationToken stop,
+        Action<string>? waiting = null)
     {
         KitDirectory.RequireFree(directory);
-        var seeds = new RelayClient(invitation.Addresses, proxy, time);
+        var seeds = new RelayClient(invitation.Addresses, proxy, time) { Waiting = waiting };
         TrustBulletin? bulletin = (await seeds.FetchAsync(null, stop)).Bulletin;
-        X509Certificate2 root = bulletin?.Parse().Roots
-            .FirstOrDefault(each => Invitation.FingerprintOf(each) == invitation.Fingerprint)
-            ?? throw new MalformedInputException(invitation.Seeds, "this server's authority does not have the invitation's "
-                + "fingerprint, so nothing was sent. The line was altered, or another server answers at this address.");
-        seeds = seeds with { Roots = bulletin.Verify(root) };
+        seeds = seeds with { Roots = invitation.RootsIn(bulletin) };
         if (!File.Exists(Path.Combine(directory, SigningRequest.FileName)))
         {
             _ = OperatingSystem.IsWindows() ? null
@@ -24,7 +21,7 @@ internal sealed class Newcomer(Invitation invitation, string directory, RelayCli
             SigningRequest.Make(directory, invitation.Name);
         }
 
-        return new Newcomer(invitation, directory, seeds, bulletin);
+        return new Newcomer(invitation, directory, seeds, bulletin!);
     }
 
     /// <summary>Sends the request. If the authority has answered, writes the kit and returns true.</summary>

@@ -1,21 +1,25 @@
 using System.Net.Http.Json;
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Serialization.Metadata;
 
 namespace FedActors.Network.Joining;
 
 /// <summary>Sends requests to the seed nodes' relay routes, each on a connection of its own.</summary>
-internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy, TimeProvider Time)
+internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy, TimeProvider Time) : IPeerCredentials
 {
-    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(5), AnswerMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(20);
 
     /// <summary>The kit whose certificate is presented, and whose roots identify the seed nodes.</summary>
     public SiteKit? Kit { get; init; }
 
-    /// <summary>The roots of a caller without a kit. With neither, any server is accepted: verify the content.</summary>
+    /// <summary>The roots of a caller without a kit. With neither, any seed node is accepted: verify the content.</summary>
     public TrustBundle? Roots { get; init; }
+
+    /// <inheritdoc cref="PeerTransport.Waiting"/>
+    public Action<string>? Waiting { get; init; }
+
+    public SslStreamCertificateContext? TlsContext => Kit?.TlsContext;
 
     private bool AcceptsExpired { get; init; }
 
@@ -43,49 +47,53 @@ internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy
     /// <exception cref="ProblemException">A seed node refused the request for good.</exception>
     private async Task<T> SendAsync<T>(string path, string? body, JsonTypeInfo<T> type, CancellationToken stop)
     {
-        using var http = new HttpClient(new SocketsHttpHandler
-        {
-            SslOptions =
-            {
-                ClientCertificateContext = Kit?.TlsContext, RemoteCertificateValidationCallback = IsSeed,
-                CertificateChainPolicy = TrustAnchors.HandshakePolicy(),
-            },
-            ConnectTimeout = ConnectMax, UseProxy = Proxy is not null, Proxy = Proxy, AllowAutoRedirect = false,
-            ActivityHeadersPropagator = null,
-        }) { Timeout = AnswerMax, MaxResponseContentBufferSize = RelayPaths.PublicationBytesMax };
+        using var transport = new PeerTransport(this, time: Time, proxy: Proxy) { Waiting = Waiting };
         List<string> reasons = [];
-        foreach (string seed in Seeds)
+        bool isUnreachable = true;
+        for (List<Uri> left = [.. Seeds.Select(seed => new Uri(seed))]; left.Count > 0;)
         {
+            Reached reached = await transport.ReachAsync(left, isBulk: true, retries: false, stop);
+            left.Remove(reached.Seed);
             try
             {
-                var address = new Uri(new Uri(seed), path);
-                using HttpResponseMessage response = await (body is null ? http.GetAsync(address, stop)
-                    : http.PostAsync(address, new StringContent(body, Encoding.UTF8, "application/json"), stop));
-                return !response.IsSuccessStatusCode ? throw await ProblemException.ReadAsync(response, stop)
-                    : await response.Content.ReadFromJsonAsync(type, stop) ?? throw new JsonException("the answer is null");
+                reached.ThrowIfFailed();
+                using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+                limit.CancelAfter(AnswerMax);
+                return await AskAsync(transport.Bulk, reached.Seed.At(path), body, type, limit.Token);
             }
-            catch (Exception error) when (error is not ProblemException { Problem.Retryable: false }
-                && (error is JsonException || DialFailure.IsExpected(error)) && !stop.IsCancellationRequested)
+            catch (Exception error)
+                when (error is not ProblemException { Problem: { Retryable: false } or { Reason: Reasons.WrongRole } }
+                    && (error is JsonException || DialFailure.IsExpected(error)) && !stop.IsCancellationRequested)
             {
-                reasons.Add($"{seed}: {error.GetBaseException().Message.TrimEnd('.')}.");
+                isUnreachable &= error is DialException { Fault.Stage: < DialStage.Tls };
+                reasons.Add(transport.Explain(error, reached.Seed));
             }
         }
 
-        throw new NoSeedException(reasons);
+        throw new NoSeedException(reasons) { IsUnreachable = isUnreachable };
     }
 
-    private bool IsSeed(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+    public static async Task<T> AskAsync<T>(
+        HttpMessageInvoker http, Uri address, string? body, JsonTypeInfo<T> type, CancellationToken stop)
     {
-        if ((Kit?.Anchors.Bundle ?? Roots) is not { } roots || shown is not X509Certificate2 certificate)
+        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, address);
+        request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
+        using HttpResponseMessage response = await http.SendAsync(request, stop);
+        await response.Content.LoadIntoBufferAsync(RelayPaths.PublicationBytesMax, stop);
+        return !response.IsSuccessStatusCode ? throw await ProblemException.ReadAsync(response, stop)
+            : await response.Content.ReadFromJsonAsync(type, stop) ?? throw new JsonException("the answer is null");
+    }
+
+    public string? SeedFlaw(X509Certificate2 certificate, DateTimeOffset now)
+    {
+        if ((Kit?.Anchors.Bundle ?? Roots) is not { } roots)
         {
-            return shown is X509Certificate2;
+            // This proves nothing, but names a TLS inspection before the first request.
+            return PeerIdentity.Read(certificate) is null ? "it has no FedActors identity" : null;
         }
 
-        CertificateVerdict verdict = new ExaminedCertificate(certificate, roots).Judge(PeerRole.Seed, Time.GetUtcNow());
-        bool isSeed = verdict.IsTrusted
-            || (AcceptsExpired && verdict is { Reason: Reasons.CertificateExpired, Identity.Role: PeerRole.Seed });
-        return isSeed && !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? true
-            : throw new AuthenticationException(
-                isSeed ? $"its certificate names only {SeedNames.Of(certificate)}" : verdict.Sentence);
+        CertificateVerdict verdict = new ExaminedCertificate(certificate, roots).Judge(PeerRole.Seed, now);
+        return verdict.IsTrusted || (AcceptsExpired && verdict is { Reason: Reasons.CertificateExpired, Identity.Role: PeerRole.Seed })
+            ? null : verdict.Sentence;
     }
 }

@@ -18,6 +18,10 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
     // Only holders of a trusted certificate are added, which bounds the size of this dictionary.
     private readonly ConcurrentDictionary<(PeerRole Role, string Name), (ClaimsPrincipal User, IdentityQuota Quota)> _known = new();
 
+    /// <summary>It is retryable, so that nodes of every release outlast a mistake at an ingress.</summary>
+    public static Problem NoCertificate { get; } = new(403, Reasons.WrongRole, "The connection presented no certificate. If the "
+        + "caller has a kit, a proxy or ingress ends TLS on the way: pass TCP through, or use a wss:// address.", Retryable: true);
+
     /// <summary>Checks the run that a request names. Null if the server has no routes for runs.</summary>
     public AdminEndpoint? Admin { get; init; }
 
@@ -65,6 +69,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         PeerIdentity identity = verdict.Identity!;
         (context.User, IdentityQuota quota) = _known.GetOrAdd((identity.Role, identity.Name), Introduce);
         context.Features.Set(new Peer(identity, certificate, quota));
+        context.Features.Get<TunnelAllowance>()?.Lift();
         TimeSpan wait = quota.Requests.Take(1);
         return wait == TimeSpan.Zero ? next(context)
             : context.Refuse(IdentityQuota.Exceeded($"{identity.Name} sent more than {limits.RequestsPerSecond:0.#} requests "
@@ -88,7 +93,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
 
         return context.Features.Get<CertificateVerdict>() is { } verdict
             ? context.Refuse(new Problem(403, verdict.Reason, verdict.Sentence, Retryable: false), verdict.Reason == CertificateVerdict.Untrusted ? null : verdict.Identity)
-            : context.Refuse(new Problem(403, Reasons.WrongRole, "The connection presented no certificate.", Retryable: false));
+            : context.Refuse(NoCertificate);
     }
 
     /// <summary>Limits each identity's concurrent requests, so that one misbehaving node cannot starve the others.</summary>

@@ -65,13 +65,44 @@ internal sealed class RelayEndpoint(TrustRelay relay, TimeProvider time)
         }
     }
 
+    /// <summary>Returns why an invitation cannot be used, or null if it is open. It changes nothing.</summary>
+    public async Task<Problem?> ValidateInvitationAsync(HttpContext context, string id)
+    {
+        Problem? exceeded = Limit(context);
+        if (exceeded is not null || !await _store.WaitAsync(StoreWaitMax, context.RequestAborted))
+        {
+            return exceeded ?? StoreQuestions.Unavailable("The seed node's store is busy or unreachable.");
+        }
+
+        try
+        {
+            await Task.Run(() => relay.RequireOpen(Digest(id)));
+            return null;
+        }
+        catch (WireException error)
+        {
+            return Problem.From(new Refusal(error.Reason, error.Detail, Retryable: error.Reason == Reasons.StoreUnavailable));
+        }
+        finally
+        {
+            _store.Release();
+        }
+    }
+
+    private Problem? Limit(HttpContext context)
+    {
+        // A tunnel has no address, so tunnels spread over all buckets.
+        long bucket = (uint)HashCode.Combine(context.Connection.RemoteIpAddress ?? (object)context.Connection.Id) % _anonymous.Length;
+        return context.Features.Get<Peer>() is null && _anonymous[bucket].Take(1) is { Ticks: > 0 } wait
+            ? IdentityQuota.Exceeded($"This address sent more than {RequestsPerSecond} requests per second", wait) : null;
+    }
+
     private RequestDelegate Route<T>(int bytesMax, JsonTypeInfo<T> type, Func<HttpRequest, byte[], T> answer) =>
         ProblemAnswers.Handler(async context =>
         {
-            long bucket = (uint)HashCode.Combine(context.Connection.RemoteIpAddress) % _anonymous.Length;
-            if (context.Features.Get<Peer>() is null && _anonymous[bucket].Take(1) is { Ticks: > 0 } wait)
+            if (Limit(context) is { } exceeded)
             {
-                return IdentityQuota.Exceeded($"This address sent more than {RequestsPerSecond} requests per second", wait);
+                return exceeded;
             }
 
             context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = bytesMax;

@@ -25,6 +25,8 @@ internal static class SeedRoutes
             .WithMetadata(new RouteShape(null));
         held.MapMethods(WirePaths.Cluster, Upgrades, Handler(seed.Cluster.Accept)).RequireAuthorization(Access.Members)
             .WithMetadata(new RouteShape(null, null, WirePaths.ClusterProcess));
+        held.MapMethods(WirePaths.Probe, Upgrades, Handler(new ProbeEndpoint(seed).Accept)).AllowAnonymous()
+            .WithMetadata(new RouteShape(null, null, WirePaths.ProbeInvitation));
 
         var updates = new UpdateEndpoint(seed.Lanes, seed.Limits, seed.Metrics, seed.Time);
         app.MapMethods($"{WirePaths.Blobs}{{digest}}", ["GET", "HEAD"], Handler(seed.Blobs.Answer))

@@ -27,6 +27,7 @@ internal sealed class SeedServer : IAsyncDisposable
     private readonly WatcherHub _watchers;
     private readonly SessionEndpoint _sessions;
     private readonly SessionSweep _sweep;
+    private readonly TunnelEndpoint? _tunnels;
 
     public SeedServer(SeedServerOptions options)
     {
@@ -37,6 +38,7 @@ internal sealed class SeedServer : IAsyncDisposable
         _sessions = new SessionEndpoint(options, _refusals);
         _sweep = new SessionSweep(options, _refusals);
         (options.Lanes.Queue.Refusals, options.Cluster.Refusals, options.Blobs.Lanes) = (_refusals, _refusals, options.Lanes);
+        _tunnels = options.AcceptsTunnels ? new TunnelEndpoint(options.Limits, _refusals, options.Time) : null;
         _app = Build();
     }
 
@@ -65,7 +67,7 @@ internal sealed class SeedServer : IAsyncDisposable
         }
 
         ICollection<string> addresses = _app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
-        Endpoints = [.. addresses.Select(EndpointOf)];
+        Endpoints = [.. addresses.Take(_options.Endpoints.Count).Select(EndpointOf)];
         _sweep.Start();
     }
 
@@ -121,7 +123,13 @@ internal sealed class SeedServer : IAsyncDisposable
         };
         builder.Services.AddSingleton(_refusals).AddSingleton<IAuthorizationMiddlewareResultHandler>(access).AddRoutingCore();
         builder.Services.AddAuthorization(policies => policies.FallbackPolicy = Access.Everyone);
+        if (_tunnels is not null)
+        {
+            builder.Services.AddSingleton<IConnectionListenerFactory>(_tunnels.Listener);
+        }
+
         WebApplication app = builder.Build();
+        _tunnels?.Map(app);
         app.Use(Guard);
         app.UseRouting();
         app.Use(access.Identify);
@@ -139,7 +147,8 @@ internal sealed class SeedServer : IAsyncDisposable
         ServerLimits limits = _options.Limits;
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxConcurrentConnections = limits.ConnectionsMax;
-        kestrel.Limits.MaxConcurrentUpgradedConnections = limits.SessionsMax + limits.WatchersMax;
+        kestrel.Limits.MaxConcurrentUpgradedConnections =
+            limits.SessionsMax + limits.WatchersMax + (_tunnels is null ? 0L : (long)limits.ConnectionsMax + limits.SessionsMax);
         kestrel.Limits.MaxRequestBodySize = limits.BodyBytesMax;
         kestrel.Limits.MaxResponseBufferSize = 1 << 17;
         kestrel.Limits.MaxRequestLineSize = limits.RequestLineBytesMax;
@@ -158,11 +167,18 @@ internal sealed class SeedServer : IAsyncDisposable
         var handshakes = new Handshakes(_options.Kit, _refusals, admitsAnonymous: _options.Relay is not null);
         foreach (IPEndPoint endpoint in _options.Endpoints)
         {
-            kestrel.Listen(endpoint, listen =>
-            {
-                listen.Protocols = HttpProtocols.Http1AndHttp2;
-                listen.UseHttps(handshakes.Callback(limits.HandshakeTimeout));
-            });
+            kestrel.Listen(endpoint, _tunnels is null ? UseTls : listen => _tunnels.SharePort(listen, UseTls));
+        }
+
+        if (_tunnels is not null)
+        {
+            kestrel.Listen(_tunnels.Listener.EndPoint, UseTls);
+        }
+
+        void UseTls(ListenOptions listen)
+        {
+            listen.Protocols = HttpProtocols.Http1AndHttp2;
+            listen.UseHttps(handshakes.Callback(limits.HandshakeTimeout));
         }
     }
 

@@ -11,6 +11,9 @@ internal sealed record SeedServerOptions
     /// </summary>
     public required IReadOnlyList<IPEndPoint> Endpoints { get; init; }
 
+    /// <summary>Whether the endpoints also accept tunnels from an HTTPS ingress.</summary>
+    public bool AcceptsTunnels { get; init; }
+
     public required SiteKit Kit { get; init; }
 
     public required LaneRouter Lanes { get; init; }

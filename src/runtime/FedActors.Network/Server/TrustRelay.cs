@@ -62,17 +62,23 @@ internal sealed class TrustRelay(
 
     /// <summary>Records a request. Only the request that was granted can be repeated, in case its answer was lost.</summary>
     public InvitationState Join(JoinRequest request) =>
-        Change(Invitations, request.Invitation, RelayJson.Default.InvitationState, stored => stored switch
-        {
-            null => throw new WireException(Reasons.InvitationUnknown,
-                "This invitation was altered or never issued. Copy the whole line again."),
-            { Certificate: not null } => stored.Request == request ? stored : throw new WireException(Reasons.InvitationUsed,
-                "This invitation has already been used. If you did not use it, tell the administrator at once."),
-            _ when time.GetUtcNow() >= stored.Expires => throw new WireException(Reasons.InvitationExpired,
-                $"This invitation expired or was withdrawn at {stored.Expires:u}. Ask the administrator for a new one."),
-            { Refusal: { } reason } when stored.Request == request => throw new WireException(Reasons.InvitationRefused, reason),
-            _ => new InvitationState(stored.Expires, request),
-        });
+        Change(Invitations, request.Invitation, RelayJson.Default.InvitationState, stored => After(stored, request));
+
+    /// <exception cref="WireException">The invitation is unknown, used or expired.</exception>
+    public void RequireOpen(string id) =>
+        After(Read(find(Invitations, id), RelayJson.Default.InvitationState), new JoinRequest("", "", ""));
+
+    private InvitationState After(InvitationState? stored, JoinRequest request) => stored switch
+    {
+        null => throw new WireException(Reasons.InvitationUnknown,
+            "This invitation was altered or never issued. Copy the whole line again."),
+        { Certificate: not null } => stored.Request == request ? stored : throw new WireException(Reasons.InvitationUsed,
+            "This invitation has already been used. If you did not use it, tell the administrator at once."),
+        _ when time.GetUtcNow() >= stored.Expires => throw new WireException(Reasons.InvitationExpired,
+            $"This invitation expired or was withdrawn at {stored.Expires:u}. Ask the administrator for a new one."),
+        { Refusal: { } reason } when stored.Request == request => throw new WireException(Reasons.InvitationRefused, reason),
+        _ => new InvitationState(stored.Expires, request),
+    };
 
     private Renewal[] RenewalsOf(string key) => Read(find(Renewals, key), RelayJson.Default.RenewalArray) ?? [];
 

@@ -25,6 +25,18 @@ internal static class WirePaths
     /// </summary>
     public const string ProtocolQuery = "protocol";
     public const string ConcurrentRuns = "/v1/concurrent-runs";
+    /// <summary>The subprotocol of the WebSocket that carries a TLS connection through an ingress, on any path.</summary>
+    public const string TunnelProtocol = "fedactors.tunnel.v1";
+
+    /// <summary>The WebSocket that <c>check --connection</c> measures, and its query parameter for an invitation's ID.</summary>
+    public const string Probe = "/v1/probe", ProbeInvitation = "invitation";
+
+    /// <summary>The header of a probe's upgrade response in which a standby names the leader's address.</summary>
+    public const string ProbeLeader = "Fedactors-Leader";
+
+    /// <summary>The header with which a caller states that it understands wss addresses.</summary>
+    public const string AcceptAddresses = "Fedactors-Addresses";
+
     public const string Blobs = "/v1/blobs/";
     public const string Updates = "/v1/updates/";
 
