@@ -17,6 +17,15 @@ service:
   nodePort: 0
   annotations: {}
 
+# With a host, an HTTPS ingress publishes the seed node at wss://HOST/PATH. The kit's certificate must name that host.
+# tlsSecret holds the ingress's own web certificate; leave it empty for the controller's default.
+ingress:
+  host: ""
+  path: /
+  className: ""
+  tlsSecret: ""
+  annotations: {}
+
 # Environment variables in Kubernetes syntax, for example PGPASSWORD from a secret, MLFLOW_TRACKING_URI or HTTPS_PROXY.
 env: []
 

@@ -34,6 +34,9 @@ internal sealed class TunnelProxy : IAsyncDisposable
     /// <summary>The status code to return instead of opening a tunnel, or null.</summary>
     public int? Refusal { get; init; }
 
+    /// <summary>How long each tunnel takes to open.</summary>
+    public TimeSpan Delay { get; init; }
+
     /// <summary>The host and port of each tunnel that was opened.</summary>
     public ConcurrentQueue<string> Targets { get; } = new();
 
@@ -93,6 +96,7 @@ internal sealed class TunnelProxy : IAsyncDisposable
                     }
 
                     Targets.Enqueue(head.Split(' ')[1]);
+                    await Task.Delay(Delay, _stopping.Token);
                     await server.ConnectAsync(IPAddress.Loopback, _targetPort, _stopping.Token);
                     await near.WriteAsync("HTTP/1.1 200 Connection established\r\n\r\n"u8.ToArray(), _stopping.Token);
                     await Task.WhenAny(CarryAsync(near, server.GetStream()), CarryAsync(server.GetStream(), near));

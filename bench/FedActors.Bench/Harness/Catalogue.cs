@@ -75,6 +75,7 @@ internal static class Catalogue
         new("cluster-fedbuff", "asynchronous no-op updates of 50 nodes over TLS", VersionsBench.Run),
         new("cluster-large", "a round of a 100 MB model with 8 and 16 nodes: time and the seed node's "
             + "memory", LargeModelBench.Eight, LargeModelBench.Sixteen) { QuickParts = 1 },
+        new("cluster-ingress", "a round of a 20 MB model through nginx, compared with a direct one", IngressBench.Run),
         new("cluster-distance", "downloading and uploading 100 MB with a one-way delay of 25 ms, compared with no "
             + "delay", DistanceBench.Run),
         new("cluster-idle", "10,000 idle nodes on one seed node, and a round with 1,000 of them", IdleBench.Run),

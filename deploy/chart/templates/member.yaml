@@ -58,6 +58,10 @@ spec:
             - --set
             - node.probes="0.0.0.0:8080"
             {{- end }}
+            {{- if .Values.ingress.host }}
+            - --set
+            - seed-node.advertise="wss://{{ .Values.ingress.host }}{{ .Values.ingress.path }}"
+            {{- end }}
             {{- range .Values.settings }}
             - --set
             - {{ . | quote }}

@@ -30,7 +30,8 @@ internal static class ConnectionCommand
         string[] seeds = [.. (parsed.GetValue(Seeds) ?? []).Select(KitSettings.RequireSeed)];
         ConnectionReport[] reports = subject == "-" || (subject.Contains(',') && !Path.Exists(subject))
             ? OfInvitation(Invitation.Parse(subject == "-" ? Console.In.ReadLine() ?? "" : subject), seeds, parsed.Settings)
-            : OfKit(Directory.Exists(subject) ? ClusterConnection.InKit(subject, isForNodes: true) : subject, seeds, parsed.Settings);
+            : OfKit(Directory.Exists(subject)
+                ? ClusterConnection.InKit(subject, isForNodes: true) : subject, seeds, parsed.Settings);
         bool works = reports.All(report => report.Fault is null);
         JsonAnswer.Print(parsed, () => new JsonObject { ["ok"] = works, ["seeds"] = JsonAnswer.List(reports, Json) },
             reports.SelectMany(Lines).Select(line => Screen.Printable(line)));
@@ -55,21 +56,23 @@ internal static class ConnectionCommand
         SeedProxy? proxy = SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable);
         var check = new ConnectionCheck(kit, null, proxy);
         ConnectionReport[] reports = Check(check, seeds);
-        string[] answering = [.. reports.Where(each => each.Passed is [.., (DialStage.Clock, _, _)]).Select(each => each.Seed.Text())];
+        string[] answering =
+            [.. reports.Where(each => each.Passed is [.., (DialStage.Clock, _, _)]).Select(each => each.Seed.Text())];
         if (answering is [] || kit.Validate(DateTimeOffset.UtcNow) is null)
         {
             return reports;
         }
 
         // A node or a command would fetch the renewal of an expired certificate first.
-        KitRenewal.Start(kit, new RelayClient(answering, proxy, TimeProvider.System), (text, _) => ErrorLine.Warn([text])).Dispose();
+        KitRenewal.Start(kit, new RelayClient(answering, proxy, TimeProvider.System), (text, _) => ErrorLine.Warn([text]))
+            .Dispose();
         return kit.Validate(DateTimeOffset.UtcNow) is null ? Check(check, seeds) : reports;
     }
 
     private static ConnectionReport[] Check(ConnectionCheck check, IReadOnlyList<string> seeds)
     {
         Task<ConnectionReport[]> running = check.RunAsync(seeds.Select(seed => new Uri(seed)));
-        if (Task.WaitAny([running], TimeSpan.FromSeconds(5)) < 0)
+        if (Task.WaitAny([running], TimeSpan.FromSeconds(8)) < 0)
         {
             Console.Error.WriteLine("Still testing; this takes at most 30 seconds.");
         }
@@ -83,7 +86,8 @@ internal static class ConnectionCommand
     [
         report.Seed.Text(),
         .. report.Passed.Select(each => $"  {Word(each.Stage),-10}  ok      {each.Found}"),
-        report.Fault is { } fault ? $"  {Word(fault.Stage),-10}  FAILED  {fault.Cause}\nWhat to do: {fault.Advice}" : "The connection works.",
+        report.Fault is { } fault
+            ? $"  {Word(fault.Stage),-10}  FAILED  {fault.Cause}\nWhat to do: {fault.Advice}" : "The connection works.",
         .. report.Warnings.Select(warning => $"warning: {warning}"),
     ];
 

@@ -184,7 +184,9 @@ internal sealed class ClusterConnection : IDisposable
         return status;
     }
 
-    /// <summary>Returns the addresses at which the leader may be. Its own address can be one that only its network reaches.</summary>
+    /// <summary>
+    /// Returns the addresses at which the leader may be. Its own address can be one that only its network reaches.
+    /// </summary>
     private string[] Leader()
     {
         if (_answered is not (_, { LeaderAddress: not null }, var at) || Stopwatch.GetElapsedTime(at) >= LeaderKnownFor)

@@ -27,7 +27,8 @@ internal static class ErrorLine
     }
 
     /// <summary>Warns unless the last such warning was the same, as in a command that polls.</summary>
-    public static void WarnOnce(string sentence) => Warn(Interlocked.Exchange(ref s_lastWarning, sentence) == sentence ? [] : [sentence]);
+    public static void WarnOnce(string sentence) =>
+        Warn(Interlocked.Exchange(ref s_lastWarning, sentence) == sentence ? [] : [sentence]);
 
     public static void Print(string message) => Console.Error.WriteLine($"fedactors: error: {Screen.Printable(message)}");
 

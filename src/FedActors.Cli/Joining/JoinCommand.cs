@@ -29,7 +29,8 @@ internal static class JoinCommand
                 + ProjectSetting(invitation.Role, parsed);
             SeedProxy? proxy = SeedProxy.Of(SeedProxy.Environment, Environment.GetEnvironmentVariable);
             Newcomer newcomer =
-                Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, ErrorLine.WarnOnce).GetAwaiter().GetResult();
+                Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, ErrorLine.WarnOnce).GetAwaiter()
+                    .GetResult();
             Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
                 $"the administrator, whose `fedactors invite {invitation.Name}` must be running");
             string file = Path.Combine(kit, KitDirectory.ConfigurationFile(invitation.Role));

@@ -11,16 +11,20 @@ internal static class SeedUri
 
     /// <summary>Returns null if the text is not such an address.</summary>
     public static Uri? Parse(string? text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out Uri? seed) && seed is { Query: "", Fragment: "", UserInfo: "", Host.Length: > 0 }
+        Uri.TryCreate(text, UriKind.Absolute, out Uri? seed)
+            && seed is { Query: "", Fragment: "", UserInfo: "", Host.Length: > 0 }
         && (seed.IsIngress() ? seed.AbsolutePath.All(IsPathCharacter) : seed is { Scheme: "https", AbsolutePath: "/" })
             ? seed : null;
 
     public static bool IsIngress(this Uri seed) => seed.Scheme == Uri.UriSchemeWss;
 
     /// <summary>The canonical form, for files, messages and the wire.</summary>
-    public static string Text(this Uri seed) => seed.GetLeftPart(seed.AbsolutePath == "/" ? UriPartial.Authority : UriPartial.Path);
+    public static string Text(this Uri seed) =>
+        seed.GetLeftPart(seed.AbsolutePath == "/" ? UriPartial.Authority : UriPartial.Path);
 
-    /// <summary>The address of one of the seed node's routes. The ingress's path becomes the fragment, which is not sent.</summary>
+    /// <summary>
+    /// The address of one of the seed node's routes. The ingress's path becomes the fragment, which is not sent.
+    /// </summary>
     public static Uri At(this Uri seed, string route) => new(seed, seed.IsIngress() ? $"{route}#{seed.AbsolutePath}" : route);
 
     /// <summary>The inverse of <see cref="At"/>.</summary>

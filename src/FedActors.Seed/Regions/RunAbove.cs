@@ -67,7 +67,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         };
         if (happened is LinkEvent.Connected { Terms.Seeds: var learnt })
         {
-            _seeds = [.. options.Upstream, .. learnt.Where(seed => !options.Upstream.Contains(seed) && SeedUri.Parse(seed) is not null)];
+            _seeds = [.. options.Upstream,
+                .. learnt.Where(seed => !options.Upstream.Contains(seed) && SeedUri.Parse(seed) is not null)];
         }
     }
 

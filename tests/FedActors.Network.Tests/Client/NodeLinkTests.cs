@@ -142,13 +142,12 @@ public sealed class NodeLinkTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_line_that_swallows_long_packets_is_given_up_in_words_and_the_next_seed_is_dialled()
+    public async Task A_line_that_swallows_long_packets_does_not_keep_the_node_from_the_next_seed()
     {
         _bench.HasUsualTimeouts = true;
         StubSeed far = await _bench.SeedAsync(), near = await _bench.SeedAsync();
         await using var line = new FaultyProxy(far.Port) { PieceMax = 1000 };
         _bench.Link($"https://localhost:{line.Port}", near.Address);
-        Assert.Contains("did not answer in time", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
         Assert.Equal(new Uri(near.Address), (await _bench.NextAsync<LinkEvent.Connected>()).Seed);
     }
 

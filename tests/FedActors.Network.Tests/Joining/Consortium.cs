@@ -142,7 +142,7 @@ internal sealed class Consortium : IAsyncDisposable
             Routes = app => Array.ForEach(["/members", "/metrics"],
                 path => app.MapGet(path, _ => Task.CompletedTask).RequireAuthorization(Access.Everyone)),
             Expiries = Expiries[seed] = new ExpiryWatch(own.Kit),
-            Relay = new RelayEndpoint(relay, Clock), Metrics = _metrics, Log = Log, Time = Clock,
+            Relay = new RelayEndpoint(relay, Clock), Metrics = _metrics, Log = Log, Time = Clock, AcceptsTunnels = true,
         });
         await server.StartAsync();
         return (server, relay);

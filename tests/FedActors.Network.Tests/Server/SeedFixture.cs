@@ -23,7 +23,8 @@ internal sealed class SeedFixture : IAsyncDisposable
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private SeedFixture(ServerLimits limits, ModelShape shape, TestFederation? federation, ISiteRegistry? sites, ISeedView? view, int stalenessMax, UpdateCompression? compression,
-        Func<string, string, SpoolPlace>? place, IPEndPoint? endpoint, bool isMasked, Action<IEndpointRouteBuilder>? routes)
+        Func<string, string, SpoolPlace>? place, IPEndPoint? endpoint, bool isMasked, Action<IEndpointRouteBuilder>? routes,
+        bool acceptsTunnels)
     {
         Federation = federation ?? new TestFederation();
         if (federation is null)
@@ -53,6 +54,7 @@ internal sealed class SeedFixture : IAsyncDisposable
             Blobs = new BlobEndpoint(Blobs, Metrics),
             Admin = view is null ? null : new AdminEndpoint(view),
             Routes = routes,
+            AcceptsTunnels = acceptsTunnels,
             Limits = limits,
             Metrics = Metrics,
             Log = Log,
@@ -111,9 +113,11 @@ internal sealed class SeedFixture : IAsyncDisposable
     public static async Task<SeedFixture> Start(
         ServerLimits? limits = null, ModelShape? shape = null, bool leads = true, TestFederation? federation = null, ISiteRegistry? sites = null, ISeedView? view = null,
         int stalenessMax = 0, UpdateCompression? compression = null, Func<string, string, SpoolPlace>? place = null, IPEndPoint? endpoint = null,
-        bool isMasked = false, Action<IEndpointRouteBuilder>? routes = null)
+        bool isMasked = false, Action<IEndpointRouteBuilder>? routes = null, bool acceptsTunnels = false)
     {
-        var seed = new SeedFixture(limits ?? new ServerLimits(), shape ?? ModelShape.Of(("w", [4, 3]), ("b", [5])), federation, sites, view, stalenessMax, compression, place, endpoint, isMasked, routes);
+        var seed = new SeedFixture(limits ?? new ServerLimits(), shape ?? ModelShape.Of(("w", [4, 3]), ("b", [5])), federation,
+            sites, view, stalenessMax, compression, place, endpoint, isMasked, routes,
+            acceptsTunnels);
         await seed.Server.StartAsync();
         if (leads)
         {

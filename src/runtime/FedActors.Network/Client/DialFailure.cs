@@ -7,8 +7,11 @@ namespace FedActors.Network.Client;
 /// <summary>Turns failures of connections to a seed node into actionable messages.</summary>
 internal static class DialFailure
 {
-    /// <summary>A node checks its role at its start, so a refusal of that role means that its certificate did not arrive.</summary>
-    public const string LostCertificate = "A proxy or ingress ends TLS on the way. The operator must pass TCP through, or publish "
+    /// <summary>
+    /// A node checks its role at its start, so a refusal of that role means that its certificate did not arrive.
+    /// </summary>
+    public const string LostCertificate =
+        "A proxy or ingress ends TLS on the way. The operator must pass TCP through, or publish "
         + "the seed node at a wss:// address.";
 
     /// <summary>Whether the exception is a connection or peer failure, as opposed to a bug.</summary>
@@ -27,7 +30,8 @@ internal static class DialFailure
             _ when fault is not null => $"{fault}",
             ProblemException problem => $"{at} returned the error {problem.Problem.Reason}: {problem.Problem.Detail}",
             OperationCanceledException => $"{at} did not answer in time. `fedactors check --connection` tests the path.",
-            Core.MalformedInputException or Wire.WireException or JsonException => $"{at} sent an invalid response: {error.Message}",
+            Core.MalformedInputException or Wire.WireException or JsonException =>
+                $"{at} sent an invalid response: {error.Message}",
             _ when dialer.Credentials.TlsContext is { } own && WasClosed(error) => $"{Distrusted(seed, own.TargetCertificate)}",
             _ => $"the connection to {at} broke: {error.GetBaseException().Message.TrimEnd('.')}.",
         };

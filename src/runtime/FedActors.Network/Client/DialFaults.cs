@@ -16,7 +16,8 @@ internal static class DialFaults
 
     public static string IssuerOf(X509Certificate2 certificate) => $"'{Plain(certificate.Issuer)}'";
 
-    public static DialFault NameLate(Uri host) => new(DialStage.Name, $"the look-up of the host name '{host.Host}' has no answer yet",
+    public static DialFault NameLate(Uri host) =>
+        new(DialStage.Name, $"the look-up of the host name '{host.Host}' has no answer yet",
         "Ask the network's administrator whether this machine's name servers (DNS) work.");
 
     public static DialFault NameUnknown(Uri host) => new(DialStage.Name, $"the host name '{host.Host}' cannot be resolved",
@@ -35,9 +36,15 @@ internal static class DialFaults
         return error.SocketErrorCode switch
         {
             SocketError.TimedOut => PortLate(host),
-            SocketError.ConnectionRefused => new(DialStage.Port, $"nothing is listening at {Place(host)}, or a firewall rejects it",
+            SocketError.ConnectionRefused =>
+                new(DialStage.Port, $"nothing is listening at {Place(host)}, or a firewall rejects it",
                 $"Check that the {(host.IsIngress() ? "ingress" : "seed node")} is running and uses this port."
-                + (hasIPv6 && !host.IsIngress() && !(hasIPv4 && host.IsLoopback) ? $" For IPv6, it needs --listen [::]:{host.Port}." : "")),
+                + (hasIPv6 && !host.IsIngress() && !(hasIPv4 && host.IsLoopback)
+                    ? $" For IPv6, it needs --listen [::]:{host.Port}." : "")),
+            SocketError.HostUnreachable or SocketError.AccessDenied => PortLate(host) with
+            {
+                Cause = $"{Place(host)} is unreachable ({error.Message}): the host is down, or a firewall rejects it",
+            },
             _ => new(DialStage.Port, $"there is no route from this machine to {Place(host)} ({error.Message})"
                 + (hasIPv4 == hasIPv6 ? "" : $", which has only an {only} address"),
                 $"Ask the network's administrator for {(hasIPv4 == hasIPv6 ? "a" : $"an {only}")} route that the firewall allows, "
@@ -103,7 +110,8 @@ internal static class DialFaults
             + "trust: a device inspects TLS, or the ingress has a private authority or an incomplete chain",
             $"{Exempt(seed)} If they accept this issuer instead, add it to the machine's roots or name it in SSL_CERT_FILE.");
 
-    public static DialFault IngressLate(Uri seed) => new(DialStage.Ingress, $"the ingress at {seed.Text()} has not opened the tunnel",
+    public static DialFault IngressLate(Uri seed) =>
+        new(DialStage.Ingress, $"the ingress at {seed.Text()} has not opened the tunnel",
         "Ask the operator whether the ingress reaches the seed node and passes WebSockets on.");
 
     public static DialFault IngressRefused(Uri seed, X509Certificate2 shown, Problem problem) => new(DialStage.Ingress,

@@ -188,7 +188,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
                 }
 
                 (news, _awaitsRun) = (_transport.Contact.News.Next, false);
-                Reached reached = await _transport.ReachAsync(_route.Candidates(seed), !_hasDialled, retries: true, _stopping.Token);
+                Reached reached =
+                    await _transport.ReachAsync(_route.Candidates(seed), !_hasDialled, retries: true, _stopping.Token);
                 if (await VisitAsync(reached, client) is { } final)
                 {
                     _observe(new LinkEvent.GaveUp(reached.Seed, final));

@@ -11,7 +11,9 @@ internal sealed class OpenAttempts(Func<DialAttempt> begin)
 
     private readonly List<DialAttempt> _kept = [];
 
-    /// <summary>Returns the most advanced attempt, or a new one. The caller uses its connection or calls <see cref="Keep"/>.</summary>
+    /// <summary>
+    /// Returns the most advanced attempt, or a new one. The caller uses its connection or calls <see cref="Keep"/>.
+    /// </summary>
     /// <param name="isForRequest">Whether reserved connections may be taken too.</param>
     public DialAttempt Take(bool isForRequest)
     {

@@ -26,7 +26,8 @@ internal sealed class PeerTransport : IDisposable
         IPeerCredentials credentials, TimeSpan? connectTimeout = null, int bulkConnectionsMax = 8, TimeProvider? time = null,
         Func<string, CancellationToken, Task<IPAddress[]>>? resolve = null, SeedProxy? proxy = null)
     {
-        var dialer = new SeedDialer(credentials, proxy, resolve is null ? HostNames.OfSystem : new(resolve), time ?? TimeProvider.System);
+        var dialer =
+            new SeedDialer(credentials, proxy, resolve is null ? HostNames.OfSystem : new(resolve), time ?? TimeProvider.System);
         ConnectTimeout = connectTimeout ?? TimeSpan.FromSeconds(3);
         Dialer = ConnectTimeout > dialer.AnswerMax ? dialer with { AnswerMax = ConnectTimeout } : dialer;
         _bulkConnectionsMax = bulkConnectionsMax;
@@ -54,10 +55,14 @@ internal sealed class PeerTransport : IDisposable
     /// <summary>The HTTP invoker for WebSockets. Each WebSocket has a dedicated connection.</summary>
     internal HttpMessageInvoker Control { get; }
 
-    /// <summary>The HTTP invoker for requests, and for a link's first session. Addresses come from <see cref="SeedUri.At"/>.</summary>
+    /// <summary>
+    /// The HTTP invoker for requests, and for a link's first session. Addresses come from <see cref="SeedUri.At"/>.
+    /// </summary>
     internal HttpMessageInvoker Bulk { get; }
 
-    /// <summary>Dials until one of the seed nodes is connected or has failed. Call it before starting a request's clock.</summary>
+    /// <summary>
+    /// Dials until one of the seed nodes is connected or has failed. Call it before starting a request's clock.
+    /// </summary>
     /// <param name="isBulk">Whether the request will use <see cref="Bulk"/>.</param>
     /// <param name="retries">
     /// Whether the caller tries again by itself. If so, a slow attempt counts as a failure, and the next call continues it.

@@ -270,7 +270,8 @@ internal sealed class SeedClient
 
     private async Task<SeedAnswer> SendAsync(Uri seed, HttpMethod method, string path, Func<HttpContent>? body, bool isRefusalPassedOn, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(method, seed.At(path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
+        using var request =
+            new HttpRequestMessage(method, seed.At(path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
         request.Headers.Add(WirePaths.AcceptAddresses, Uri.UriSchemeWss);
         double mebibytes = (request.Content?.Headers.ContentLength ?? 0) / (double)(1 << 20);
         using var clock = new TransferClock(AnswerTimeout + (UploadTimeout * mebibytes), cancellation);

@@ -6,7 +6,9 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Client;
 
-/// <summary>Makes every connection to a seed node, stage by stage: name, proxy, port, ingress and mutual TLS. Thread-safe.</summary>
+/// <summary>
+/// Makes every connection to a seed node, stage by stage: name, proxy, port, ingress and mutual TLS. Thread-safe.
+/// </summary>
 internal sealed record SeedDialer(IPeerCredentials Credentials, SeedProxy? Proxy, HostNames Names, TimeProvider Time)
 {
     // Name servers and proxies have time-outs of their own, so this limit only ends attempts that hang.
@@ -15,7 +17,9 @@ internal sealed record SeedDialer(IPeerCredentials Credentials, SeedProxy? Proxy
     // If a look-up takes longer, the last known addresses are dialled meanwhile.
     private static readonly TimeSpan QuickLookUp = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long the port may take. It exceeds a round trip through the deepest queues; a handshake gets twice as long.</summary>
+    /// <summary>
+    /// How long the port may take. It exceeds a round trip through the deepest queues; a handshake gets twice as long.
+    /// </summary>
     public TimeSpan AnswerMax { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <exception cref="DialException">A stage failed, took too long or was cancelled.</exception>
@@ -45,7 +49,8 @@ internal sealed record SeedDialer(IPeerCredentials Credentials, SeedProxy? Proxy
     /// <summary>Opens the way to the seed node's port, without mutual TLS.</summary>
     public async Task<Stream> OpenAsync(Uri seed, DialTrace trace)
     {
-        Stream line = await (Proxy?.GetProxy(seed) is { } proxy ? ThroughProxyAsync(proxy, seed, trace) : TcpAsync(seed, false, trace));
+        Stream line =
+            await (Proxy?.GetProxy(seed) is { } proxy ? ThroughProxyAsync(proxy, seed, trace) : TcpAsync(seed, false, trace));
         try
         {
             return seed.IsIngress() ? await ThroughIngressAsync(seed, line, trace) : line;
@@ -63,7 +68,8 @@ internal sealed record SeedDialer(IPeerCredentials Credentials, SeedProxy? Proxy
 
         trace.Enter(Of(DialFaults.NameLate(host)), ServiceMax);
         Task<IPAddress[]> lookUp = Names.LookUpAsync(host.IdnHost);
-        IPAddress[] addresses = Names.Last(host.IdnHost) is [_, ..] last && await Task.WhenAny(lookUp, Task.Delay(QuickLookUp)) != lookUp
+        IPAddress[] addresses = Names.Last(host.IdnHost) is [_, ..] last
+            && await Task.WhenAny(lookUp, Task.Delay(QuickLookUp)) != lookUp
             ? last : await lookUp.WaitAsync(trace.Token);
         if (addresses is [])
         {

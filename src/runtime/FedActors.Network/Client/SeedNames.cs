@@ -4,7 +4,8 @@ namespace FedActors.Network.Client;
 
 internal static class SeedNames
 {
-    public static string Of(X509Certificate2 certificate) => HostsOf(certificate) is [_, ..] names ? string.Join(", ", names) : "no host";
+    public static string Of(X509Certificate2 certificate) =>
+        HostsOf(certificate) is [_, ..] names ? string.Join(", ", names) : "no host";
 
     public static string[] HostsOf(X509Certificate2 certificate) =>
     [

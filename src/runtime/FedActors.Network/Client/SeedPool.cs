@@ -16,7 +16,9 @@ internal sealed class SeedPool : IDisposable
 
     public OpenAttempts Attempts { get; }
 
-    /// <summary>An estimate, because the handler does not tell. If it is wrong, a request dials by itself or once too often.</summary>
+    /// <summary>
+    /// An estimate, because the handler does not tell. If it is wrong, a request dials by itself or once too often.
+    /// </summary>
     public bool HasIdleConnection => Volatile.Read(ref _idle) > 0;
 
     public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, bool isBulk, CancellationToken cancellation)

@@ -1,6 +1,8 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Dials seed nodes in order of preference. If one is slow, it dials the next too, and keeps the first attempt open.</summary>
+/// <summary>
+/// Dials seed nodes in order of preference. If one is slow, it dials the next too, and keeps the first attempt open.
+/// </summary>
 /// <param name="headStart">How long an attempt runs before the next begins.</param>
 /// <param name="usesIdle">Whether an idle connection of the bulk pool will do.</param>
 internal sealed class SeedRace(Func<Uri, SeedPool> poolOf, TimeSpan headStart, bool usesIdle) : IDisposable

@@ -189,7 +189,9 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Whether time, a renewed kit or a repaired ingress (<see cref="DialFailure.LostCertificate"/>) can end it.</summary>
+    /// <summary>
+    /// Whether time, a renewed kit or a repaired ingress (<see cref="DialFailure.LostCertificate"/>) can end it.
+    /// </summary>
     public static bool IsTemporary(string reason) =>
         reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid or CertificateVerdict.Untrusted or Reasons.WrongRole;
 

@@ -5,7 +5,9 @@ using System.Net.WebSockets;
 
 namespace FedActors.Network.Client;
 
-/// <summary>Sends one request over an established TLS connection, and keeps what <see cref="ClientWebSocket"/> discards.</summary>
+/// <summary>
+/// Sends one request over an established TLS connection, and keeps what <see cref="ClientWebSocket"/> discards.
+/// </summary>
 internal sealed class SingleConnection : DelegatingHandler
 {
     private SslStream? _unused;

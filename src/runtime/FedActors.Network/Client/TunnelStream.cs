@@ -2,7 +2,9 @@ using System.Net.WebSockets;
 
 namespace FedActors.Network.Client;
 
-/// <summary>The client's end of the tunnel through an ingress. It fails as a TCP connection would, which HTTP relies on.</summary>
+/// <summary>
+/// The client's end of the tunnel through an ingress. It fails as a TCP connection would, which HTTP relies on.
+/// </summary>
 internal sealed class TunnelStream(WebSocket socket)
     : ForwardingStream(WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero))
 {
@@ -30,6 +32,8 @@ internal sealed class TunnelStream(WebSocket socket)
         }
     }
 
+    // A closed WebSocketStream reports that it does not support reading or writing.
     private static bool IsClosed(Exception error, CancellationToken cancellation) =>
-        error is WebSocketException or OperationCanceledException or ObjectDisposedException && !cancellation.IsCancellationRequested;
+        error is WebSocketException or OperationCanceledException or ObjectDisposedException or NotSupportedException
+        && !cancellation.IsCancellationRequested;
 }

@@ -5,7 +5,9 @@ using FedActors.Network.Joining;
 
 namespace FedActors.Network.Diagnosis;
 
-/// <summary>Tests the way to seed nodes stage by stage, with a kit or else an invitation. It changes nothing at either end.</summary>
+/// <summary>
+/// Tests the way to seed nodes stage by stage, with a kit or else an invitation. It changes nothing at either end.
+/// </summary>
 internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, SeedProxy? proxy) : IPeerCredentials
 {
     // Leaves a command time to start and to print within 30 seconds.
@@ -28,7 +30,8 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
     {
         long began = TimeProvider.System.GetTimestamp();
         ConnectionReport[] reports = await Task.WhenAll(seeds.Select(seed => CheckAsync(seed, TimeMax)));
-        if (reports.Any(each => each.Leader is null) || reports[0].Leader is not { } leader || reports.Any(each => each.Seed == leader))
+        if (reports.Any(each => each.Leader is null) || reports[0].Leader is not { } leader
+            || reports.Any(each => each.Seed == leader))
         {
             return reports;
         }
@@ -43,8 +46,11 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
         return reports;
     }
 
-    /// <summary>Ignores the dates until the seed node has told its time, which shows whose clock or certificate is wrong.</summary>
-    public string? SeedFlaw(X509Certificate2 certificate, DateTimeOffset now) => Trust.SeedFlaw(certificate, certificate.NotBefore);
+    /// <summary>
+    /// Ignores the dates until the seed node has told its time, which shows whose clock or certificate is wrong.
+    /// </summary>
+    public string? SeedFlaw(X509Certificate2 certificate, DateTimeOffset now) =>
+        Trust.SeedFlaw(certificate, certificate.NotBefore);
 
     private async Task<ConnectionReport> CheckAsync(Uri seed, TimeSpan budget)
     {
@@ -66,7 +72,8 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
 
             trace.Pass(DialStage.Tls, $"{PeerIdentity.Read(shown)}, issued by {DialFaults.IssuerOf(shown)}");
             using WebSocket? socket = await OpenSessionAsync(connection, trace, report);
-            await (socket is null ? Task.CompletedTask : new LinkMeter(socket, trace, Dialer.AnswerMax, budget).MeasureAsync(report));
+            await (socket is null
+                ? Task.CompletedTask : new LinkMeter(socket, trace, Dialer.AnswerMax, budget).MeasureAsync(report));
         }
         catch (Exception error) when (DialFailure.IsExpected(error) || error is JsonException or CryptographicException)
         {
@@ -75,13 +82,15 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
                 DialException failed => failed.Fault,
                 ProblemException or MalformedInputException or JsonException or CryptographicException => new(trace.Late.Stage,
                     DialFaults.Plain(error.Message), "Ask the operator to check the address and any ingress."),
-                HttpRequestException when kit is not null && trace.InStage < SlowStage => DialFailure.Distrusted(seed, kit.Certificate),
+                HttpRequestException when kit is not null && trace.InStage < SlowStage =>
+                    DialFailure.Distrusted(seed, kit.Certificate),
                 _ => trace.Late,
             };
         }
 
         await limit.CancelAsync();
-        report.Warnings.AddRange(report.Passed.Where(each => each.Stage <= DialStage.Proxy && each.Time > SlowStage).Select(each =>
+        report.Warnings.AddRange(
+            report.Passed.Where(each => each.Stage <= DialStage.Proxy && each.Time > SlowStage).Select(each =>
             $"The {(each.Stage == DialStage.Name ? "name look-up (DNS)" : "proxy")} took {each.Time.TotalSeconds:0} s, which delays "
             + "new connections. Tell the network's administrator."));
         return report;
@@ -91,10 +100,13 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
     {
         using var trace = new DialTrace(limit);
         using var http = new HttpMessageInvoker(new SingleConnection(await Dialer.ConnectAsync(seed, trace)));
-        return (await RelayClient.AskAsync(http, seed.At(RelayPaths.Trust), null, RelayJson.Default.TrustUpdate, trace.Token)).Bulletin;
+        return (await RelayClient.AskAsync(http, seed.At(RelayPaths.Trust), null, RelayJson.Default.TrustUpdate, trace.Token))
+            .Bulletin;
     }
 
-    /// <summary>One answer decides three stages: clock, identity and session. Returns null if there is no route to measure.</summary>
+    /// <summary>
+    /// One answer decides three stages: clock, identity and session. Returns null if there is no route to measure.
+    /// </summary>
     private async Task<WebSocket?> OpenSessionAsync(SeedStream connection, DialTrace trace, ConnectionReport report)
     {
         trace.Enter(new(DialStage.Identity, $"{DialFaults.Place(report.Seed)} did not answer after the TLS handshake",
@@ -116,7 +128,8 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
         CheckClock(http.Headers?.Date, shown, trace, report);
 
         // An earlier release lacks the route, and says so only to a caller whose certificate it accepts.
-        bool isEarlier = kit is null ? refusal is { Reason: Reasons.WrongRole, Retryable: false } : refusal?.Reason == Reasons.NotFound;
+        bool isEarlier = kit is null
+            ? refusal is { Reason: Reasons.WrongRole, Retryable: false } : refusal?.Reason == Reasons.NotFound;
         if (refusal is not null && !isEarlier)
         {
             throw new DialException(FaultOf(refusal));
@@ -124,7 +137,8 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
 
         if (kit is not null || !isEarlier)
         {
-            trace.Pass(DialStage.Identity, kit is null ? $"the invitation for {invitation!.Name} is open" : $"accepted as {kit.Identity}");
+            trace.Pass(DialStage.Identity, kit is null
+                ? $"the invitation for {invitation!.Name} is open" : $"accepted as {kit.Identity}");
         }
 
         if (isEarlier)
@@ -135,13 +149,15 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
 
         report.Leader = http.Headers!.TryGetValues(WirePaths.ProbeLeader, out IEnumerable<string>? named)
             ? SeedUri.Parse(Uri.UnescapeDataString(named.First())) : null;
-        trace.Pass(DialStage.Session, $"a test session opened{(report.Leader is { } leader ? $"; the leader is at {leader.Text()}" : "")}");
+        trace.Pass(DialStage.Session,
+            $"a test session opened{(report.Leader is { } leader ? $"; the leader is at {leader.Text()}" : "")}");
         return socket;
     }
 
     private static DialFault FaultOf(Problem refusal) => refusal.Reason == Reasons.WrongRole
         ? new(DialStage.Identity, "this kit's certificate did not reach the seed node", DialFailure.LostCertificate)
-        : new(refusal.Status == 403 ? DialStage.Identity : DialStage.Session, $"{refusal.Reason}: {DialFaults.Plain(refusal.Detail)}",
+        : new(refusal.Status == 403
+            ? DialStage.Identity : DialStage.Session, $"{refusal.Reason}: {DialFaults.Plain(refusal.Detail)}",
             "Tell the federation's operator.");
 
     private void CheckClock(DateTimeOffset? theirs, X509Certificate2 shown, DialTrace trace, ConnectionReport report)

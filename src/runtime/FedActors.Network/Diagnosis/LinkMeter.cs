@@ -39,7 +39,8 @@ internal sealed class LinkMeter(WebSocket socket, DialTrace trace, TimeSpan answ
     {
         for (int bytes = FirstBytes; ; bytes *= 2)
         {
-            trace.Enter(new(DialStage.Throughput, $"small messages pass, but {bytes >> 10} KiB {direction} the seed node did not arrive",
+            trace.Enter(
+                new(DialStage.Throughput, $"small messages pass, but {bytes >> 10} KiB {direction} the seed node did not arrive",
                 bytes == FirstBytes ? DialFaults.MtuAdvice
                     : "Ask the network's administrator whether the line loses packets, or a firewall or proxy limits transfers."),
                 answerMax + (2 * _roundTrip));
@@ -60,7 +61,8 @@ internal sealed class LinkMeter(WebSocket socket, DialTrace trace, TimeSpan answ
         for (; sent > 0; sent -= _buffer.Length)
         {
             await socket.SendAsync(
-                _buffer.AsMemory(0, Math.Min(sent, _buffer.Length)), WebSocketMessageType.Binary, sent <= _buffer.Length, trace.Token);
+                _buffer.AsMemory(0, Math.Min(sent, _buffer.Length)), WebSocketMessageType.Binary, sent <= _buffer.Length,
+                    trace.Token);
         }
 
         while (wanted > 0)

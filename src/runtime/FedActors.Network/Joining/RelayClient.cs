@@ -93,7 +93,8 @@ internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy
         }
 
         CertificateVerdict verdict = new ExaminedCertificate(certificate, roots).Judge(PeerRole.Seed, now);
-        return verdict.IsTrusted || (AcceptsExpired && verdict is { Reason: Reasons.CertificateExpired, Identity.Role: PeerRole.Seed })
+        return verdict.IsTrusted
+            || (AcceptsExpired && verdict is { Reason: Reasons.CertificateExpired, Identity.Role: PeerRole.Seed })
             ? null : verdict.Sentence;
     }
 }

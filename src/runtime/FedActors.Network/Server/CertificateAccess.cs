@@ -20,7 +20,8 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
 
     /// <summary>It is retryable, so that nodes of every release outlast a mistake at an ingress.</summary>
     public static Problem NoCertificate { get; } = new(403, Reasons.WrongRole, "The connection presented no certificate. If the "
-        + "caller has a kit, a proxy or ingress ends TLS on the way: pass TCP through, or use a wss:// address.", Retryable: true);
+        + "caller has a kit, a proxy or ingress ends TLS on the way: pass TCP through, or use a wss:// address.",
+            Retryable: true);
 
     /// <summary>Checks the run that a request names. Null if the server has no routes for runs.</summary>
     public AdminEndpoint? Admin { get; init; }

@@ -24,12 +24,14 @@ internal sealed class ProbeEndpoint(SeedServerOptions seed)
         PeerIdentity? member = context.Features.Get<Peer>()?.Identity;
         string? invitation = context.Request.Query[WirePaths.ProbeInvitation];
         Problem? refusal = member is not null ? null
-            : context.Features.Get<CertificateVerdict>() is { } verdict ? new(403, verdict.Reason, verdict.Sentence, Retryable: false)
+            : context.Features.Get<CertificateVerdict>() is { } verdict
+                ? new(403, verdict.Reason, verdict.Sentence, Retryable: false)
             : invitation is null || seed.Relay is null ? CertificateAccess.NoCertificate
             : await seed.Relay.ValidateInvitationAsync(context, invitation);
         if (refusal is not null || !context.WebSockets.IsWebSocketRequest)
         {
-            return refusal ?? new(400, Reasons.Malformed, $"{WirePaths.Probe} requires a WebSocket upgrade request.", Retryable: false);
+            return refusal
+                ?? new(400, Reasons.Malformed, $"{WirePaths.Probe} requires a WebSocket upgrade request.", Retryable: false);
         }
 
         Places.Pool places = _places.GetOrAdd(member?.Name ?? invitation!, _ => new Places.Pool(ProbesPerCallerMax, runs: 1));
@@ -41,7 +43,8 @@ internal sealed class ProbeEndpoint(SeedServerOptions seed)
         try
         {
             context.Features.Get<TunnelAllowance>()?.Lift();
-            context.Response.Headers[WirePaths.ProbeLeader] = seed.Admin?.OtherLeader is { } leader ? Uri.EscapeDataString(leader) : null;
+            context.Response.Headers[WirePaths.ProbeLeader] = seed.Admin?.OtherLeader is { } leader
+                ? Uri.EscapeDataString(leader) : null;
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(ProtocolVersion.SubProtocol);
             using var limit = new CancellationTokenSource(TimeMax);
 
@@ -72,7 +75,8 @@ internal sealed class ProbeEndpoint(SeedServerOptions seed)
             buffer.Span.Clear();
             for (; left > 0 && wanted > 0; wanted -= BufferBytes)
             {
-                await socket.SendAsync(buffer[..(int)Math.Min(wanted, BufferBytes)], WebSocketMessageType.Binary, wanted <= BufferBytes, limit);
+                await socket.SendAsync(
+                    buffer[..(int)Math.Min(wanted, BufferBytes)], WebSocketMessageType.Binary, wanted <= BufferBytes, limit);
             }
         }
     }

@@ -92,7 +92,8 @@ internal sealed class RelayEndpoint(TrustRelay relay, TimeProvider time)
     private Problem? Limit(HttpContext context)
     {
         // A tunnel has no address, so tunnels spread over all buckets.
-        long bucket = (uint)HashCode.Combine(context.Connection.RemoteIpAddress ?? (object)context.Connection.Id) % _anonymous.Length;
+        long bucket =
+            (uint)HashCode.Combine(context.Connection.RemoteIpAddress ?? (object)context.Connection.Id) % _anonymous.Length;
         return context.Features.Get<Peer>() is null && _anonymous[bucket].Take(1) is { Ticks: > 0 } wait
             ? IdentityQuota.Exceeded($"This address sent more than {RequestsPerSecond} requests per second", wait) : null;
     }

@@ -2,7 +2,9 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Limits what is read from a tunnel, WebSocket framing included, until its caller has authenticated inside it.</summary>
+/// <summary>
+/// Limits what is read from a tunnel, WebSocket framing included, until its caller has authenticated inside it.
+/// </summary>
 internal sealed class TunnelAllowance(IHttpUpgradeFeature upgrade) : IHttpUpgradeFeature
 {
     /// <summary>Enough for a handshake and a request to join.</summary>

@@ -106,7 +106,8 @@ internal sealed class TunnelEndpoint(ServerLimits limits, RefusalLog refusals, T
     private Problem? Validate(HttpContext context) =>
         !context.WebSockets.IsWebSocketRequest || !HttpMethods.IsGet(context.Request.Method)
         || context.Request.Headers.SecWebSocketProtocol != WirePaths.TunnelProtocol
-            ? new Problem(400, Reasons.Malformed, "Expected the WebSocket of a tunnel. The caller needs a wss:// address, and the "
+            ? new Problem(
+                400, Reasons.Malformed, "Expected the WebSocket of a tunnel. The caller needs a wss:// address, and the "
                 + "ingress must use HTTP/1.1 and pass on the headers Upgrade and Connection.", Retryable: true)
             : _opened.Take(1) is { Ticks: > 0 } wait
                 ? IdentityQuota.Exceeded($"More than {TunnelsPerSecond} tunnels were opened per second", wait) : null;

@@ -19,7 +19,8 @@ internal sealed class TunnelListener : IConnectionListenerFactory, IConnectionLi
 
     public bool CanBind(EndPoint endpoint) => ReferenceEquals(endpoint, EndPoint);
 
-    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) => new(this);
+    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
+        new(this);
 
     public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
         await _opened.Reader.WaitToReadAsync(cancellationToken) ? await _opened.Reader.ReadAsync(cancellationToken) : null;

@@ -1,6 +1,8 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>An asynchronous connection that passes everything to another, which it owns. Subclasses observe the traffic.</summary>
+/// <summary>
+/// An asynchronous connection that passes everything to another, which it owns. Subclasses observe the traffic.
+/// </summary>
 internal abstract class ForwardingStream(Stream inner) : Stream
 {
     public override bool CanRead => true;
