@@ -84,7 +84,8 @@ internal static class JoinCommand
     {
         NodeOptions? node = invitation.Role == PeerRole.Node ? NodeReader.Read(Parse(invitation, settings)) : null;
         SeedProxy? proxy = SeedProxy.Of(node?.Proxy ?? SeedProxy.Environment, Environment.GetEnvironmentVariable);
-        Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default).GetAwaiter().GetResult();
+        Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, ErrorLine.WarnOnce)
+            .GetAwaiter().GetResult();
         Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
             () => $"the administrator, whose `fedactors invite {invitation.Name}` must be running");
         File.AppendAllText(file, settings);
