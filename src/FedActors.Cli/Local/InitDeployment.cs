@@ -19,8 +19,11 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         ILookup<bool, string> isOfSeed = changes.ToLookup(setting => setting.StartsWith("seed-node.", StringComparison.Ordinal));
         string[] settings = FirstRun(parsed, [.. isOfSeed[false]]);
         FederationOptions? run = settings is [] ? null : SettingWarnings.Read(SettingPlace.Start, RemoteRun.Parse(settings));
-        string[] notices = run is null ? []
-            : [$"The run {run.Name} begins when the sites have joined.", .. PermissionNotice.OfRun(run, sites.Count)];
+        string[] notices = run is null ? [] :
+        [
+            $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.MembersMin), "site")} to join.",
+            .. PermissionNotice.OfRun(run, sites.Count),
+        ];
         InitWriter.AllOrNothing(
             federation, () => Write(lifetime, [$"seed-node.sites={SiteList}", .. isOfSeed[true], .. settings]));
         return
@@ -68,7 +71,8 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
                 + "run. Add --label or --analysis, or pass the setting to `fedactors start` later.");
         }
 
-        string[] listed = sites is [] ? [] : StudyRun.IsIn(stated) ? [$"run.sites={SiteList}"] : [$"data.centres={sites.Count}"];
+        string[] listed = sites is [] ? [] : StudyRun.IsIn(stated) ? [$"run.sites={SiteList}"]
+            : [$"data.centres={Math.Max(sites.Count, stated.Int("run.members-min", 1))}"];
         return new RemoteRun([.. listed, .. chosen, .. changes]).Complete(federation.Name, sites.Count);
     }
 

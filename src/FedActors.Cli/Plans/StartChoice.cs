@@ -42,7 +42,8 @@ internal static class StartChoice
         if (run.Study is null)
         {
             Console.Error.WriteLine($"The run begins with {Figures.Count(run.Run.MembersMin, "site")}, and each round needs "
-                + $"{run.Run.UploadsMin}.");
+                + $"{run.Run.UploadsMin}."
+                + (run.Data.Request.Label is null ? " Without --label, it expects image folders." : ""));
         }
 
         return run;
