@@ -32,7 +32,7 @@ internal static class ClusterTables
                 Number(member.Asked), Number(member.Counted), Number(member.Examples), $"{member.Refused ?? 0}", $"{member.Incarnation}", Moment(member.Since), Moment(member.FirstSeen), member.Software ?? "-");
         }
 
-        table.WriteOr("no site has taken part in a run yet");
+        table.WriteOr("no site has connected yet");
         SeedStatus status = connection.Status();
         IEnumerable<string> refused = members.Where(member => member.RefusedFor is not null).Select(member =>
             $"last refusal of {member.Name}: {member.RefusedFor}");

@@ -8,13 +8,17 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
     private static readonly FaultKind[] Playable =
     [
         FaultKind.CentreCrash, FaultKind.CentreLeave, FaultKind.SeedCrash, FaultKind.SeedStop, FaultKind.AggregatorCrash,
-        FaultKind.ColdStart, FaultKind.RunPause, FaultKind.RunStop,
+        FaultKind.ColdStart, FaultKind.RunPause, FaultKind.RunStop, FaultKind.CentreCut, FaultKind.CentreDeaf,
+        FaultKind.CentreMute, FaultKind.CentreQueue,
     ];
 
     public Scenario Scenario => scenario;
 
     public IReadOnlyList<string> Sites { get; } =
         [.. Enumerable.Range(0, scenario.Task.Centres).Select(site => scenario.NameOf(site) ?? $"site-{site}")];
+
+    /// <summary>The faults that silence a site's link.</summary>
+    public IEnumerable<Fault> Cuts => Cluster.Faults.Where(fault => fault.Kind.Silences() != LinkDirection.None);
 
     private ClusterOptions Cluster => scenario.Cluster;
 
@@ -27,7 +31,7 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
             ("network.loss", cluster.Network.Loss > 0), ("network.duplication", cluster.Network.Duplication > 0),
             ("network.reorder", cluster.Network.Reorder > 0), ("faults.attack", cluster.Attack.Kind != AttackKind.None),
             ("faults.journal", root.HasValue("faults.journal")), ("cluster.seeds", cluster.Seeds > 1),
-            ("cluster.regions", cluster.Regions > 0),
+            ("cluster.regions", cluster.Regions > 0), ("network.queue", cluster.Network.Queue > TimeSpan.Zero),
             ("cluster.store-latency", root.HasValue("cluster.store-latency")), ("membership.on-demand", cluster.OnDemand),
             ("membership.leave-share", cluster.Membership?.LeaveShare > 0),
             ("devices.availability", cluster.Devices.Availability != AvailabilityKind.Always),
@@ -113,7 +117,7 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
             }
         }
 
-        foreach (Fault fault in Cluster.Faults.Where(fault => !fault.Kind.StrikesRun()))
+        foreach (Fault fault in Cluster.Faults.Except(Cuts).Where(fault => !fault.Kind.StrikesRun()))
         {
             yield return new Downtime(
                 fault.Kind.StrikesCentre() ? Sites[fault.Target] : LocalFederation.SeedName,
@@ -121,6 +125,10 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
                 IsGraceful: fault.Kind is FaultKind.CentreLeave or FaultKind.SeedStop);
         }
     }
+
+    public LinkDirection CutAt(int site, TimeSpan now) => Cuts
+        .Where(fault => fault.Target == site && now >= fault.At && now < fault.At + fault.Duration)
+        .Aggregate(LinkDirection.None, (cut, fault) => cut | fault.Kind.Silences());
 
     public RunWish DesiredStateAt(TimeSpan now) =>
         Cluster.Faults.Any(fault => fault.Kind == FaultKind.RunStop && now >= fault.At) ? RunWish.Stop

@@ -19,6 +19,7 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
     private readonly List<string> _seedSettings = [.. plan.SeedSettings()];
     private readonly Stopwatch _clock = new(), _waiting = new();
     private readonly SeededRandom _random = new(plan.Scenario.Options.Seed, 0, 0, RandomPurpose.Faults);
+    private Dictionary<int, LiveLink> _links = [];
     private RunWish _desired = RunWish.Run;
     private int _committed;
 
@@ -36,7 +37,18 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
             _seedSettings.Add($"model.from={HoconText.Quoted(first)}");
         }
 
-        string? stuck = Conduct(local, stop);
+        _links = plan.Cuts.Select(fault => fault.Target).Distinct()
+            .ToDictionary(site => site, _ => new LiveLink(new Uri(federation.Address).Port));
+        string? stuck;
+        try
+        {
+            stuck = Conduct(local, stop);
+        }
+        finally
+        {
+            _links.Values.ToList().ForEach(link => link.Dispose());
+        }
+
         using FederationStore store =
             StoreFactory.Open(Options.Store($"sqlite:{Path.Combine(local.KitOf(Seed), "store")}"), new StoreOptions());
         return Result(store, log, stuck);
@@ -56,6 +68,7 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
         while (true)
         {
             PlayFaults(processes);
+            PlayCuts();
             stop.WaitHandle.WaitOne(processes.FindFailure() is null ? Interval : 10 * Interval);
             stop.ThrowIfCancellationRequested();
             if ((processes.FindFailure() ?? progress.Resignation) is { } failure)
@@ -87,7 +100,8 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
             if (!processes.IsRunning(name) && !_downtimes.Exists(down => down.Process == name && down.Period.Contains(now)))
             {
                 Say($"starting {name}");
-                processes.Start(name, name == Seed ? _seedSettings : plan.NodeSettings(site, now));
+                string[] proxy = _links.TryGetValue(site, out LiveLink? link) ? [link.Setting] : [];
+                processes.Start(name, name == Seed ? _seedSettings : plan.NodeSettings(site, now).Concat(proxy));
             }
         }
 
@@ -96,6 +110,19 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
             || plan.Sites.Count(processes.IsRunning) < Math.Max(_scenario.Run.MembersMin, QuorumOf(_scenario.Run)))
         {
             _clock.Start();
+        }
+    }
+
+    private void PlayCuts()
+    {
+        foreach ((int site, LiveLink link) in _links)
+        {
+            if (_clock.IsRunning && plan.CutAt(site, _clock.Elapsed) is var cut && cut != link.Cut)
+            {
+                link.Cut = cut;
+                string part = cut switch { LinkDirection.Up => "uplink", LinkDirection.Down => "downlink", _ => "link" };
+                Say($"{(cut == LinkDirection.None ? "restoring" : "cutting")} the {part} of {plan.Sites[site]}");
+            }
         }
     }
 
@@ -113,7 +140,8 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
                 Steer(connection, run);
                 DrawDropouts(run.Committed);
                 bool isHopeless = run.Lifecycle == "waiting" && !run.IsFailing
-                    && !_downtimes.Exists(down => down.Period.Until > _clock.Elapsed);
+                    && !_downtimes.Exists(down => down.Period.Until > _clock.Elapsed)
+                    && _links.Values.All(link => link.Cut == LinkDirection.None);
                 (isHopeless ? _waiting.Start : (Action)_waiting.Reset)();
             }
 

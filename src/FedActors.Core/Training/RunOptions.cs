@@ -197,6 +197,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         HeartbeatInterval = HeartbeatInterval,
         Suspicion = Suspicion,
         ReconnectGrace = ReconnectGrace,
+        AdaptiveTimeouts = AdaptiveTimeouts,
     };
 
     /// <summary>Returns these options adapted to the model's size.</summary>

@@ -4,7 +4,7 @@ namespace FedActors.Seed.Operations;
 /// Lists every site that has ever joined the federation, with the site's state in a given run and the concurrent runs that the
 /// site takes part in.
 /// </summary>
-internal sealed class MemberList(SeedState state, RunCatalog runs, ParticipationBooks participation)
+internal sealed class MemberList(SeedState state, RunCatalog runs, ParticipationBooks participation, SitePresence presence)
 {
     /// <param name="run">The run, or null for the queue's current run.</param>
     /// <param name="cluster">The members of the Akka.NET cluster.</param>
@@ -26,13 +26,20 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
             .ToDictionary(member => member.Name, member => member.Status);
         Dictionary<ClientId, string> objections = (asked?.Progress.Sessions?.Objections ?? []).Where(each => each.RunId == run)
             .ToDictionary(each => each.Client, each => each.Reason);
-        IReadOnlyList<RegisteredSite> sites = runs.Store.Sites.All();
+        Dictionary<string, SeenNode> seen = presence.Nodes.ToDictionary(node => node.Site.Name);
+
+        // The store registers a site only with its first session.
+        IEnumerable<RegisteredSite> sites = runs.Store.Sites.All()
+            .UnionBy(seen.Values.Select(node => new RegisteredSite(node.Site, default, node.FirstSeen, node.FirstSeen)),
+                site => site.Site.Client)
+            .OrderBy(site => site.Site.Client);
         bool isOpen = participation.IsOpen(run);
         return participation.Read(run, book => sites.Select(site =>
         {
             Participation? part = isOpen ? book.Of(site.Site.Client.Value) : null;
-            MemberRow row = Row(site, asked, lanes, part, members.GetValueOrDefault(site.Site.Name), sees);
-            return row with { Objection = objections.GetValueOrDefault(site.Site.Client) };
+            string? status = members.GetValueOrDefault(site.Site.Name);
+            MemberRow row = Row(site, asked, lanes, part, StateBetweenRuns(seen.GetValueOrDefault(site.Site.Name), status), sees);
+            return row with { Cluster = status, Objection = objections.GetValueOrDefault(site.Site.Client) };
         }).ToArray());
     }
 
@@ -41,13 +48,19 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
     [
         .. Of(null, cluster, _ => false)!.Select(site => site with
         {
-            State = site.State == "away" ? "away" : "connected", Examples = null, Task = null, Since = null, Asked = null,
-            Counted = null,
+            State = site.State is "away" or "suspected" ? site.State : "connected", Examples = null, Task = null, Since = null,
+            Asked = null, Counted = null,
         }),
     ];
 
+    /// <summary>Returns what a new run would find of a site. Nodes ask only the leader for runs.</summary>
+    private string StateBetweenRuns(SeenNode? node, string? clusterStatus) =>
+        !state.IsLeading || node is null ? clusterStatus == "up" ? "connected" : "away"
+        : !node.IsConnected || clusterStatus == "away" ? "away"
+        : node.AsksForRuns ? "connected" : "suspected";
+
     private static MemberRow Row(
-        RegisteredSite site, Lane? asked, Lane[] lanes, Participation? part, string? clusterStatus, Func<string, bool> sees)
+        RegisteredSite site, Lane? asked, Lane[] lanes, Participation? part, string betweenRuns, Func<string, bool> sees)
     {
         ClientId client = site.Site.Client;
         SessionRow? session = asked?.Sessions.GetValueOrDefault(client);
@@ -58,7 +71,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
             : lanes.FirstOrDefault(lane => lane.Progress.Sessions?.IsOnlyLaneOf(client) == true);
         string doing = asked?.StateOf(client) ?? (holding?.Progress.RunId is { } other
             ? $"busy: in {(sees(other) ? $"run {other}" : "another run")}, and limited to one run at a time"
-            : anySession is not null || clusterStatus == "up" ? "connected" : "away");
+            : anySession is not null ? "connected" : betweenRuns);
         long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told
             : part?.Examples > 0 ? part?.Examples : null;
         (long refused, string? reason) = hub?.RefusedOf(client) ?? default;
@@ -70,7 +83,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         return new MemberRow(
             client.Value, site.Site.Name, site.Incarnation.Value, doing, examples, asked?.Progress.TaskOf(client)?.ToString(),
             anySession?.Software, site.FirstSeen, anySession?.ConnectedAt ?? hub?.LeftAt(client), part?.Asked, part?.Counted,
-            clusterStatus, refused > 0 ? refused : null, reason, anySession?.Centres ?? hub?.CentresOf(client))
+            Cluster: null, refused > 0 ? refused : null, reason, anySession?.Centres ?? hub?.CentresOf(client))
         {
             SilentSince = doing == "suspected" ? session?.HeardAt : null,
             ConcurrentRuns = concurrent.Length > 0 ? concurrent : null,

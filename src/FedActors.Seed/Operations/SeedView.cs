@@ -25,10 +25,10 @@ internal sealed class SeedView : ISeedView, IRunResults
         var participation = new ParticipationBooks(state, Catalog);
         Results = new RunResults(state, Catalog, participation, log);
         Studies = new StudyResults(Catalog, kit.Identity.Federation);
-        _members = new MemberList(state, Catalog, participation);
         _models = new RunModels(Catalog);
         Blobs = new BlobAccess(state, Catalog, options.ModelsKept);
         Sites = new SiteDirectory(new SitePresence(time), kit.Anchors, options.Sites);
+        _members = new MemberList(state, Catalog, participation, Sites.Presence);
         Expiries = new ExpiryWatch(kit);
         _firstModels = new FirstModels(Catalog, Blobs);
         _starter = new RunStarter(state, Catalog, Sites, _firstModels, options.Federation.Methods, options.Limits.RunsMax, log);

@@ -16,6 +16,7 @@ internal sealed class RunProgress
     private readonly Dictionary<ClientId, string> _unfit = [], _empty = [];
     private readonly Dictionary<ClientId, (Incarnation Incarnation, bool IsMember)> _known = [];
     private readonly Dictionary<ClientId, Capabilities> _stated = [];
+    private readonly HashSet<ClientId> _silent = [];
     private Steering _steering = Steering.None;
     private Epoch? _ledIn;
     private Alarm.StoreTrouble? _notTaken;
@@ -202,6 +203,7 @@ internal sealed class RunProgress
                 case RunEvent.MemberJoined joined:
                     _members = joined.Members;
                     _known[joined.Client] = (joined.Incarnation, true);
+                    _silent.Remove(joined.Client);
                     break;
                 case RunEvent.MemberLeft left:
                     _members = left.Members;
@@ -214,6 +216,8 @@ internal sealed class RunProgress
                     _unfit.Remove(described.Client);
                     _stated[described.Client] = described.Capabilities;
                     break;
+                case RunEvent.MemberSilent silent: _silent.Add(silent.Client); break;
+                case RunEvent.MemberHeard heard: _silent.Remove(heard.Client); break;
                 case RunEvent.MemberUnfit unfit: _unfit[unfit.Client] = unfit.Reason; break;
                 case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
                 case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;
@@ -263,7 +267,7 @@ internal sealed class RunProgress
     /// </summary>
     public string StateOf(ClientId client, Incarnation incarnation) =>
         _gate.Read(() => !_known.TryGetValue(client, out (Incarnation Incarnation, bool IsMember) known) || known.Incarnation != incarnation ? "connected"
-            : !known.IsMember ? "suspected"
+            : !known.IsMember || _silent.Contains(client) ? "suspected"
             : _working.ContainsKey(client) ? "working"
             : LackOf(client) is { } lack ? $"not selected: {lack}"
             : "idle");

@@ -67,7 +67,10 @@ internal static class MainRounds
 
                 // The scheduler also pauses the aggregator of a run that has no place, which is not an operator's pause.
                 isHeld = happened is RunEvent.Paused ? run.Record.State is not LifecycleState.Paused : isHeld;
-                if (!isHeld || happened is not (RunEvent.Paused or RunEvent.Resumed))
+
+                // Only a selected site is awaited while it is silent, so these events would disclose a secret sample.
+                bool isSecret = progress.OpenlySampledRun is null && happened is RunEvent.MemberSilent or RunEvent.MemberHeard;
+                if (!isSecret && (!isHeld || happened is not (RunEvent.Paused or RunEvent.Resumed)))
                 {
                     log(now, happened);
                 }

@@ -50,7 +50,8 @@ internal sealed class ScoreStep : IRunStep
 
         (run.Progress.Scores.HasAsked, run.Progress.Scores.IsSumming) = (true, true);
         int quorum = run.Options.Run.UploadsMin;
-        IReadOnlyDictionary<ClientId, JudgedModel> evaluated = await EvaluateAsync(run, sites, cancellation);
+        IReadOnlyDictionary<ClientId, JudgedModel> evaluated =
+            await EvaluateAsync(run, sites, last.ClosedAt - last.StartedAt, cancellation);
         Dictionary<ClientId, JudgedModel> cohort = isMasked ? ScoreCohort.OfMaskedRun(evaluated, quorum)
             : ScoreCohort.OfUnmaskedRun(evaluated, run.Store.Reports.Of(run.Name), (last.Best?.Round ?? last.Round).Value);
         JudgedModel[] results = [.. cohort.Values];
@@ -72,8 +73,9 @@ internal sealed class ScoreStep : IRunStep
     /// <param name="sites">
     /// The nodes that were in the run when it ended; empty if this seed node became the leader afterwards.
     /// </param>
+    /// <param name="lastRound">The last round's duration, which bounds the time to download the model.</param>
     private static async Task<IReadOnlyDictionary<ClientId, JudgedModel>> EvaluateAsync(
-        RunScope run, ClientId[] sites, CancellationToken cancellation)
+        RunScope run, ClientId[] sites, TimeSpan lastRound, CancellationToken cancellation)
     {
         (TableRegistry tables, RunOptions options) = (run.Lane.Tables, run.Options.Run);
         var heard = new ChangeWatch(tables.Heard);
@@ -98,13 +100,15 @@ internal sealed class ScoreStep : IRunStep
             }
 
             // The deadline can be hours, which is worth waiting only for a site that is still connected.
-            if ((sites.Length > 0 && sites.All(results.ContainsKey)) || passed >= limit
-                || (passed >= (isMasked ? EvaluateMax : OthersMin) && !IsAnyConnected(run, sites.Except(results.Keys))))
+            bool needsConnection = passed >= limit || passed >= (isMasked ? EvaluateMax : OthersMin);
+            TimeSpan left = (passed < limit ? limit : limit + lastRound) - passed;
+            if ((sites.Length > 0 && sites.All(results.ContainsKey)) || left <= TimeSpan.Zero
+                || (needsConnection && !IsAnyConnected(run, sites.Except(results.Keys))))
             {
                 return results;
             }
 
-            await heard.WaitAsync(limit - passed < OthersMin ? limit - passed : OthersMin, cancellation);
+            await heard.WaitAsync(left < OthersMin ? left : OthersMin, cancellation);
         }
     }
 

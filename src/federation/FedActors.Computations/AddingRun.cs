@@ -45,6 +45,7 @@ internal sealed record AddingRun(string Name, string Description, string Trainer
                 SilenceMax = run.SilenceMax,
                 Suspicion = run.Suspicion,
                 ReconnectGrace = ReconnectGrace,
+                AdaptiveTimeouts = run.AdaptiveTimeouts,
                 ReconveneMax = TimeSpan.Zero,
                 Population = run.Population,
                 Receipts = run.Receipts,

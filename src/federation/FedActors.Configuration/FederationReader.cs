@@ -72,6 +72,7 @@ internal static class FederationReader
     private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode)
     {
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
+        options = options with { Run = TimeoutSettings.Read(root, options.Run) };
         if ((options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode)
         {
             return StudyRun.Of(root, options is { Study: { } plan, Data.Request.Derive: { } derived }

@@ -85,7 +85,8 @@ internal static class SeedLimitSettings
         .Set("ping-interval", Duration(Seconds(0.1), Seconds(3600)), o => o.PingInterval,
             "How long a session may be idle before it is pinged.")
         .Set("ping-timeout", Duration(Seconds(0.1), Seconds(3600)), o => o.PingTimeout,
-            "How long to wait for the reply to a ping before the session is considered lost.")
+            "How long to wait for the reply to a ping before the session is considered lost. Any other data from the node, "
+            + "and the progress of its transfers, count as a reply.")
         .Set("session-queue", Whole(4, 1_000_000), o => o.SessionQueueMax,
             "The maximum number of messages queued for a node that is not reading from its connection. If the queue overflows, "
             + "the session is closed.")

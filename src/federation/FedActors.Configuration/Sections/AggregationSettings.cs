@@ -16,7 +16,8 @@ internal static class AggregationSettings
             "How long each short stage of secure aggregation (keys, shares, signatures, unmasking) waits for missing "
             + "responses. If too few sites have responded, the signature and unmasking stages wait longer, up to run.deadline, "
             + "as long as the missing sites are still present. This avoids retrying the round, which a site helps to unmask at "
-            + "most twice.")
+            + "most twice. null means 5 s, but keys and shares are then awaited for up to 30 s each, in the first half of the "
+            + "deadline.", usual: "null")
             .CountsAlways()
         .Set("weight-max", Long(1, 1 << 24), o => o.WeightMax,
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many. A higher "

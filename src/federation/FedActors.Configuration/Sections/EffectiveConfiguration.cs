@@ -32,6 +32,11 @@ internal static class EffectiveConfiguration
             (json["aggregation"] ??= new System.Text.Json.Nodes.JsonObject())["encryption"] = null;
         }
 
+        if (!isIdentity)
+        {
+            TimeoutSettings.Unset(json, options.Run);
+        }
+
         return json.ToJsonString();
     }
 }

@@ -66,14 +66,18 @@ internal static class RunSettings
         .Set("phi-max", Number(0, 1000), o => o.PhiMax,
             "The threshold of the phi accrual failure detector. A threshold of 8 corresponds to one false alarm in 10^8 "
             + "heartbeats. Lower values detect failures sooner, with more false alarms. 0 disables the detector, so that only "
-            + "run.silence-max applies.")
+            + "run.silence-max applies. null means 8.", usual: "null")
             .CountsAlways()
         .Set("pause-min", Wait, o => o.PauseMin,
-            "How late a heartbeat may always be without the site being considered lost. With the default value and "
-            + "clients.heartbeat = 1 s, a failed site is detected after 4 to 5 s.")
+            "How late a heartbeat may always be without the site being considered lost. null means 3 s: with "
+            + "clients.heartbeat = 1 s, a silent site is then detected after 4 to 5 s.", usual: "null")
             .CountsAlways();
 
-    public static RunOptions Defaults { get; } = new() { RunId = "quickstart", Seed = 1, RoundsMax = 20, CohortSize = 10, Receipts = ReceiptDemand.Accepted };
+    public static RunOptions Defaults { get; } = new()
+    {
+        RunId = "quickstart", Seed = 1, RoundsMax = 20, CohortSize = 10, Receipts = ReceiptDemand.Accepted,
+        AdaptiveTimeouts = AdaptiveTimeouts.All,
+    };
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .With(VersionSettings.Mode, o => o.Versions).In(TheRun)
@@ -147,7 +151,8 @@ internal static class RunSettings
             .CountsAlways().In(RunOrRegion)
         .Set("silence-max", WaitOrNone, o => o.SilenceMax,
             "A site that sends nothing for this long is considered lost, and rounds continue without it. 0 disables the "
-            + "timeout.")
+            + "timeout. null means 15 s. If neither this nor run.suspicion is set, a silent site keeps its task for 30 s "
+            + "plus the time that it has worked on it, within the deadline.", usual: "null")
             .CountsAlways().In(OverNetwork)
         .Section("suspicion", Suspicion, o => o.Suspicion,
             "A failure detector that marks a site as lost before silence-max if its heartbeats (clients.heartbeat) are "
@@ -158,8 +163,9 @@ internal static class RunSettings
             + "have already computed can be used. 0 starts the round with whichever sites reconnect first.")
             .CountsAlways().In(RunOrRegion & When("run.mode = rounds", o => o.Run.Versions is null))
         .Set("reconnect-grace", WaitOrNone, o => o.ReconnectGrace,
-            "How long a disconnected site keeps its place in the round; 0 removes it immediately.").CountsAlways()
-            .In(OverNetwork)
+            "How long a disconnected site keeps its place in the round; 0 removes it immediately. null means 0.5 s, or up "
+            + "to 15 s if the connection was silent before it closed.", usual: "null")
+            .CountsAlways().In(OverNetwork)
         .Set("members-min", Whole(1, Roster.PopulationMax), o => o.MembersMin,
             "The minimum number of available sites needed to start a round. Raise it to make the first rounds of a cluster "
             + "wait for all sites.")

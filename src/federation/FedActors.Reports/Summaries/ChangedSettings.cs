@@ -31,6 +31,9 @@ internal static class ChangedSettings
             return $"its settings were written by another release and cannot be compared ({error.Message.TrimEnd('.')})";
         }
 
+        // A run's identity has the values of its timeouts, whether they are set or not.
+        there = there with { Run = there.Run with { AdaptiveTimeouts = AdaptiveTimeouts.None } };
+        here = here with { Run = here.Run with { AdaptiveTimeouts = AdaptiveTimeouts.None } };
         Dictionary<string, string> before = Flat(EffectiveConfiguration.Json(there)), now = Flat(EffectiveConfiguration.Json(here));
         HashSet<string> counting = [.. Flat(EffectiveConfiguration.CanonicalIdentity(there)).Keys, .. Flat(EffectiveConfiguration.CanonicalIdentity(here)).Keys];
         string[] changed =

@@ -6,7 +6,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 {
     private const int NamedMax = 3;
 
-    private enum Cause { Computing, Link, Absence, Refusal }
+    private enum Cause { Computing, Link, Outage, Absence, Refusal }
 
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
@@ -62,6 +62,16 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             // In an asynchronous run, every site misses most versions.
             IsLeftOut = missed > site.Counted && (run.Versions is null || 4 * site.Counted < medianCounted),
         };
+        if (site is { Counted: 0, Presence: [> 0, ..] } && missed == 0 && (run.SelectsAll || run.CohortSize >= fleet.Sites.Count))
+        {
+            return share with
+            {
+                Cause = "absence",
+                Finding = $"{share.Name} is not in the model, because it joined after the latest round had begun",
+                Fix = "Further rounds include it. To begin with all sites, raise run.members-min.",
+            };
+        }
+
         if (!share.IsLeftOut && !(share.TaskShare < 0.5))
         {
             return share;
@@ -71,18 +81,20 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             || 2 * TransferSeconds(fleet, site, run) > Math.Max(site.MeanSeconds, site.OverdueSeconds);
         Cause cause = !share.IsLeftOut || site.Late >= Math.Max(site.Absent, site.Refused) ? isOnLink
             ? Cause.Link : Cause.Computing
-            : site.Absent >= site.Refused ? Cause.Absence : Cause.Refusal;
+            : site.Absent < site.Refused ? Cause.Refusal
+            : 2 * site.Unreachable > site.Absent ? Cause.Outage : Cause.Absence;
         string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
         string unit = missed + site.Counted > fleet.Rounds ? "attempt" : "round";
         string what = share.IsLeftOut ? $"it missed {missed} of {Figures.Count(missed + site.Counted, unit)}"
             : $"its tasks were shortened to {Figures.Percent(share.TaskShare)}";
         return share with
         {
-            Cause = cause.ToString().ToLowerInvariant(),
+            Cause = (cause == Cause.Outage ? Cause.Link : cause).ToString().ToLowerInvariant(),
             Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because " + cause switch
             {
                 Cause.Computing => "its training is too slow",
                 Cause.Link => "its link is too slow",
+                Cause.Outage => "its link was silent or interrupted",
                 Cause.Absence => "it was absent",
                 _ => "it declined its tasks or sent invalid updates",
             },
@@ -93,7 +105,9 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     private string FixFor(Cause cause, SiteShare share, bool isBack) => cause switch
     {
         Cause.Absence => isBack
-            ? "It has joined since, so more rounds raise its share." : "Start its node, and check that it accepts the run.",
+            ? "It has returned since, so more rounds raise its share." : "Start its node, and check that it accepts the run.",
+        Cause.Outage => isBack ? "Its node kept running, so check the site's network."
+            : "Check the site's network, and that its machine is running.",
         Cause.Refusal => "The log has the reason for each refusal.",
         _ when run.Versions is not null => "To count it more often, use run.mode = rounds with run.deadline = auto.",
         _ when !share.IsLeftOut => $"To give it more time, raise {(run.IsAutoPaced ? "run.deadline-min" : "run.deadline")}.",

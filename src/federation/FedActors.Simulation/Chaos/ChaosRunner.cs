@@ -81,6 +81,7 @@ internal static class ChaosRunner
 
     private static Outcome Of(ChaosWorld world, Action<string>? narrate)
     {
+        world = QueuedWorlds.Extend(world);
         narrate?.Invoke(world.Describe());
         return Examine(
             world.Seed, ChaosRun.Of(world, narrate), world.Cluster.Faults, faults => ChaosRun.Of(world.WithFaults(faults)));

@@ -21,7 +21,8 @@ internal static class ChaosText
         [
             .. runs,
             $"  network: latency {cluster.Network.Latency.TotalMilliseconds:0.#} ms, loss {cluster.Network.Loss:0.00}, " +
-                $"duplication {cluster.Network.Duplication:0.00}, reordering {cluster.Network.Reorder:0.00}",
+                $"duplication {cluster.Network.Duplication:0.00}, reordering {cluster.Network.Reorder:0.00}, " +
+                $"queue {cluster.Network.Queue.TotalSeconds:0.#} s",
             $"  machines: {cluster.Devices.Compute.Median:0} examples/s {cluster.Devices.Compute.Distribution}, dropout rate "
             + $"{cluster.Vanish.Probability:0.00}; journal: share of unknown outcomes {cluster.Journal.UnknownShare:0.00}",
             $"  store: latency {cluster.Store.Latency.TotalMilliseconds:0.#} ms, share of late requests "
@@ -72,6 +73,8 @@ internal static class ChaosText
         RunEvent.RoundFailed failed => $"round {failed.Round} attempt {failed.Attempt} failed: {failed.Reason}",
         RunEvent.SlotEnded ended => $"slot {ended.Key.Slot} ({ended.Client}): {ended.Outcome} {ended.Detail}",
         RunEvent.MemberJoined joined => $"{joined.Client} {joined.Incarnation} joined; {joined.Members} members",
+        RunEvent.MemberSilent silent => $"{silent.Client} is silent, and awaited for {silent.Patience.TotalSeconds:0.#} s",
+        RunEvent.MemberHeard heard => $"{heard.Client} responds again",
         RunEvent.MemberLeft left => $"{left.Client} {left.Incarnation} left: {left.Reason}; {left.Members} members",
         RunEvent.WaitingForMembers { Missing: { } missing } => $"waiting for {string.Join(", ", missing)}",
         RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} sites available, {waiting.Needed} needed",

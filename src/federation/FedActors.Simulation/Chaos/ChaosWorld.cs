@@ -166,7 +166,7 @@ internal sealed record ChaosWorld
 
     private static List<Fault> DrawFaults(SeededRandom random, int centres, int seeds, TimeSpan span, int countMax)
     {
-        FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(kind => !kind.StrikesRun())];
+        FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(kind => !kind.StrikesRun() && kind != FaultKind.CentreQueue)];
         var faults = new List<Fault>();
         // Most simulated worlds leave time to recover between faults. One in ten has up to four times as many faults, which
         // leaves hardly any recovery time.

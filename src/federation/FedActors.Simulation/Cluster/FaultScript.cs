@@ -48,9 +48,10 @@ internal static class FaultScript
             case FaultKind.CentreTwin: cluster.Boot(client); break;
             case FaultKind.CentrePoison when process is not null: process.PoisonNext = true; break;
             case FaultKind.CentreForgery when process is not null: process.ForgeNext = true; break;
-            case FaultKind.CentreCut: Cut(cluster, client, LinkDirection.Both, fault.Duration); break;
-            case FaultKind.CentreDeaf: Cut(cluster, client, LinkDirection.Down, fault.Duration); break;
-            case FaultKind.CentreMute: Cut(cluster, client, LinkDirection.Up, fault.Duration); break;
+            case FaultKind.CentreQueue: cluster.Network.Queues.Congest(client.Value, fault.Duration); break;
+            case FaultKind.CentreCut or FaultKind.CentreDeaf or FaultKind.CentreMute:
+                Cut(cluster, client, fault.Kind.Silences(), fault.Duration);
+                break;
         }
     }
 

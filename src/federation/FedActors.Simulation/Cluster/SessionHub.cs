@@ -44,7 +44,7 @@ internal sealed class SessionHub(SeedLane lane)
     }
 
     /// <summary>Handles a session that the site closed. A site that has already reconnected is not reported as lost.</summary>
-    public void OnLost(SiteSession lost)
+    public void OnLost(SiteSession lost, SessionEnd end)
     {
         if (!_sessions.TryGetValue(lost.Centre.Client.Value, out List<SiteSession>? sessions) || !sessions.Remove(lost))
         {
@@ -58,7 +58,7 @@ internal sealed class SessionHub(SeedLane lane)
 
         if (lane.Seed.IsAlive && !sessions.Exists(session => session.Centre.Incarnation == lost.Centre.Incarnation))
         {
-            lane.Aggregator?.Inbox.Tell(new RunInput.SessionLost(lost.Centre.Client, lost.Centre.Incarnation));
+            lane.Aggregator?.Inbox.Tell(new RunInput.SessionLost(lost.Centre.Client, lost.Centre.Incarnation) { End = end });
         }
     }
 

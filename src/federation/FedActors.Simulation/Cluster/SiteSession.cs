@@ -69,11 +69,11 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         IsOpenAtCentre = false;
         if (silently || cluster.Network.IsCut(centre.Client.Value, LinkDirection.Up, Host))
         {
-            cluster.Loop.After(cluster.Options.Sessions.KeepAliveTimeout, LoseAtSeed);
+            cluster.Loop.After(cluster.Options.Sessions.KeepAliveTimeout, () => LoseAtSeed(SessionEnd.TimedOut));
         }
         else
         {
-            cluster.Network.SendEnd(centre.Client.Value, LinkDirection.Up, new LoopAction(LoseAtSeed));
+            cluster.Network.SendEnd(centre.Client.Value, LinkDirection.Up, new LoopAction(() => LoseAtSeed(SessionEnd.Closed)));
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         if (now - _blockedSince >= cluster.Options.Sessions.KeepAliveTimeout.Ticks / TimeSpan.TicksPerMicrosecond)
         {
             LoseAtCentre();
-            LoseAtSeed();
+            LoseAtSeed(SessionEnd.TimedOut);
         }
     }
 
@@ -113,12 +113,12 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         }
     }
 
-    private void LoseAtSeed()
+    private void LoseAtSeed(SessionEnd end)
     {
         if (IsOpenAtSeed)
         {
             IsOpenAtSeed = false;
-            lane.Hub.OnLost(this);
+            lane.Hub.OnLost(this, end);
         }
     }
 

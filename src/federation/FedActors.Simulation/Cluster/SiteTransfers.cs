@@ -3,7 +3,7 @@ namespace FedActors.Simulation.Cluster;
 /// <summary>Simulates the transfers of models and updates between a site's process and its seed node, one at a time.</summary>
 internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre, Device device)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10), ProgressInterval = TimeSpan.FromSeconds(1);
 
     private Transfer? _present;
 
@@ -22,6 +22,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     {
         if (_present?.Key == key)
         {
+            _present.Fill(TimeSpan.Zero);
             _present = null;
         }
     }
@@ -62,8 +63,36 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
         public void Begin(TimeSpan duration)
         {
             _way = all.FindWay();
-            _took = _way is not null ? duration + all.Cluster.Network.Delay() : Timeout;
+            TimeSpan wait = all.Cluster.Network.Queues.Wait(all.Centre.Client.Value, direction, depth: default);
+            _took = _way is not null ? wait + duration + all.Cluster.Network.Delay() : Timeout;
             all.Cluster.Loop.After(_took, this);
+            if (_way is not null && Fill(wait + duration))
+            {
+                all.Cluster.Loop.After(wait + ProgressInterval, ShowProgress);
+            }
+        }
+
+        /// <summary>Fills the link's queue for the given time. Returns false if links have no queues.</summary>
+        public bool Fill(TimeSpan duration)
+        {
+            bool hasQueue = all.Cluster.Options.Network.Queue > TimeSpan.Zero;
+            if (hasQueue)
+            {
+                all.Cluster.Network.Queues.Transfer(all.Centre.Client.Value, direction, duration);
+            }
+
+            return hasQueue;
+        }
+
+        /// <summary>The seed node sees the bytes move while the heartbeats wait behind them.</summary>
+        private void ShowProgress()
+        {
+            if (all.Centre.IsAlive && all._present == this && all.FindWay() == _way)
+            {
+                var progress = new RunInput.Transferring(all.Centre.Client, all.Centre.Incarnation);
+                all.Centre.Session?.Lane.Aggregator?.Inbox.Tell(progress);
+                all.Cluster.Loop.After(ProgressInterval, ShowProgress);
+            }
         }
 
         public override void Occur()

@@ -71,15 +71,25 @@ public enum FaultKind
     RunPause,
     RunStop,
     RunFailure,
+    CentreQueue,
 }
 
 internal static class FaultKinds
 {
-    public static bool StrikesCentre(this FaultKind kind) => kind <= FaultKind.CentreForgery;
+    public static bool StrikesCentre(this FaultKind kind) => kind is <= FaultKind.CentreForgery or FaultKind.CentreQueue;
+
+    /// <summary>The directions of a site's link that the fault silences, while the site's process keeps running.</summary>
+    public static LinkDirection Silences(this FaultKind kind) => kind switch
+    {
+        FaultKind.CentreCut or FaultKind.CentreQueue => LinkDirection.Both,
+        FaultKind.CentreDeaf => LinkDirection.Down,
+        FaultKind.CentreMute => LinkDirection.Up,
+        _ => LinkDirection.None,
+    };
 
     public static bool StrikesSeed(this FaultKind kind) => kind is >= FaultKind.SeedCrash and <= FaultKind.SeedClockDrift;
 
-    public static bool StrikesRun(this FaultKind kind) => kind >= FaultKind.RunPause;
+    public static bool StrikesRun(this FaultKind kind) => kind is >= FaultKind.RunPause and <= FaultKind.RunFailure;
 
     /// <summary>Whether the fault ends its run, and therefore has no duration.</summary>
     public static bool IsFinal(this FaultKind kind) => kind is FaultKind.RunStop or FaultKind.RunFailure;

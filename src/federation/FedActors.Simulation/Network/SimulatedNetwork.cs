@@ -31,7 +31,10 @@ internal sealed class SimulatedNetwork
         _random = new SeededRandom(seed, 0, 0, RandomPurpose.Network);
         _lastDown = new long[centres];
         _lastUp = new long[centres];
+        Queues = new LinkQueues(loop);
     }
+
+    public LinkQueues Queues { get; }
 
     /// <summary>The number of messages lost at random or on a cut link.</summary>
     public long Lost { get; private set; }
@@ -56,6 +59,7 @@ internal sealed class SimulatedNetwork
     public void MendAll()
     {
         Array.Clear(_cuts);
+        Queues.Clear();
         _cutWays = 0;
     }
 
@@ -94,7 +98,10 @@ internal sealed class SimulatedNetwork
     /// Delivers the notification that a connection has closed, exactly once and after all earlier in-order messages.
     /// </summary>
     public void SendEnd(int centre, LinkDirection direction, LoopEvent arrival) =>
-        InOrder(centre, direction, _loop.Microseconds + (Delay().Ticks / TimeSpan.TicksPerMicrosecond), arrival);
+        InOrder(centre, direction, ArrivalOf(centre, direction), arrival);
+
+    private long ArrivalOf(int centre, LinkDirection direction) =>
+        _loop.Microseconds + ((Queues.Wait(centre, direction, _options.Queue) + Delay()).Ticks / TimeSpan.TicksPerMicrosecond);
 
     private void InOrder(int centre, LinkDirection direction, long at, LoopEvent arrival)
     {
@@ -124,7 +131,7 @@ internal sealed class SimulatedNetwork
 
     private void Deliver(int centre, LinkDirection direction, LoopEvent arrival)
     {
-        long at = _loop.Microseconds + (Delay().Ticks / TimeSpan.TicksPerMicrosecond);
+        long at = ArrivalOf(centre, direction);
         if (_random.NextBool(_options.Reorder))
         {
             Reordered++;
@@ -152,6 +159,8 @@ internal sealed record NetworkOptions
     public double Duplication { get; init; }
 
     public double Reorder { get; init; }
+
+    public TimeSpan Queue { get; init; }
 }
 
 /// <summary>The direction of a message between the aggregator and a site.</summary>

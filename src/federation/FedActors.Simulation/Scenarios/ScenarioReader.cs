@@ -32,7 +32,11 @@ internal static class ScenarioReader
         var cluster = read with
         {
             Fleet = read.Fleet with { Sites = fleet },
-            Run = WithMembersMin(root, options, present, read.OnDemand, isNamed: fleet.Count > 0),
+            Run = WithMembersMin(root, options, present, read.OnDemand, isNamed: fleet.Count > 0) with
+            {
+                // Without link faults, only an ended process is silent, and a real cluster does not wait for one.
+                AdaptiveTimeouts = HasLinkFaults(read) ? options.Run.AdaptiveTimeouts : AdaptiveTimeouts.None,
+            },
             Client = read.OnDemand ? options.Clients with { HeartbeatInterval = TimeSpan.Zero } : options.Clients,
             Devices = read.Devices with { Trace = ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory) },
             Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
@@ -52,6 +56,9 @@ internal static class ScenarioReader
         RefuseRegions(root.Section("cluster"), cluster, centres);
         return cluster;
     }
+
+    private static bool HasLinkFaults(ClusterOptions cluster) =>
+        cluster.Network.Queue > TimeSpan.Zero || cluster.Script.Any(fault => fault.Kind.Silences() != LinkDirection.None);
 
     /// <summary>Returns the names of all runs, ordered by start time.</summary>
     private static string[] RunNames(ConfigSection section, ClusterOptions cluster, string own)

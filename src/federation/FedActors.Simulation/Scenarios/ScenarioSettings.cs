@@ -21,7 +21,10 @@ internal static class ScenarioSettings
         .Set("duplication", Number(0, 0.99), o => o.Duplication, (o, v) => o with { Duplication = v },
             "Fraction of messages that arrive twice, up to 0.99. A duplicate is never counted twice.")
         .Set("reorder", Number(0, 0.99), o => o.Reorder, (o, v) => o with { Reorder = v },
-            "Fraction of messages that may overtake others, up to 0.99. The rest keep their order on each link.");
+            "Fraction of messages that may overtake others, up to 0.99. The rest keep their order on each link.")
+        .Set("queue", Duration(TimeSpan.Zero, TimeSpan.FromMinutes(10)), o => o.Queue,
+            "The depth of each site's queue. During a download or an upload, heartbeats and other messages in that direction "
+            + "wait behind the data for up to this long.");
 
     private static readonly SettingScope DayNight = Written("devices.availability", AvailabilityKind.Always, AvailabilityKind.DayNight);
 
@@ -211,7 +214,9 @@ internal static class ScenarioSettings
             + "Kinds that affect one run while the others continue:\n"
             + "  run-pause         an operator pauses the run, and resumes it after the duration\n"
             + "  run-stop          an operator stops the run\n"
-            + "  run-failure       the run's trainer fails at every site from then on, so the run fails when its attempts are used up");
+            + "  run-failure       the run's trainer fails at every site from then on, so the run fails when its attempts are used up\n"
+            + "A kind that delays a site's link:\n"
+            + "  centre-queue      other traffic fills the queue; messages and new transfers wait until the duration is over");
 
     private static readonly SettingSection<ClusterOptions> Concurrent = new SettingSection<ClusterOptions>()
         .Set("training-slots", Whole(1, ScriptedRun.RunsMax), o => o.TrainingSlots,

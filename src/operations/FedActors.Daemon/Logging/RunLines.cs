@@ -39,6 +39,16 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 Say(LogLevel.Information, "left", $"{nameOf(left.Client)} is gone: {left.Reason}; {Members()}",
                     ("site", nameOf(left.Client)), ("reason", left.Reason), ("members", left.Members));
                 break;
+            case RunEvent.MemberSilent silent:
+                Say(LogLevel.Information, "silent", $"{nameOf(silent.Client)} is silent; it keeps its task for up to "
+                    + $"{Figures.Seconds(silent.Patience.TotalSeconds)}, within the deadline",
+                    ("site", nameOf(silent.Client)), ("seconds", silent.Patience.TotalSeconds));
+                break;
+            case RunEvent.MemberHeard heard:
+                Say(LogLevel.Information, "heard",
+                    $"{nameOf(heard.Client)} responds again after {Figures.Seconds(heard.Silence.TotalSeconds)}",
+                    ("site", nameOf(heard.Client)), ("seconds", heard.Silence.TotalSeconds));
+                break;
             case RunEvent.MemberDescribed { Flaw: { } flaw } described:
                 Say(LogLevel.Warning, "not-described", $"the machine description from {nameOf(described.Client)} is ignored: "
                     + $"{flaw}", ("site", nameOf(described.Client)), ("reason", flaw));

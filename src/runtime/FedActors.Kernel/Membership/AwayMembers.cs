@@ -34,6 +34,8 @@ internal sealed class AwayMembers
         _order.Enqueue((client, incarnation, until));
     }
 
+    public bool Contains(ClientId client) => _until.ContainsKey(client);
+
     /// <summary>Stops tracking a member that has reconnected or has been declared lost for another reason.</summary>
     public bool Remove(ClientId client) => _until.Remove(client);
 

@@ -36,6 +36,10 @@ internal struct HeartbeatRhythm
         _variance = (1 - Share) * (_variance + (Share * off * off));
     }
 
+    /// <summary>Whether the silence is so long that a whole heartbeat is missing.</summary>
+    public readonly bool IsLate(TimeSpan silence, TimeSpan expected) =>
+        expected > TimeSpan.Zero && silence.TotalSeconds > 2 * Math.Max(_mean, expected.TotalSeconds);
+
     /// <summary>
     /// Returns the suspicion level phi. Declaring the member failed is wrong with probability 0.1 at phi = 1, and 10^-8 at phi
     /// = 8.

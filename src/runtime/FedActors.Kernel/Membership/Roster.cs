@@ -224,6 +224,12 @@ public sealed class Roster
 
     public Instant HeardAt(ClientId client) => _entries[client.Value].HeardAt;
 
+    internal bool IsBusy(ClientId client) => _entries[client.Value].IsBusy;
+
+    /// <inheritdoc cref="HeartbeatRhythm.IsLate"/>
+    internal bool IsLate(ClientId client, Instant now, TimeSpan expected) =>
+        _entries[client.Value].Rhythm.IsLate(now - HeardAt(client), expected);
+
     private ref Entry EntryOf(ClientId client)
     {
         if ((uint)client.Value >= PopulationMax)

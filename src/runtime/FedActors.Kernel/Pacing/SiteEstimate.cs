@@ -28,6 +28,9 @@ internal sealed record SiteEstimate
     /// <summary>The attempts without the site, each weighted by the chance that it would have been selected.</summary>
     public double Absent { get; set; }
 
+    /// <summary>The part of <see cref="Absent"/> in which the node was silent, or was running without a connection.</summary>
+    public double Unreachable { get; set; }
+
     /// <summary>The sum over the counted rounds of the work that the site did.</summary>
     public double Work { get; set; }
 
@@ -94,7 +97,7 @@ internal sealed record FleetEstimate
     /// <summary>The last committed round that the estimates include.</summary>
     public int LastRound { get; set; }
 
-    /// <summary>What <see cref="SiteEstimate.Absent"/> is for a site that has not joined yet.</summary>
+    /// <summary>What <see cref="SiteEstimate.Absent"/> is for a site that has never joined.</summary>
     public double Opportunities { get; set; }
 
     /// <summary>The number of values in the model.</summary>

@@ -27,8 +27,16 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
     {
         switch (happened)
         {
-            case RunEvent.MemberJoined joined: OnPresence(now, joined.Client, isPresent: true, joined.Members); break;
-            case RunEvent.MemberLeft left: OnPresence(now, left.Client, isPresent: false, left.Members); break;
+            case RunEvent.MemberJoined joined:
+                OnPresence(now, joined.Client, isPresent: true, joined.Members);
+                Track(joined.Client)?.Join(joined.Incarnation);
+                break;
+            case RunEvent.MemberLeft left:
+                OnPresence(now, left.Client, isPresent: false, left.Members);
+                Track(left.Client)?.Leave(left);
+                break;
+            case RunEvent.MemberSilent silent: Track(silent.Client)?.IsSilent = true; break;
+            case RunEvent.MemberHeard heard: Track(heard.Client)?.IsSilent = false; break;
             case RunEvent.MemberDescribed { Flaw: null, Capabilities: var node } member when Find(member.Client) is { } site:
                 site.UploadBytesPerSecond = node.UploadBytesPerSecond ?? site.UploadBytesPerSecond;
                 site.DownloadBytesPerSecond = node.DownloadBytesPerSecond ?? site.DownloadBytesPerSecond;
@@ -103,7 +111,6 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
 
         site.Abandon(now);
         (site.IsPresent, estimate.OverdueSeconds) = (isPresent, isPresent ? 0 : estimate.OverdueSeconds);
-        estimate.Absent += isPresent && estimate.Presence.Count == 0 ? Fleet.Opportunities : 0;
         if (estimate.Presence.Count % 2 == (isPresent ? 0 : 1) && estimate.Presence.Count <= PresenceMax)
         {
             estimate.Presence = [.. estimate.Presence, (now.Microseconds - Fleet.Origin) / 1e6 ?? 0];
@@ -178,8 +185,11 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
             switch (counted.Contains(site) ? SlotOutcome.Counted : site.Outcome)
             {
                 case SlotOutcome.Declined or SlotOutcome.Refused: site.Estimate.Refused++; break;
-                case SlotOutcome.DroppedOut: site.Estimate.Absent++; break;
-                case null when !site.IsPresent: site.Estimate.Absent += chance; break;
+                case SlotOutcome.DroppedOut:
+                case SlotOutcome.Straggler when site.IsSilent:
+                    site.Miss(1);
+                    break;
+                case null when !site.IsPresent || site.IsSilent: site.Miss(chance); break;
                 case SlotOutcome.Straggler:
                 case null when (site.Late ?? site.Open) is not null:
                     site.Estimate.Late++;
@@ -196,9 +206,14 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         // A task that takes this much longer than its time limit has ignored the limit.
         private const double OverrunFactor = 1.5;
 
+        private RunEvent.MemberLeft? _left;
+        private double _missedSinceLeft;
+
         public SiteEstimate Estimate => estimate;
 
         public bool IsPresent { get; set; }
+
+        public bool IsSilent { get; set; }
 
         public TrackedTask? Open { get; set; }
 
@@ -212,6 +227,27 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         public double Work { get; private set; } = estimate.TimedTasks > 0 ? estimate.RecentWork : 1;
 
         public double Rows => Work * Math.Max(1, estimate.Examples);
+
+        public void Leave(RunEvent.MemberLeft left) =>
+            (_left, _missedSinceLeft, IsSilent) = (left, 0, left.Departure == Departure.Silent);
+
+        public void Miss(double attempts)
+        {
+            _missedSinceLeft += attempts;
+            estimate.Absent += attempts;
+            estimate.Unreachable += IsSilent ? attempts : 0;
+        }
+
+        /// <summary>A return settles the cause of an absence: if the same process returns, its link had failed.</summary>
+        public void Join(Incarnation incarnation)
+        {
+            if (_left is { Departure: not Departure.Goodbye } left)
+            {
+                estimate.Unreachable += _missedSinceLeft * ((left.Incarnation == incarnation ? 1 : 0) - (IsSilent ? 1 : 0));
+            }
+
+            (_left, IsSilent) = (null, false);
+        }
 
         public void Abandon(Instant now)
         {

@@ -113,6 +113,12 @@ public record RoundOptions
     /// </summary>
     public TimeSpan ReconnectGrace { get; init; } = TimeSpan.FromSeconds(0.5);
 
+    /// <summary>The timeouts that are extended while work is at stake. Options that a program constructs have none.</summary>
+    internal AdaptiveTimeouts AdaptiveTimeouts { get; init; }
+
+    /// <summary>Whether a silent member keeps its task for a while.</summary>
+    internal bool ToleratesSilence => AdaptiveTimeouts.HasFlag(AdaptiveTimeouts.Silence) && SilenceMax > TimeSpan.Zero;
+
     /// <summary>
     /// How long a new leader waits for the last round's cohort to reconnect before starting a round. Zero disables the wait,
     /// which may waste work done for the interrupted round.

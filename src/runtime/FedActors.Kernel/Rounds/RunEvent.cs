@@ -25,7 +25,16 @@ public abstract record RunEvent
     public sealed record MemberEmpty(ClientId Client, string? Reason) : RunEvent;
 
     /// <summary>A member left or was lost.</summary>
-    public sealed record MemberLeft(ClientId Client, Incarnation Incarnation, int Members, string Reason) : RunEvent;
+    public sealed record MemberLeft(ClientId Client, Incarnation Incarnation, int Members, string Reason) : RunEvent
+    {
+        internal Departure Departure { get; init; }
+    }
+
+    /// <summary>A member has fallen silent, and keeps its task for at most the given time.</summary>
+    internal sealed record MemberSilent(ClientId Client, TimeSpan Patience) : RunEvent;
+
+    /// <summary>A silent member was heard again in time.</summary>
+    internal sealed record MemberHeard(ClientId Client, TimeSpan Silence) : RunEvent;
 
     /// <summary>The run is waiting for more members.</summary>
     public sealed record WaitingForMembers(int Members, int Needed) : RunEvent

@@ -40,7 +40,13 @@ public abstract record RunInput
     public sealed record FromClient(ClientId Client, Incarnation Incarnation, AggregatorMessage Message) : RunInput;
 
     /// <summary>A member's session has ended. The member may reconnect.</summary>
-    public sealed record SessionLost(ClientId Client, Incarnation Incarnation) : RunInput;
+    public sealed record SessionLost(ClientId Client, Incarnation Incarnation) : RunInput
+    {
+        internal SessionEnd End { get; init; }
+    }
+
+    /// <summary>A member's download or upload has advanced, while its heartbeats may be queued behind it.</summary>
+    internal sealed record Transferring(ClientId Client, Incarnation Incarnation) : RunInput;
 
     /// <summary>
     /// Registers all members with numbers 0 to count - 1 in one step. Simulations use this input instead of sending up to a

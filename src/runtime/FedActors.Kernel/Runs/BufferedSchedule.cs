@@ -13,7 +13,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
     public override void StartRound(Instant now)
     {
         int free = Roster.Available().Length;
-        if (Roster.Count < Run.MembersMin || (free == 0 && Roster.Busy == 0))
+        if (Run.Members.Responsive < Run.MembersMin || (free == 0 && Roster.Busy == 0))
         {
             Run.ReportWaiting(free);
             return;

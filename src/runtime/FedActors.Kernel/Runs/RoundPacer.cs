@@ -95,7 +95,8 @@ internal sealed class RoundPacer(RunMachine run)
         int lead = Carries ? Math.Min(LeadMax, Options.StalenessMax) : 0;
         (ClientId Client, TrackedTask Task)[] awaited = [.. run.Sites.Stragglers.Where(late =>
             run.Committed.Next.Value - late.Task.Round.Value >= lead && now < late.Task.AskedAt + PatienceFor(late.Client)
-            && run.Roster.IsPresent(late.Client) && run.Roster.Available().BinarySearch(late.Client.Value) < 0)];
+            && (run.Roster.IsPresent(late.Client) || run.Members.Awaited.Contains(late.Client))
+            && run.Roster.Available().BinarySearch(late.Client.Value) < 0)];
         if (awaited is [var (client, task), ..])
         {
             CheckAt(now, task.AskedAt + PatienceFor(client));
@@ -157,8 +158,9 @@ internal sealed class RoundPacer(RunMachine run)
         _ => Options.DeadlineMax,
     };
 
-    private bool IsResponsive(Instant now, ClientId client) =>
-        Options.HeartbeatInterval == TimeSpan.Zero || now - run.Roster.HeardAt(client) < 1.5 * Options.HeartbeatInterval;
+    /// <summary>If the run tolerates silence, <see cref="SilentMembers"/> decides when to stop waiting.</summary>
+    private bool IsResponsive(Instant now, ClientId client) => Options.ToleratesSilence
+        || Options.HeartbeatInterval == TimeSpan.Zero || now - run.Roster.HeardAt(client) < 1.5 * Options.HeartbeatInterval;
 
     private TimeSpan Bounded(double seconds) => TimeSpan.FromMilliseconds(
         Math.Ceiling(1000 * Math.Min(Math.Max(seconds, Options.DeadlineMin.TotalSeconds), TrainingMax.TotalSeconds)));

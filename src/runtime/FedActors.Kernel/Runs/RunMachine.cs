@@ -22,7 +22,7 @@ public sealed class RunMachine
     public RunMachine(RoundOptions options, IUpdateWeighting strategy, ICohortSampler sampler, Sha256Digest configuration)
     {
         Setting = new RoundSetting(options.Validated(), strategy, default, configuration, default);
-        Members = new RunMembers(options, Setting.Rules);
+        Members = new RunMembers(options, Setting.Rules, HasWork);
         Assignments = new Assignments(Roster);
         Deadlines = new AdaptiveDeadline(options);
         _late = new LateUpdates(options);
@@ -134,7 +134,8 @@ public sealed class RunMachine
             case RunInput.Start start: OnStart(now, start); break;
             case RunInput.Population population: OnPopulation(now, population); break;
             case RunInput.FromClient message: OnMessage(now, message); break;
-            case RunInput.SessionLost lost: OnSessionLost(now, lost.Client, lost.Incarnation); break;
+            case RunInput.SessionLost lost: OnSessionLost(now, lost.Client, lost.Incarnation, lost.End); break;
+            case RunInput.Transferring moved: Members.Hear(now, moved.Client, moved.Incarnation, Effects); break;
             case RunInput.TimerDue timer: OnTimer(now, timer.Timer); break;
             case RunInput.ForRound round: StepRound(now, round.Input); break;
             case RunInput.SetWish desired: OnDesiredState(desired.Wish); break;
@@ -154,7 +155,7 @@ public sealed class RunMachine
             return;
         }
 
-        if (!Roster.Hear(client, incarnation, now))
+        if (!Members.Hear(now, client, incarnation, Effects))
         {
             OnNonMember(client, incarnation, input.Message);
             return;
@@ -173,7 +174,7 @@ public sealed class RunMachine
         switch (input.Message)
         {
             case AggregatorMessage.Goodbye:
-                Lose(now, new LostMember(client, incarnation, "it left the run"));
+                Lose(now, new LostMember(client, incarnation, "it left the run", Departure.Goodbye));
                 break;
             case AggregatorMessage.TaskAccepted accepted:
                 StepRound(now, new RoundInput.Accepted(accepted.Key, client, incarnation));
@@ -202,7 +203,7 @@ public sealed class RunMachine
             case RunTimer.Resend: StepRound(now, new RoundInput.ResendDue()); break;
             case RunTimer.Masking: StepRound(now, new RoundInput.StageDue()); break;
             case RunTimer.Silence:
-                LoseAll(now, Members.Silent(now));
+                LoseAll(now, Members.Silent(now, Effects));
                 Members.WatchSilence(now, Effects);
                 break;
             case RunTimer.Reconnect:
@@ -330,7 +331,7 @@ public sealed class RunMachine
             needed++;
         }
 
-        int present = Roster.Count < MembersMin ? Roster.Count : available;
+        int present = Members.Responsive < MembersMin ? Members.Responsive : available;
         Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(present, needed)));
     }
 
@@ -566,15 +567,18 @@ public sealed class RunMachine
         }
     }
 
-    private void OnSessionLost(Instant now, ClientId client, Incarnation incarnation)
+    /// <summary>A member that has delivered a hidden update is still needed to unmask the sum.</summary>
+    private bool HasWork(ClientId client) => Roster.IsBusy(client) || (Options.HidesUpdates && Round?.Asks(client) == true);
+
+    private void OnSessionLost(Instant now, ClientId client, Incarnation incarnation, SessionEnd end)
     {
         if (Options.ReconnectGrace == TimeSpan.Zero)
         {
-            Lose(now, new LostMember(client, incarnation, "its session ended"));
+            Lose(now, new LostMember(client, incarnation, "its session ended", Departure.Disconnected));
         }
         else if (Roster.IsMember(client, incarnation))
         {
-            Members.LoseSession(now, client, incarnation, Effects);
+            Members.LoseSession(now, client, incarnation, end, Effects);
         }
     }
 

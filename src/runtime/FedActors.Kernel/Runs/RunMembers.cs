@@ -4,7 +4,8 @@ namespace FedActors.Core.Runs;
 /// A run's members and their reported capabilities. A client joins by sending a heartbeat, and stops being a member when it
 /// leaves, fails to reconnect or times out.
 /// </summary>
-internal sealed class RunMembers(RoundOptions options, RoundRules rules)
+/// <param name="hasWork">Whether the run would lose work if it gave the member up.</param>
+internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<ClientId, bool> hasWork)
 {
     // The maximum number of members whose capabilities are stored. The capabilities of any additional members are unavailable
     // for display and task sizing.
@@ -20,6 +21,11 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
     private Instant _silenceDue;
 
     public Roster Roster { get; } = new();
+
+    /// <summary>The members that are silent, but keep their tasks for now.</summary>
+    public SilentMembers Awaited => field ??= new SilentMembers(options, Roster);
+
+    public int Responsive => Roster.Count - Awaited.Count;
 
     /// <summary>
     /// A counter that increases with each heartbeat and each lost member. A region uses the counter to detect that its size may
@@ -43,7 +49,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
     public JoinOutcome Greet(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello,
         out bool wasAway, List<RoundEffect> effects)
     {
-        wasAway = false;
+        wasAway = Roster.IsMember(client, incarnation) && Awaited.Hear(now, client, effects);
         Incarnation before = Roster.IncarnationOf(client);
         JoinOutcome outcome = Roster.Greet(client, incarnation, hello.Examples, now);
         if (outcome == JoinOutcome.Superseded)
@@ -55,10 +61,12 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         if (outcome == JoinOutcome.Restarted)
         {
             effects.Add(new RoundEffect.Send(client, before, new ClientMessage.Superseded(incarnation)));
+            Awaited.Forget(client);
         }
 
         Changes++;
-        wasAway = _away.Remove(client);
+        wasAway |= _away.Remove(client);
+        Awaited.NoteTask(now, client, hello.Working);
         Roster.SetAway(client, false);
         if (outcome != JoinOutcome.StillHere)
         {
@@ -75,6 +83,17 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
 
         return outcome;
+    }
+
+    /// <summary>Processes a sign of life other than a heartbeat. Returns false if the sender is not a member.</summary>
+    public bool Hear(Instant now, ClientId client, Incarnation incarnation, List<RoundEffect> effects)
+    {
+        if (Roster.IsMember(client, incarnation) && Awaited.Hear(now, client, effects))
+        {
+            Roster.SetAway(client, _away.Contains(client));
+        }
+
+        return Roster.Hear(client, incarnation, now);
     }
 
     private void KeepCapabilities(ClientId client, Incarnation incarnation, Capabilities? capabilities, List<RoundEffect> effects)
@@ -123,8 +142,17 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
     }
 
     /// <summary>Excludes a member without a session from selection, and starts its reconnect grace period.</summary>
-    public void LoseSession(Instant now, ClientId client, Incarnation incarnation, List<RoundEffect> effects)
+    public void LoseSession(Instant now, ClientId client, Incarnation incarnation, SessionEnd end, List<RoundEffect> effects)
     {
+        if (MayAwait(client) && Awaited.IsLinkFault(now, client, end))
+        {
+            // A close has crossed the link, so a node that is still running can reconnect soon.
+            TimeSpan? waitMax = !options.AdaptiveTimeouts.HasFlag(AdaptiveTimeouts.Reconnect) ? options.ReconnectGrace
+                : end == SessionEnd.TimedOut ? null : options.SilenceMax;
+            Awaited.Await(now, client, waitMax, effects);
+            return;
+        }
+
         Roster.SetAway(client, true);
         bool isFirst = _away.Next is null;
         _away.Add(client, incarnation, now + options.ReconnectGrace);
@@ -141,7 +169,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         while (_away.TakeExpired(now) is { } gone)
         {
             lost.Add(new LostMember(gone.Client, gone.Incarnation,
-                $"its session ended and it did not reconnect within {options.ReconnectGrace.TotalSeconds:0.###} s"));
+                $"its session ended and it did not reconnect within {options.ReconnectGrace.TotalSeconds:0.###} s",
+                Departure.Disconnected));
         }
 
         return lost;
@@ -155,8 +184,30 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
     }
 
+    /// <summary>Returns the silent members that the run gives up, and begins to wait for the other silent ones.</summary>
+    public List<LostMember> Silent(Instant now, List<RoundEffect> effects)
+    {
+        List<LostMember> lost = [];
+        foreach (LostMember suspect in Suspects(now))
+        {
+            if (MayAwait(suspect.Client))
+            {
+                Awaited.Await(now, suspect.Client, waitMax: null, effects);
+            }
+            else
+            {
+                lost.Add(_away.Contains(suspect.Client) ? suspect with { Departure = Departure.Disconnected } : suspect);
+            }
+        }
+
+        lost.AddRange(Awaited.Count > 0 ? Awaited.Expired(now, hasWork) : []);
+        return lost;
+    }
+
+    private bool MayAwait(ClientId client) => options.ToleratesSilence && !_away.Contains(client) && hasWork(client);
+
     /// <summary>Returns the members that exceeded the heartbeat timeout or that the failure detector suspects.</summary>
-    public List<LostMember> Silent(Instant now)
+    private List<LostMember> Suspects(Instant now)
     {
         if (now - _silenceDue is var standstill && standstill > StandstillMin)
         {
@@ -166,14 +217,14 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
 
         List<LostMember> lost = [.. Roster.SilentSince(now + -options.SilenceMax)
-            .Select(silent =>
-                new LostMember(silent.Client, silent.Incarnation, $"silent for {options.SilenceMax.TotalSeconds:0.#} s"))];
+            .Select(silent => new LostMember(
+                silent.Client, silent.Incarnation, $"silent for {options.SilenceMax.TotalSeconds:0.#} s", Departure.Silent))];
         if (options.Suspects)
         {
             lost.AddRange(Roster.Suspects(now, options.Suspicion, options.HeartbeatInterval).Select(silent => new LostMember(
                 silent.Client, silent.Incarnation,
                 $"silent for {(now - Roster.HeardAt(silent.Client)).TotalSeconds:0.0} s, longer than expected from its earlier "
-                + "heartbeats")));
+                + "heartbeats", Departure.Silent)));
         }
 
         return lost;
@@ -202,7 +253,9 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         Changes++;
         _away.Remove(lost.Client);
         _capabilities.Remove(lost.Client);
-        effects.Add(new RoundEffect.Report(new RunEvent.MemberLeft(lost.Client, lost.Incarnation, Roster.Count, lost.Reason)));
+        Awaited.Forget(lost.Client);
+        effects.Add(new RoundEffect.Report(
+            new RunEvent.MemberLeft(lost.Client, lost.Incarnation, Roster.Count, lost.Reason) { Departure = lost.Departure }));
         return true;
     }
 }

@@ -90,7 +90,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     {
         RoundOptions options = Run.Options;
         int slots = Math.Min(options.SelectedMax, available);
-        return Run.Roster.Count >= Run.MembersMin && available >= options.UploadsMin && Run.CanSum(slots) ? slots : 0;
+        return Run.Members.Responsive >= Run.MembersMin && available >= options.UploadsMin && Run.CanSum(slots) ? slots : 0;
     }
 
     protected bool IsReconvening(Instant now) => _reconvening?.Waits(Run.Roster, now) == true;

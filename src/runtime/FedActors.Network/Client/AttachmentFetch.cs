@@ -92,7 +92,7 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
         Begun begun = Interlocked.Exchange(ref _begun, null) is { } kept && kept.Note == note ? kept : new Begun(note);
         try
         {
-            using var clock = new TransferClock(options.IdleTimeout, cancellation);
+            using var clock = new TransferClock(options.IdleTimeout, cancellation) { Progress = transport.ProgressOf(seed) };
             using HttpResponseMessage response =
                 await BlobTransfer.AskAsync(transport, seed, note.Digest, begun, clock.Token, lane: options.Lane);
             await BlobTransfer.TakeAsync(response, begun, clock);

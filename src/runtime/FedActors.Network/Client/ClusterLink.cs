@@ -57,6 +57,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
             using FrameSocket socket = await FrameSocket.DialAsync(transport, new Uri(seed, WirePaths.Cluster + _query), cancellation);
             route.Welcomed();
             long began = Environment.TickCount64;
+            socket.Watch(new SilenceProbe(transport, seed, route));
             await ExchangeAsync(socket, attach, cancellation);
             route.Lost(seed, TimeSpan.FromMilliseconds(Environment.TickCount64 - began), isSilent: socket.IsSilent);
             if (!socket.IsReplaced)

@@ -97,6 +97,9 @@ internal sealed class FrameSocket : IDisposable
         return await DialAsync(transport.Control, address, PingInterval, PingTimeout, patience.Token);
     }
 
+    /// <summary>Keeps a silent connection open until the probe finds it dead.</summary>
+    public void Watch(SilenceProbe probe) => _frames.Probe = probe;
+
     /// <summary>Sends one frame.</summary>
     /// <param name="hasMore">Whether another frame follows immediately, so that both can be written together.</param>
     public ValueTask SendAsync(WireMessage message, CancellationToken cancellation, bool hasMore = false)

@@ -12,6 +12,12 @@ internal abstract record LinkEvent
 
     public sealed record Connected(Uri Seed, WelcomeTerms Terms) : LinkEvent;
 
+    /// <summary>The session is silent, but stays open because new connections get no answer either.</summary>
+    public sealed record Silent(Uri Seed) : LinkEvent;
+
+    /// <summary>A silent session works again.</summary>
+    public sealed record Heard(Uri Seed) : LinkEvent;
+
     /// <summary>The session has ended, and the link will reconnect.</summary>
     /// <param name="Refusal">The refusal with which the seed node ended the session; null if it sent none.</param>
     public sealed record Lost(Uri Seed, string Reason, Refusal? Refusal = null) : LinkEvent;

@@ -38,6 +38,11 @@ internal sealed class LinkWords(TimeProvider time)
                     + $"{lost.Reason.TrimEnd('.')}. Reconnecting; work continues.",
                     ("seed", Address(lost.Seed)), ("reason", lost.Reason));
             case LinkEvent.Failed failed: return OfTrouble(Address(failed.Seed), failed.Reason, failed.Reason);
+            case LinkEvent.Silent silent:
+                return new LinkLine(Trouble, "silent", $"{Address(silent.Seed)} does not answer: the link is congested or "
+                    + "interrupted, or the seed node hangs. Waiting; work continues.", ("seed", Address(silent.Seed)));
+            case LinkEvent.Heard heard:
+                return new LinkLine(News, "heard", $"{Address(heard.Seed)} answers again", ("seed", Address(heard.Seed)));
             case LinkEvent.AttachmentMissed missed:
                 return new LinkLine(Trouble, "letter-missed", "an attachment could not be downloaded from "
                     + $"{Address(missed.Seed)}: {missed.Reason.TrimEnd('.')}. It will be requested again when the seed node "

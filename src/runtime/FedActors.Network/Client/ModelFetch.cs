@@ -80,7 +80,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             return download.Finish();
         }
 
-        using var clock = new TransferClock(options.IdleTimeout, cancellation);
+        using var clock = new TransferClock(options.IdleTimeout, cancellation) { Progress = transport.ProgressOf(seed) };
         using HttpResponseMessage response = await BlobTransfer.AskAsync(
             transport, seed, download.Digest, download, clock.Token, download.Before?.Digest, options.Lane);
         // Try the delta only once. If it fails, the next attempt downloads the whole model and needs the memory that the

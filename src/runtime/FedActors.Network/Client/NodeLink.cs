@@ -277,6 +277,10 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         string reason;
         bool isInterrupted;
         _enclosed.Reconnect();
+        session.Watch(new SilenceProbe(_transport, seed, _route)
+        {
+            Report = isSilent => _observe(isSilent ? new LinkEvent.Silent(seed) : new LinkEvent.Heard(seed)),
+        });
         _session = session;
         try
         {

@@ -67,7 +67,7 @@ internal sealed record NodeLinkOptions
     /// <summary>The interval between pings to the seed node.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long to wait for a pong before the seed node is considered unreachable.</summary>
+    /// <summary>How long to wait for a pong before a <see cref="SilenceProbe"/> may end the session.</summary>
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a seed node may take to answer the node's first frame.</summary>

@@ -96,6 +96,9 @@ internal sealed class NodeSession : IDisposable
         }
     }
 
+    /// <inheritdoc cref="FrameSocket.Watch"/>
+    public void Watch(SilenceProbe probe) => _socket.Watch(probe);
+
     /// <summary>Queues a message, or drops it if the queue is full.</summary>
     public void Send(WireMessage.FromNode message) => _outbox.Writer.TryWrite(message);
 

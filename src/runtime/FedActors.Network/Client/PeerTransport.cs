@@ -16,7 +16,9 @@ namespace FedActors.Network.Client;
 internal sealed class PeerTransport : IDisposable
 {
     private static readonly TimeSpan PooledLifetime = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan PooledIdle = TimeSpan.FromMinutes(1);
+
+    // Gateways forget idle connections without telling either end, and a request on such a connection would have to time out.
+    private static readonly TimeSpan PooledIdle = TimeSpan.FromSeconds(6);
 
     // An upper bound on the connection timeout. Callers set the actual timeout through their cancellation token, and extend it
     // if seed nodes respond slowly.
@@ -28,6 +30,7 @@ internal sealed class PeerTransport : IDisposable
     private readonly int _bulkConnectionsMax;
     private readonly TcpDialer _dialling;
     private readonly SeedProxy? _proxy;
+    private readonly ConcurrentDictionary<Uri, TransferProgress> _progress = new();
     private Pools? _pools;
 
     /// <summary>Creates the transport without opening a connection.</summary>
@@ -62,6 +65,17 @@ internal sealed class PeerTransport : IDisposable
 
     internal string Explain(Exception error, Uri seed) =>
         DialFailure.Explain(error, seed, _proxy?.GetProxy(seed), Credentials.TlsContext.TargetCertificate, DateTimeOffset.UtcNow);
+
+    internal TransferProgress ProgressOf(Uri seed) => _progress.GetOrAdd(seed, _ => new TransferProgress());
+
+    /// <summary>Makes later requests open new connections. Running requests keep theirs, which close when idle.</summary>
+    internal void ForgetConnections()
+    {
+        lock (_renewing)
+        {
+            _pools = null;
+        }
+    }
 
     public void Dispose()
     {

@@ -23,6 +23,8 @@ internal sealed class SeedContact
         switch (happened)
         {
             case LinkEvent.Connected connected: Answered(connected.Seed); break;
+            case LinkEvent.Silent silent: Missed(silent.Seed, "it does not answer"); break;
+            case LinkEvent.Heard heard: Answered(heard.Seed); break;
             case LinkEvent.Lost { Refusal: null } lost: Missed(lost.Seed, lost.Reason); break;
             case LinkEvent.Failed failed: Missed(failed.Seed, failed.Reason); break;
             case LinkEvent.Refused refused: Refused(refused.Seed, refused.Refusal); break;

@@ -48,7 +48,14 @@ internal sealed class TransferClock : IDisposable
 
     public CancellationToken Token => _source.Token;
 
-    public void Wind() => _source.CancelAfter(_idle);
+    /// <summary>Is told whenever data moves; null if the transfer is no sign of life for a session.</summary>
+    public TransferProgress? Progress { get; init; }
+
+    public void Wind()
+    {
+        Progress?.Advance();
+        _source.CancelAfter(_idle);
+    }
 
     public void Dispose() => _source.Dispose();
 }

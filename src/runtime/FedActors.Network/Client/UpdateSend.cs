@@ -103,11 +103,11 @@ internal sealed class UpdateSend
     /// <summary>Sends the next chunk. Returns true if it was the last one.</summary>
     private async Task<bool> TryAsync(Uri seed, CancellationToken cancellation)
     {
-        using var clock = new TransferClock(_options.IdleTimeout, cancellation);
+        using var clock = new TransferClock(_options.IdleTimeout, cancellation) { Progress = _transport.ProgressOf(seed) };
         var address = new Uri(seed, _path);
         if (!_isOffsetKnown)
         {
-            await AskOffsetAsync(address, clock.Token);
+            (_offset, _isOffsetKnown) = (await AskOffsetAsync(address, clock.Token), true);
         }
 
         long length = Math.Min(_file.Length - _offset, _terms.ChunkBytesMax);
@@ -123,7 +123,7 @@ internal sealed class UpdateSend
         }
 
         long began = Stopwatch.GetTimestamp();
-        using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, clock.Token);
+        using HttpResponseMessage response = await SendAsync(request, address, clock);
         if (response.IsSuccessStatusCode)
         {
             _bytes += length;
@@ -142,12 +142,40 @@ internal sealed class UpdateSend
         }
     }
 
-    private async Task AskOffsetAsync(Uri address, CancellationToken cancellation)
+    /// <summary>
+    /// Sends a chunk, and meanwhile asks how much of it has arrived. Buffers and proxies accept megabytes at once, so on a slow
+    /// link the writes end long before the upload does.
+    /// </summary>
+    private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, Uri address, TransferClock clock)
+    {
+        Task<HttpResponseMessage> sending = _transport.Bulk.SendAsync(request, clock.Token);
+        using var asking = CancellationTokenSource.CreateLinkedTokenSource(clock.Token);
+        for (long arrived = _offset; !await EndsWithinAsync(sending, _options.IdleTimeout / 4);)
+        {
+            Task<long> offset = AskOffsetAsync(address, asking.Token);
+            await Task.WhenAny(sending, offset);
+            if (offset.IsCompletedSuccessfully && await offset > arrived)
+            {
+                arrived = await offset;
+                clock.Wind();
+            }
+        }
+
+        await asking.CancelAsync();
+        return await sending;
+    }
+
+    private static async Task<bool> EndsWithinAsync(Task task, TimeSpan wait)
+    {
+        await task.WaitAsync(wait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+
+    private async Task<long> AskOffsetAsync(Uri address, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, address) { Version = HttpVersion.Version11 };
         using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, cancellation);
-        _offset = response.StatusCode == HttpStatusCode.OK ? Math.Min(OffsetOf(response) ?? 0, _file.Length) : 0;
-        _isOffsetKnown = true;
+        return response.StatusCode == HttpStatusCode.OK ? Math.Min(OffsetOf(response) ?? 0, _file.Length) : 0;
     }
 
     /// <summary>Adjusts the offset after a refusal. Returns false if the upload must not be retried.</summary>

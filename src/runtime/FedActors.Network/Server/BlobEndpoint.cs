@@ -151,6 +151,7 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
         bool isGet = HttpMethods.IsGet(context.Request.Method);
         response.Headers.AcceptRanges = "bytes";
         response.Headers.CacheControl = "private, max-age=31536000, immutable";
+        blob = new ServedStream(blob, Peer.Of(context).Link.Transfers);
         await TypedResults.Stream(blob, "application/octet-stream", entityTag: new EntityTagHeaderValue($"\"{digest}\""), enableRangeProcessing: isGet).ExecuteAsync(context);
         if (response.StatusCode == StatusCodes.Status416RangeNotSatisfiable)
         {

@@ -16,7 +16,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
     : IAuthorizationMiddlewareResultHandler
 {
     // Only holders of a trusted certificate are added, which bounds the size of this dictionary.
-    private readonly ConcurrentDictionary<(PeerRole Role, string Name), (ClaimsPrincipal User, IdentityQuota Quota)> _known = new();
+    private readonly ConcurrentDictionary<(PeerRole Role, string Name), (ClaimsPrincipal, IdentityQuota, PeerLink)> _known = new();
 
     /// <summary>Checks the run that a request names. Null if the server has no routes for runs.</summary>
     public AdminEndpoint? Admin { get; init; }
@@ -63,8 +63,13 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         }
 
         PeerIdentity identity = verdict.Identity!;
-        (context.User, IdentityQuota quota) = _known.GetOrAdd((identity.Role, identity.Name), Introduce);
-        context.Features.Set(new Peer(identity, certificate, quota));
+        (context.User, IdentityQuota quota, PeerLink link) = _known.GetOrAdd((identity.Role, identity.Name), Introduce);
+        context.Features.Set(new Peer(identity, certificate, quota) { Link = link });
+        if (context.Request.Headers.ContainsKey(WirePaths.SessionSilent))
+        {
+            link.ProbedAt = time.GetTimestamp();
+        }
+
         TimeSpan wait = quota.Requests.Take(1);
         return wait == TimeSpan.Zero ? next(context)
             : context.Refuse(IdentityQuota.Exceeded($"{identity.Name} sent more than {limits.RequestsPerSecond:0.#} requests "
@@ -118,9 +123,9 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         }
     }
 
-    private (ClaimsPrincipal User, IdentityQuota Quota) Introduce((PeerRole Role, string Name) who) => (
+    private (ClaimsPrincipal, IdentityQuota, PeerLink) Introduce((PeerRole Role, string Name) who) => (
         new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, who.Name), new Claim(ClaimTypes.Role, $"{who.Role}")], "certificate")),
-        new IdentityQuota(limits, time, offered));
+        new IdentityQuota(limits, time, offered), new PeerLink());
 }
 
 /// <summary>The authorisation policies. Each names the operation that <see cref="Permissions"/> must allow.</summary>

@@ -68,6 +68,8 @@ internal sealed class Places(ServerLimits limits, int runs, Func<int>? offered =
 /// <summary>The authenticated sender of a request.</summary>
 internal sealed record Peer(PeerIdentity Identity, X509Certificate2 Certificate, IdentityQuota Quota)
 {
+    public PeerLink Link { get; init; } = new();
+
     /// <summary>The node's number. Valid only on routes that require the node role.</summary>
     public ClientId Client => Identity.Client!.Value;
 

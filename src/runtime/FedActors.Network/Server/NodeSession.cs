@@ -30,6 +30,8 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public Peer Peer => peer;
 
+    public SessionLiveness Liveness { get; } = new(frames, peer.Link, limits, time);
+
     /// <summary>
     /// Records that an upload has already served as this UpdateReady message, so that the copy that the node sends afterwards
     /// is not reported as late.
@@ -180,7 +182,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         {
             if (_closing is null)
             {
-                (_closing, _held) = ((status, text), 0);
+                (_closing, _held, Liveness.IsDropped) = ((status, text), 0, true);
                 if (!last.IsEmpty)
                 {
                     _waiting.Enqueue(last);

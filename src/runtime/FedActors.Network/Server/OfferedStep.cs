@@ -34,6 +34,7 @@ internal sealed class OfferedStep(Sha256Digest before, Sha256Digest next, CodedU
                 Memory<byte> part = piece.AsMemory(0, (int)Math.Min(PieceBytes, step.Length - at));
                 step.CopyTo(at, part.Span);
                 await response.Body.WriteAsync(part, context.RequestAborted);
+                Peer.Of(context).Link.Transfers.Advance();
             }
 
             metrics.Sent(step.Length);

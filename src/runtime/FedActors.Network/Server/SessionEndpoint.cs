@@ -58,7 +58,13 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             // Assign the connection's sequence number before accepting the upgrade, because after that the node may abandon
             // this connection and open a newer one.
             long dial = Interlocked.Increment(ref _dials);
-            using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(ProtocolVersion.SubProtocol);
+            using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(new WebSocketAcceptContext
+            {
+                SubProtocol = ProtocolVersion.SubProtocol,
+
+                // A pong can be queued behind a transfer, so the WebSocket only pings, and SessionLiveness applies the timeout.
+                KeepAliveTimeout = HttpProtocol.IsHttp11(context.Request.Protocol) ? TimeSpan.FromDays(1) : null,
+            });
             seed.Metrics.Sessions(1);
             var session = new NodeSession(socket, BatchedUpgrade.Of(context), peer, _limits, _time)
             {

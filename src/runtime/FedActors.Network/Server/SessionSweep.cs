@@ -1,16 +1,47 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Periodically closes connections whose certificates are no longer valid, and discards updates that are too old to be counted.
+/// Periodically closes connections that are dead or whose certificates are no longer valid, and discards updates that are too
+/// old to be counted.
 /// </summary>
 internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) : IDisposable
 {
-    private ITimer? _timer;
+    private ITimer? _timer, _liveness;
 
-    public void Start() =>
+    public void Start()
+    {
         _timer = seed.Time.CreateTimer(_ => Sweep(), null, seed.Limits.SweepInterval, seed.Limits.SweepInterval);
+        TimeSpan interval = TimeSpan.FromSeconds(Math.Min(1, seed.Limits.PingTimeout.TotalSeconds / 4));
+        _liveness = seed.Time.CreateTimer(_ => CheckLiveness(interval), null, interval, interval);
+    }
 
-    public void Dispose() => _timer?.Dispose();
+    public void Dispose()
+    {
+        _timer?.Dispose();
+        _liveness?.Dispose();
+    }
+
+    private void CheckLiveness(TimeSpan interval)
+    {
+        try
+        {
+            foreach (NodeSession session in seed.Lanes.Hubs.SelectMany(hub => hub.Open))
+            {
+                if (session.Liveness.Check() && seed.Time.GetUtcNow() - session.HeardAt > interval)
+                {
+                    session.Terms?.Aggregator.Tell(new RunInput.Transferring(session.Client, session.Incarnation));
+                }
+                else if (session.Liveness.HasTimedOut)
+                {
+                    session.Cut();
+                }
+            }
+        }
+        catch (Exception error)
+        {
+            refusals.Failed("the periodic check for dead sessions", error);
+        }
+    }
 
     private void Sweep()
     {

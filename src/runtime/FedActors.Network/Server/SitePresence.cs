@@ -8,6 +8,9 @@ internal sealed class SitePresence(TimeProvider time)
     // A node always has a session or a long poll open, except for short pauses between them.
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(3);
 
+    // A node that has no session asks for runs more often than this.
+    private static readonly TimeSpan AskIntervalMax = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<string, Site> _sites = new(StringComparer.Ordinal);
 
     /// <summary>Called when a site connects that was not connected.</summary>
@@ -16,6 +19,13 @@ internal sealed class SitePresence(TimeProvider time)
     /// <summary>The sites that have tried to connect, with the serial number of the certificate that each used.</summary>
     public IEnumerable<(string Name, string Serial, bool IsConnected)> All =>
         _sites.Select(site => (site.Key, site.Value.Serial, IsConnected(site.Value)));
+
+    /// <summary>The nodes that this seed node has admitted, whether or not they have taken part in a run.</summary>
+    public IEnumerable<SeenNode> Nodes => _sites.Values.Where(site => site.First is not null).Select(site => site.First! with
+    {
+        IsConnected = IsConnected(site),
+        AsksForRuns = Volatile.Read(ref site.Asking) > 0 || time.GetElapsedTime(Volatile.Read(ref site.AskedAt)) < AskIntervalMax,
+    });
 
     /// <summary>The middleware that observes requests. People's requests with a node's kit do not count.</summary>
     public Task Observe(HttpContext context, RequestDelegate next)
@@ -36,7 +46,15 @@ internal sealed class SitePresence(TimeProvider time)
         string serial = peer.Certificate.SerialNumber;
         Site site = _sites.GetOrAdd(peer.Identity.Name, _ => new Site { Serial = serial });
         bool isNew = !IsConnected(site);
+        int asks = context.Request.Path.Value == WirePaths.Cluster ? 0 : 1;
         site.Serial = serial;
+        site.First ??= new SeenNode(new SiteName(peer.Identity.Name, peer.Client), time.GetUtcNow());
+        if (isNew)
+        {
+            Volatile.Write(ref site.AskedAt, time.GetTimestamp());
+        }
+
+        Interlocked.Add(ref site.Asking, asks);
         Interlocked.Increment(ref site.Requests);
         try
         {
@@ -45,6 +63,12 @@ internal sealed class SitePresence(TimeProvider time)
         }
         finally
         {
+            if (asks > 0)
+            {
+                Volatile.Write(ref site.AskedAt, time.GetTimestamp());
+                Interlocked.Decrement(ref site.Asking);
+            }
+
             Volatile.Write(ref site.LeftAt, time.GetTimestamp());
             Interlocked.Decrement(ref site.Requests);
         }
@@ -57,7 +81,16 @@ internal sealed class SitePresence(TimeProvider time)
     private sealed class Site
     {
         public required string Serial;
-        public int Requests;
-        public long LeftAt;
+        public SeenNode? First;
+        public int Requests, Asking;
+        public long LeftAt, AskedAt;
     }
+}
+
+internal sealed record SeenNode(SiteName Site, DateTimeOffset FirstSeen)
+{
+    public bool IsConnected { get; init; }
+
+    /// <summary>Whether the node would learn of a new run. A connection for cluster messages does not show that.</summary>
+    public bool AsksForRuns { get; init; }
 }

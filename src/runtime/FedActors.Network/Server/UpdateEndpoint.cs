@@ -223,6 +223,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
 
             metrics.Received(count);
             peer.Quota.UploadBytes.Charge(count);
+            peer.Link.Transfers.Advance();
             if (problem is not null)
             {
                 lane.Spool.Remove(body);

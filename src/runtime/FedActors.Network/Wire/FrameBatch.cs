@@ -13,6 +13,10 @@ internal class FrameBatch(Stream inner) : Stream
 
     private byte[] _held = [];
     private int _count;
+    private volatile int _reads;
+
+    /// <summary>Changes while the peer is alive, because the WebSocket reads again after any data, including a pong.</summary>
+    public int Reads => _reads;
 
     /// <summary>
     /// Whether another frame follows immediately. Set it before each frame; a batch must end with a frame for which it is
@@ -30,7 +34,11 @@ internal class FrameBatch(Stream inner) : Stream
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => inner.ReadAsync(buffer, cancellationToken);
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        _reads++;
+        return inner.ReadAsync(buffer, cancellationToken);
+    }
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {

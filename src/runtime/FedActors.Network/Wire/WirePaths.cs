@@ -58,6 +58,9 @@ internal static class WirePaths
     /// </summary>
     public const string PingMilliseconds = "Ping-Milliseconds";
 
+    /// <summary>The header with which a node announces that it may close a silent session in order to open another.</summary>
+    public const string SessionSilent = "Session-Silent";
+
     /// <summary>The media type of refusals (RFC 9457).</summary>
     public const string ProblemType = "application/problem+json";
 

@@ -141,6 +141,10 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
             _stages.IsOverdue = true;
             StartStageTimer();
         }
+        else if (WaitsForSlowLinks())
+        {
+            StartStageTimer();
+        }
         else if (_stages is { IsBusy: false, Taking: 0 } && AwaitsReplies)
         {
             EndStage();
@@ -159,6 +163,15 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     private bool WaitsForMore() =>
         _stages is { IsBusy: false, HasEnough: false, Stage: SecAggStage.Signing or SecAggStage.Revealing, Expected.Count: > 0 }
         && Slots.Now - _stages.BeganAt < round.Setting.Options.Deadline;
+
+    /// <summary>
+    /// Whether to extend the exchange of keys or shares. These messages queue behind the model's download, and a site that misses
+    /// them trains in vain. Most of the round's time is left to the other sites.
+    /// </summary>
+    private bool WaitsForSlowLinks() => round.Setting.Options.AdaptiveTimeouts.HasFlag(AdaptiveTimeouts.Stage)
+        && _stages is { IsBusy: false, Stage: SecAggStage.Advertising or SecAggStage.Sharing, Expected.Count: > 0 }
+        && Slots.Now - _stages.BeganAt < SilentMembers.PatienceMin
+        && Slots.Now + stageTimeout - Plan.StartedAt <= (Plan.Deadline - Plan.StartedAt) / 2;
 
     // The following methods handle the transitions between stages.
 
