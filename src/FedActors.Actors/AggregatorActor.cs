@@ -33,6 +33,7 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     {
         RunInput.FromClient sent => new FromSite(sent.Client, input),
         RunInput.SessionLost lost => new FromSite(lost.Client, input),
+        RunInput.Transferring moved => new FromSite(moved.Client, input),
         _ => new Command(input),
     };
 

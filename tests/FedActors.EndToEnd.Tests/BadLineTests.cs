@@ -47,7 +47,7 @@ public sealed class BadLineTests
         TimeSpan at = cluster.Log.Elapsed;
         cluster.Log.Note("test: the line is silent");
         cluster.Proxy().IsSilent = true;
-        SaidLine[] lost = [.. nodes.Select(node => node.Await("disconnected", after: mark))];
+        SaidLine[] lost = [.. nodes.Select(node => node.Await("silent", after: mark))];
         cluster.Log.Note($"test: found after {string.Join(" and ", lost.Select(line => $"{(line.At - at).TotalSeconds:0.0} s"))}");
         cluster.Log.Note("test: the line is well");
         mark = cluster.Log.Count;

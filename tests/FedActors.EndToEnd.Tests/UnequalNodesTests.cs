@@ -189,12 +189,16 @@ public sealed class UnequalNodesTests : IDisposable
               { name = a, speed = 100 }, { name = b, speed = 1000 }, { name = c, speed = 1000, outages = ["2s.."] }
               { name = d, speed = 1000, joins = 1s }
             ]
-            faults.script = [{ at = 6s, kind = aggregator-crash, duration = 1s }]
+            faults.script = [
+              { at = 0s, kind = centre-cut, site = b, duration = 7s }, { at = 10s, kind = aggregator-crash, duration = 1s }
+            ]
             """);
         JsonElement summary = OperatorCommand.Ask("simulate", scenario, "--live", "--out", output);
         JsonElement sites = summary.GetProperty("centres").GetProperty("participation");
         Assert.Equal(
             ("12", "False", "absence"), (Text(summary, "committedRounds"), Text(sites[0], "isLeftOut"), Text(sites[2], "cause")));
+
+        Assert.Contains("does not answer: the link", File.ReadAllText(Path.Combine(output, "b.log")));
 
         // On a busy machine, the late joiner arrives while the first round is still open.
         Assert.InRange(sites[3].GetProperty("counted").GetInt32(), 1, 12);

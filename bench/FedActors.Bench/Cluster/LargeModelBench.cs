@@ -56,8 +56,9 @@ internal static class LargeModelBench
         double[] seconds = [.. Enumerable.Range(WarmRounds, rounds)
             .Select(round => Stopwatch.GetElapsedTime(fleet.Rounds.EndOf(round), fleet.Rounds.EndOf(round + 1)).TotalSeconds).Order()];
         report.Ours($"round of a 100 MB model, {nodes} no-op nodes over TLS", seconds[seconds.Length / 2], "s", atMost: secondsMax, note: string.Create(
-            CultureInfo.InvariantCulture, $"median of {rounds}, {seconds[0]:0.00} to {seconds[^1]:0.00}; load average {Machine.LoadNow():0.0}, {fleet.Rounds.Others} tasks not counted")
-            + (fleet.Rounds.LastOther is { } why ? $" (the last: {why})" : ""));
+            CultureInfo.InvariantCulture, $"median of {rounds}, {seconds[0]:0.00} to {seconds[^1]:0.00}; load average {Machine.LoadNow():0.0}"));
+        report.Ours($"tasks not counted, {nodes} nodes", fleet.Rounds.Others, "tasks", atMost: 0, note: fleet.Rounds.LastOther);
+        report.Ours($"sessions lost, {nodes} nodes", fleet.Nodes.Sum(node => node.Connections - 1), "sessions");
         report.Ours($"seed node's processor time per round, {nodes} nodes", (after.Seed - before.Seed) / rounds, "s");
         report.Ours($"processor time of the nodes per round, {nodes} nodes", (after.Load - before.Load) / rounds, "s");
         report.Ours($"seed node's peak resident memory, {nodes} nodes", ProcessFacts.Megabytes(seed.Id, "VmHWM"), "MB", atMost: megabytesMax);

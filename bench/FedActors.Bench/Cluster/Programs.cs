@@ -13,7 +13,7 @@ internal static class Programs
     /// <summary>A built clone whose programs are started instead of this clone's; null for none.</summary>
     public static string? OtherClone { get; set; }
 
-    private static string Find(string project)
+    public static string Find(string project)
     {
         string binaries = OtherClone is null
             ? Path.Combine(AppContext.BaseDirectory, "..", "..")

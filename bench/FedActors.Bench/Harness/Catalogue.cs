@@ -105,6 +105,8 @@ internal static class Catalogue
             + "dashboards", PageBench.Run),
         new("cluster-smoke", "smoke test of the cluster benchmarks: three rounds with two nodes, and three cluster "
             + "members", SmokeBench.Run, MembersBench.Few),
+        new("networks", "ten sites behind NAT on slow, distant and lossy lines, with cuts and new addresses; needs root",
+            NetworksBench.Run),
         new("soak", "1,000 mixed runs on one cluster, with faults and kills: outcomes, memory, handles and time", SoakBench.Run),
         new("stored-runs", "start-up, failover, the list of runs and the dashboard with 10,000 stored runs, compared with 10",
             StoredRunsBench.Sqlite, StoredRunsBench.Postgres),

@@ -60,7 +60,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     {
         _trouble = happened switch
         {
-            LinkEvent.Connected or LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded } => null,
+            LinkEvent.Connected or LinkEvent.Heard or LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded } => null,
+            LinkEvent.Silent => _trouble ?? new Trouble("it does not answer", TimeProvider.System.GetUtcNow()),
             LinkEvent.Lost lost => _trouble ?? new Trouble(lost.Reason, TimeProvider.System.GetUtcNow()),
             LinkEvent.Failed failed => new Trouble(failed.Reason, _trouble?.Since ?? TimeProvider.System.GetUtcNow()),
             _ => _trouble,

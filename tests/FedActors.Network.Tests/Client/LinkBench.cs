@@ -54,6 +54,9 @@ internal sealed class LinkBench : IAsyncDisposable
     /// </summary>
     public bool HasUsualTimeouts { get; set; }
 
+    /// <summary>Changes the options of later links.</summary>
+    public Func<NodeLinkOptions, NodeLinkOptions> Adjust { get; set; } = options => options;
+
     public NodeLink LinkOf(IPeerCredentials credentials, params string[] seeds)
     {
         var transport = new PeerTransport(credentials, connectTimeout: HasUsualTimeouts ? null : Patience, resolve: Resolve, proxy: Proxy);
@@ -67,7 +70,7 @@ internal sealed class LinkBench : IAsyncDisposable
             Transfers = new TransferOptions { RetryDelay = TimeSpan.FromMilliseconds(10) },
         };
         options = HasUsualTimeouts ? options : options with { PingTimeout = Patience, WelcomeTimeout = Patience };
-        var link = new NodeLink(options, transport, seen => _events.Writer.TryWrite(seen));
+        var link = new NodeLink(Adjust(options), transport, seen => _events.Writer.TryWrite(seen));
         _running.Insert(0, link);
         link.Start(Inbox);
         return link;

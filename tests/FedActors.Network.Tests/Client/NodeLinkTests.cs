@@ -202,8 +202,8 @@ public sealed class NodeLinkTests : IAsyncDisposable
 
         long began = Environment.TickCount64;
         proxy.IsSilent = true;
-        await _bench.NextAsync<LinkEvent.Lost>();
-        Assert.InRange(Environment.TickCount64 - began, 500, 8_000);
+        await _bench.NextAsync<LinkEvent.Silent>();
+        Assert.InRange(Environment.TickCount64 - began, 500, 20_000);
         proxy.IsSilent = false;
         await _bench.NextAsync<LinkEvent.Connected>();
     }

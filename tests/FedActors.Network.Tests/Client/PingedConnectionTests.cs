@@ -72,6 +72,20 @@ public sealed class PingedConnectionTests : IDisposable
         Assert.Equal(0, _seed.Read(new byte[10]));
     }
 
+    /// <summary>Large downloads keep all pool threads busy, so the timer's ticks run late, and together.</summary>
+    [Fact]
+    public void Ticks_that_have_queued_up_in_a_busy_process_are_no_silence_of_the_seed()
+    {
+        var pool = new BusyPool();
+        _connection.Begin(_socket.Abort, pool);
+        pool.RunTicksDueWithin(5 * Interval);
+        Assert.False(_connection.IsSilent);
+
+        pool.RunTicksDueWithin(Interval);
+        pool.RunTicksDueWithin(Interval);
+        Assert.True(_connection.IsSilent);
+    }
+
     public void Dispose()
     {
         _socket.Dispose();
@@ -83,5 +97,38 @@ public sealed class PingedConnectionTests : IDisposable
         byte[] read = new byte[bytes];
         await _seed.ReadExactlyAsync(read, TestContext.Current.CancellationToken);
         return read;
+    }
+
+    /// <summary>One timer, whose callbacks wait until a thread is free.</summary>
+    private sealed class BusyPool : TimeProvider, ITimer
+    {
+        private Action _tick = () => { };
+        private TimeSpan _due, _period;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            (_tick, _due, _period) = (() => callback(state), dueTime, period);
+            return this;
+        }
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            (_due, _period) = (dueTime, period);
+            return true;
+        }
+
+        public void RunTicksDueWithin(TimeSpan busy)
+        {
+            int ticks = _due < TimeSpan.Zero || _due > busy ? 0
+                : _period > TimeSpan.Zero ? 1 + (int)((busy - _due) / _period) : 1;
+            for (_due = _period; ticks > 0; ticks--)
+            {
+                _tick();
+            }
+        }
+
+        public void Dispose() => _due = Timeout.InfiniteTimeSpan;
+
+        public ValueTask DisposeAsync() => default;
     }
 }

@@ -108,7 +108,9 @@ public sealed class PacingTests
         Assert.Equal(
             Played.Of("fleet", fleet).Log.Sites.Fleet.Sites.Values.Select(site => (site.Counted, site.Late)),
             recalled.Fleet.Sites.Values.Select(site => (site.Counted, site.Late)));
-        Assert.All(recalled.Fleet.Sites.Values, site => Assert.Equal(30, site.Counted + site.Late + site.Absent));
+        Assert.All(recalled.Fleet.Sites.Values.Where(site => site.Presence[0] == 0),
+            site => Assert.Equal(30, site.Counted + site.Late + site.Absent));
+        Assert.Equal(0, recalled.Fleet.Sites[2].Absent);
     }
 
     [Fact]

@@ -24,6 +24,9 @@ public sealed class SettingScopeTests : IDisposable
         "run.examples-max", "run.adaptive-deadline.", "run.task-sizing.", "run.fedbuff.hinge.", "run.fedasync.hinge.", "clients.retr", "selection.oort.",
         "aggregation.krum.", "aggregation.dropout-rate", "aggregation.corruption-rate", "cluster.seeds", "faults.journal.", "faults.aggregator-restart",
 
+        // SilentLinkTests shows this one, which needs long transfers.
+        "network.queue",
+
         // These settings need other files or a larger model, or affect only some hosts.
         "data.csv.numeric", "data.csv.dates", "data.csv.delimiter", "data.csv.decimal", "data.centres", "partition.kind", "partition.correlation",
         "compression.block", "strategy.perfedavg.delta",
