@@ -89,7 +89,7 @@ public sealed class SilentLinkTests
     [InlineData("crash", "absence")]
     public void A_return_shows_whether_the_link_or_the_process_had_failed(string kind, string cause)
     {
-        SiteShare site = First(Play("speed = 1000", Fault(kind, 2, 30), "run.rounds=30", "run.silence-max=5s"));
+        SiteShare site = First(Play("speed = 1000", Fault(kind, 2, 26), "run.rounds=30", "run.silence-max=5s"));
         Assert.Equal((true, cause), (site.Counted > 2, site.Cause));
     }
 

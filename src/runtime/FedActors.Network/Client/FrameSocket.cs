@@ -28,7 +28,6 @@ internal sealed class FrameSocket : IDisposable
         _frames = connection;
         _socket = WebSocket.CreateFromStream(connection, new WebSocketCreationOptions { SubProtocol = ProtocolVersion.SubProtocol, KeepAliveInterval = TimeSpan.Zero });
         _receiver = new FrameReceiver(_socket, WireSide.Seed, EmptyFragmentsMax, TimeProvider.System);
-        connection.Begin(_socket.Abort);
     }
 
     /// <summary>The cluster channel; null if there is none.</summary>
@@ -93,12 +92,16 @@ internal sealed class FrameSocket : IDisposable
     public static async Task<FrameSocket> DialAsync(PeerTransport transport, Uri address, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        patience.CancelAfter(transport.ConnectTimeout + PingTimeout);
+        patience.CancelAfter(transport.ForLink(transport.ConnectTimeout + PingTimeout));
         return await DialAsync(transport.Control, address, PingInterval, PingTimeout, patience.Token);
     }
 
-    /// <summary>Keeps a silent connection open until the probe finds it dead.</summary>
-    public void Watch(SilenceProbe probe) => _frames.Probe = probe;
+    /// <summary>Starts pinging. A silent connection stays open until the probe, if there is one, finds it dead.</summary>
+    public void Watch(SilenceProbe? probe)
+    {
+        _frames.Probe = probe;
+        _frames.Begin(_socket.Abort);
+    }
 
     /// <summary>Sends one frame.</summary>
     /// <param name="hasMore">Whether another frame follows immediately, so that both can be written together.</param>

@@ -43,10 +43,12 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
         for (int turn = 0; failures < options.TriesMax; turn++)
         {
             IReadOnlyList<Uri> seeds = sources();
-            Uri seed = seeds[turn % seeds.Count];
+            Reached reached = await transport.ReachInTurnAsync(seeds, turn, cancellation);
+            Uri seed = reached.Seed;
             long before = download.Position;
             try
             {
+                reached.ThrowIfFailed();
                 return await TryAsync(seed, cancellation);
             }
             catch (Exception error) when (DialFailure.IsExpected(error) && !cancellation.IsCancellationRequested)
@@ -80,7 +82,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             return download.Finish();
         }
 
-        using var clock = new TransferClock(options.IdleTimeout, cancellation) { Progress = transport.ProgressOf(seed) };
+        using TransferClock clock = transport.StartTransfer(seed, options.IdleTimeout, cancellation);
         using HttpResponseMessage response = await BlobTransfer.AskAsync(
             transport, seed, download.Digest, download, clock.Token, download.Before?.Digest, options.Lane);
         // Try the delta only once. If it fails, the next attempt downloads the whole model and needs the memory that the

@@ -26,16 +26,16 @@ internal sealed class SilenceProbe(PeerTransport transport, Uri seed, SeedRoute 
     }
 
     /// <summary>Whatever has ended the watched connection, such as a new address, has probably ended the idle ones too.</summary>
-    public void GiveUp() => transport.ForgetConnections();
+    public void GiveUp() => transport.ForgetConnections(seed);
 
     private async Task AskAsync(Uri asked, Action answered, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(asked, AdminPaths.Health));
-        request.Headers.ConnectionClose = true;
+        using SeedPool pool = transport.SeparatePool(asked);
+        using var request = new HttpRequestMessage(HttpMethod.Get, asked.At(AdminPaths.Health));
         request.Headers.Add(WirePaths.SessionSilent, "1");
         try
         {
-            using HttpResponseMessage response = await transport.Control.SendAsync(request, cancellation);
+            using HttpResponseMessage response = await pool.SendAsync(request, isBulk: false, cancellation);
             answered();
         }
         catch (Exception error) when (DialFailure.IsExpected(error))

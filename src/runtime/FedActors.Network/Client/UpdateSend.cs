@@ -103,8 +103,8 @@ internal sealed class UpdateSend
     /// <summary>Sends the next chunk. Returns true if it was the last one.</summary>
     private async Task<bool> TryAsync(Uri seed, CancellationToken cancellation)
     {
-        using var clock = new TransferClock(_options.IdleTimeout, cancellation) { Progress = _transport.ProgressOf(seed) };
-        var address = new Uri(seed, _path);
+        using TransferClock clock = _transport.StartTransfer(seed, _options.IdleTimeout, cancellation);
+        var address = seed.At(_path);
         if (!_isOffsetKnown)
         {
             (_offset, _isOffsetKnown) = (await AskOffsetAsync(address, clock.Token), true);
