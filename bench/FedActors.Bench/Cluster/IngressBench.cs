@@ -9,7 +9,7 @@ namespace FedActors.Bench.Cluster;
 /// </summary>
 internal static class IngressBench
 {
-    private const int Sites = 2, WarmRounds = 4;
+    private const int Sites = 2, WarmRounds = 2;
 
     private const string Trained = """
         model { kind = mlp, hidden = [2230, 2230] }
@@ -42,7 +42,7 @@ internal static class IngressBench
     private static double Seconds(BenchReport report, string settings, bool isDirect)
     {
         using var cluster = new BenchCluster();
-        int port = FreePorts.Take(), rounds = report.IsQuick ? 3 : 15;
+        int port = FreePorts.Take(), rounds = report.IsQuick ? 3 : 9;
         using var ingress = new IngressProcess("nginx", port);
         string address = isDirect ? $"https://127.0.0.1:{port}" : ingress.Address;
         string? roots = Environment.GetEnvironmentVariable("SSL_CERT_FILE");

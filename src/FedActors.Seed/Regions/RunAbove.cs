@@ -20,7 +20,11 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     private volatile IReadOnlyList<string> _seeds = options.Upstream;
     private SeedClient? _asked;
 
-    private readonly PeerTransport _transport = new(new SiteCredentials(kit), proxy: SeedProxy.Of("environment", Environment.GetEnvironmentVariable));
+    private readonly PeerTransport _transport =
+        new(new SiteCredentials(kit), proxy: SeedProxy.Of("environment", Environment.GetEnvironmentVariable))
+        {
+            IngressSeen = text => log.Event(LogLevel.Information, "ingress", text),
+        };
 
     /// <summary>The https address of a parent seed node.</summary>
     public string Address => options.Upstream[0];

@@ -26,7 +26,8 @@ internal sealed class IngressProcess : IDisposable
         string temporary =
             string.Concat("client_body proxy fastcgi uwsgi scgi".Split(' ').Select(kind => $"{kind}_temp_path .; "));
         File.WriteAllText(file, program == "haproxy" ? $"global\n    maxconn 200\n{text}"
-            : $"daemon off; master_process off; pid pid; error_log log; events {{}} http {{ access_log off; {temporary}{text} }}");
+            : $"daemon off; master_process off; pid pid; error_log log; "
+                + $"events {{}} http {{ access_log off; {temporary}{text} }}");
         _process = Process.Start(Find(program)!, program == "haproxy" ? ["-db", "-f", file] : ["-p", _directory, "-c", file]);
         if (!SpinWait.SpinUntil(() => _process.HasExited || IsListening(), TimeSpan.FromMinutes(1)) || _process.HasExited)
         {

@@ -21,7 +21,7 @@ internal static class DialFaults
         "Ask the network's administrator whether this machine's name servers (DNS) work.");
 
     public static DialFault NameUnknown(Uri host) => new(DialStage.Name, $"the host name '{host.Host}' cannot be resolved",
-        "Check its spelling. Ask the network's administrator whether DNS knows it, or whether you must use a proxy (HTTPS_PROXY).");
+        "Check its spelling. Ask the network's administrator whether DNS knows it, or whether you need a proxy (HTTPS_PROXY).");
 
     public static DialFault PortLate(Uri host) => new(DialStage.Port,
         $"no TCP connection to {Place(host)} was made: a firewall drops the packets, or the host is down",
@@ -47,7 +47,7 @@ internal static class DialFaults
             },
             _ => new(DialStage.Port, $"there is no route from this machine to {Place(host)} ({error.Message})"
                 + (hasIPv4 == hasIPv6 ? "" : $", which has only an {only} address"),
-                $"Ask the network's administrator for {(hasIPv4 == hasIPv6 ? "a" : $"an {only}")} route that the firewall allows, "
+                $"Ask the network's administrator for {(hasIPv4 == hasIPv6 ? "a" : $"an {only}")} route, "
                 + "or for a proxy's address (HTTPS_PROXY)."
                 + (hasIPv6 ? "" : " A site with IPv6 only needs NAT64, or an IPv6 address for the seed node.")),
         };
@@ -93,7 +93,7 @@ internal static class DialFaults
     public static DialFault OtherName(DialStage stage, Uri seed, X509Certificate2 shown) => new(stage,
         $"the certificate of the {(stage == DialStage.Tls ? "seed node" : "ingress")} at {Place(seed)} does not name the host "
         + $"'{seed.IdnHost}'; it names {Plain(SeedNames.Of(shown))}",
-        $"Connect with one of these names, or ask the operator to reissue the certificate with '{seed.IdnHost}' among its hosts.");
+        $"Use one of these names, or ask the operator to reissue the certificate with '{seed.IdnHost}' among its hosts.");
 
     /// <summary>Returns null if the certificate is within its validity period.</summary>
     public static DialFault? OutOfDate(Uri seed, X509Certificate2 shown, DateTimeOffset now) =>
@@ -105,7 +105,7 @@ internal static class DialFaults
 
     public static DialFault IngressUntrusted(Uri seed, X509Certificate2 shown) => PeerIdentity.Read(shown) is not null
         ? new(DialStage.Ingress, $"{Place(seed)} shows a seed node's certificate instead of an ingress's",
-            $"Without an ingress, use https://{seed.Authority}. An ingress needs a web certificate, and never the seed node's key.")
+            $"Without an ingress, use https://{seed.Authority}. An ingress needs a web certificate, never the seed node's key.")
         : new(DialStage.Ingress, $"the certificate of {Place(seed)} was issued by {IssuerOf(shown)}, which this machine does not "
             + "trust: a device inspects TLS, or the ingress has a private authority or an incomplete chain",
             $"{Exempt(seed)} If they accept this issuer instead, add it to the machine's roots or name it in SSL_CERT_FILE.");
@@ -120,8 +120,8 @@ internal static class DialFaults
         problem.Status == 429 ? "Try again later."
         : problem.Status >= 500 || problem.Reason == Reasons.WrongRole
             ? $"Ask the operator whether the seed node is running behind it, with seed-node.advertise = \"{seed.Text()}\"."
-            : "Ask the operator whether it passes WebSocket upgrades on this path to the seed node, without a login. If the issuer "
-                + "is a device that inspects TLS, ask the network's administrator instead.");
+            : "Ask the operator whether it passes WebSocket upgrades on this path to the seed node, without a login. If the "
+                + "issuer is a device that inspects TLS, ask the network's administrator instead.");
 
     private static string Exempt(Uri seed) => $"Ask the network's administrator to exempt {Place(seed)} from TLS inspection.";
 

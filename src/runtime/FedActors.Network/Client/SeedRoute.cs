@@ -193,7 +193,8 @@ internal sealed class SeedRoute(Func<double> jitter)
     /// Whether time, a renewed kit or a repaired ingress (<see cref="DialFailure.LostCertificate"/>) can end it.
     /// </summary>
     public static bool IsTemporary(string reason) =>
-        reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid or CertificateVerdict.Untrusted or Reasons.WrongRole;
+        reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid or CertificateVerdict.Untrusted
+            or Reasons.WrongRole;
 
     /// <summary>Records a successful handshake, which clears all earlier refusals.</summary>
     public void Welcomed()

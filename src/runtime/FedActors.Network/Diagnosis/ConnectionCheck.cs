@@ -91,8 +91,8 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
         await limit.CancelAsync();
         report.Warnings.AddRange(
             report.Passed.Where(each => each.Stage <= DialStage.Proxy && each.Time > SlowStage).Select(each =>
-            $"The {(each.Stage == DialStage.Name ? "name look-up (DNS)" : "proxy")} took {each.Time.TotalSeconds:0} s, which delays "
-            + "new connections. Tell the network's administrator."));
+            $"The {(each.Stage == DialStage.Name ? "name look-up (DNS)" : "proxy")} took {each.Time.TotalSeconds:0} s, which "
+            + "delays new connections. Tell the network's administrator."));
         return report;
     }
 
