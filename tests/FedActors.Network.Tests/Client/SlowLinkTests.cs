@@ -2,7 +2,6 @@ using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
-using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
 using FedActors.Network.Tests.Server;
