@@ -20,7 +20,11 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     private volatile IReadOnlyList<string> _seeds = options.Upstream;
     private SeedClient? _asked;
 
-    private readonly PeerTransport _transport = new(new SiteCredentials(kit), proxy: SeedProxy.Of("environment", Environment.GetEnvironmentVariable));
+    private readonly PeerTransport _transport =
+        new(new SiteCredentials(kit), proxy: SeedProxy.Of("environment", Environment.GetEnvironmentVariable))
+        {
+            IngressSeen = text => log.Event(LogLevel.Information, "ingress", text),
+        };
 
     /// <summary>The https address of a parent seed node.</summary>
     public string Address => options.Upstream[0];
@@ -60,7 +64,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     {
         _trouble = happened switch
         {
-            LinkEvent.Connected or LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded } => null,
+            LinkEvent.Connected or LinkEvent.Heard or LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded } => null,
+            LinkEvent.Silent => _trouble ?? new Trouble("it does not answer", TimeProvider.System.GetUtcNow()),
             LinkEvent.Lost lost => _trouble ?? new Trouble(lost.Reason, TimeProvider.System.GetUtcNow()),
             LinkEvent.Failed failed => new Trouble(failed.Reason, _trouble?.Since ?? TimeProvider.System.GetUtcNow()),
             _ => _trouble,

@@ -86,6 +86,7 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
         try
         {
             using FrameSocket socket = await DialAsync(transport, leader, cancellation);
+            socket.Watch(probe: null);
             isHeld = true;
             Held?.Invoke();
 

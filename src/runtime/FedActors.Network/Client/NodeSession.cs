@@ -51,14 +51,14 @@ internal sealed class NodeSession : IDisposable
         Func<AggregatorMessage.Hello?> earlyHello, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        patience.CancelAfter(transport.ConnectTimeout * patienceFactor);
+        patience.CancelAfter(transport.ForLink(transport.ConnectTimeout * patienceFactor));
         Func<ChannelQueue, IChannelEnd>? cluster = options.IsConcurrent ? null : transport.Cluster?.PrepareAttach();
         var address = seed.At(LaneQuery.Add(WirePaths.Session, options.Lane));
         FrameSocket socket = await FrameSocket.DialAsync(
             isFirst ? transport.Bulk : transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token);
         try
         {
-            patience.CancelAfter(options.WelcomeTimeout * patienceFactor);
+            patience.CancelAfter(transport.ForLink(options.WelcomeTimeout * patienceFactor));
             string[]? channels = cluster is null ? null : [ConnectionChannel.Name];
             channels = options.FollowUp is null ? channels : [.. channels ?? [], WireMessage.FollowUp.Channel];
             AggregatorMessage.Hello? hello = isFirst ? earlyHello() : null;
@@ -95,6 +95,9 @@ internal sealed class NodeSession : IDisposable
             socket?.Dispose();
         }
     }
+
+    /// <inheritdoc cref="FrameSocket.Watch"/>
+    public void Watch(SilenceProbe probe) => _socket.Watch(probe);
 
     /// <summary>Queues a message, or drops it if the queue is full.</summary>
     public void Send(WireMessage.FromNode message) => _outbox.Writer.TryWrite(message);

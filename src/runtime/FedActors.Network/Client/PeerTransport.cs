@@ -17,6 +17,7 @@ internal sealed class PeerTransport : IDisposable
     private readonly Dictionary<Uri, SeedPool> _pools = [];
     private readonly ConcurrentDictionary<(Uri Seed, DialStage Stage), string> _noticed = new();
     private readonly int _bulkConnectionsMax;
+    private readonly ConcurrentDictionary<Uri, TransferProgress> _progress = new();
     private SslStreamCertificateContext? _certificate;
     private long _lastDialTicks;
 
@@ -93,6 +94,27 @@ internal sealed class PeerTransport : IDisposable
         [.. seeds.Skip(turn % seeds.Count), .. seeds.Take(turn % seeds.Count)], isBulk: true, retries: false, cancellation);
 
     internal string Explain(Exception error, Uri seed) => DialFailure.Explain(error, seed, Dialer);
+
+    /// <summary>Extends a timeout by the duration of the last connection's set-up, which is a few round trips.</summary>
+    internal TimeSpan ForLink(TimeSpan timeout) => timeout + TimeSpan.FromTicks(Volatile.Read(ref _lastDialTicks));
+
+    internal TransferProgress ProgressOf(Uri seed) => _progress.GetOrAdd(seed, _ => new TransferProgress());
+
+    /// <summary>Starts the idle timeout of a transfer, whose progress shows that the seed node is alive.</summary>
+    internal TransferClock StartTransfer(Uri seed, TimeSpan idle, CancellationToken cancellation) =>
+        new(ForLink(idle), cancellation) { Progress = ProgressOf(seed) };
+
+    /// <summary>Returns a pool that shares no connection with this transport's requests. The caller disposes it.</summary>
+    internal SeedPool SeparatePool(Uri seed) => new(new(() => Begin(seed)), bulkConnectionsMax: 1);
+
+    /// <summary>Makes later requests open new connections. Running requests keep theirs, which close when idle.</summary>
+    internal void ForgetConnections(Uri seed)
+    {
+        lock (_pools)
+        {
+            _pools.Remove(seed);
+        }
+    }
 
     public void Dispose()
     {

@@ -274,7 +274,7 @@ internal sealed class SeedClient
             new HttpRequestMessage(method, seed.At(path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
         request.Headers.Add(WirePaths.AcceptAddresses, Uri.UriSchemeWss);
         double mebibytes = (request.Content?.Headers.ContentLength ?? 0) / (double)(1 << 20);
-        using var clock = new TransferClock(AnswerTimeout + (UploadTimeout * mebibytes), cancellation);
+        using var clock = new TransferClock(_transport.ForLink(AnswerTimeout) + (UploadTimeout * mebibytes), cancellation);
         using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, clock.Token);
         if (response.StatusCode != HttpStatusCode.OK && !isRefusalPassedOn)
         {

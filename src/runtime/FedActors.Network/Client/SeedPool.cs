@@ -5,7 +5,10 @@ namespace FedActors.Network.Client;
 /// <summary>The HTTP connections to one seed node with one certificate. Thread-safe.</summary>
 internal sealed class SeedPool : IDisposable
 {
-    private static readonly TimeSpan PooledLifetime = TimeSpan.FromMinutes(5), PooledIdle = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PooledLifetime = TimeSpan.FromMinutes(5);
+
+    // Gateways forget idle connections without telling either end, and a request on such a connection would have to time out.
+    private static readonly TimeSpan PooledIdle = TimeSpan.FromSeconds(6);
 
     private readonly Lock _counting = new();
     private readonly HttpMessageInvoker _control, _bulk;
