@@ -23,7 +23,7 @@ public sealed class HostReaderTests
         { "node.kit = a", "seed.conf:1:1: node:", ["it belongs in a node's file"] },
         { "seed-node.listen = 7443", "seed.conf:1:20: seed-node.listen:", ["found \"7443\"", "0.0.0.0:7443"] },
         { "seed-node.listen = \"localhost:7443\"", "seed.conf:1:20: seed-node.listen:", ["a local IP address"] },
-        { "seed-node.advertise = \"http://seed:7443\"", "seed.conf:1:23: seed-node.advertise:", ["https://seed.example:7443"] },
+        { "seed-node.advertise = \"http://seed:7443\"", "seed.conf:1:23: seed-node.advertise:", ["https://seed-1.example.org:7443"] },
         { "seed-node.seeds = [\"https://seed:7443/v1\"]", "seed.conf:1:19: seed-node.seeds:", ["only a host and port"] },
         { "seed-node.store = \"mysql://x\"", "seed.conf:1:19: seed-node.store:", ["sqlite:DIRECTORY", "postgres://"] },
         { "seed-node.store = \"sqlite:\"", "seed.conf:1:19: seed-node.store:", ["sqlite:store"] },
