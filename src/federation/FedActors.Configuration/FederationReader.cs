@@ -73,6 +73,7 @@ internal static class FederationReader
     private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode, SettingRules? shared = null)
     {
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
+        options = options with { Run = TimeoutSettings.Read(root, options.Run) };
         bool isStudy = (options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode;
         SettingRules rules = shared ?? new();
         new FileRules(rules, root, options, isNode).AddStated(isStudy);

@@ -54,9 +54,13 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         Refusal refusal;
         try
         {
-            using FrameSocket socket = await FrameSocket.DialAsync(transport, new Uri(seed, WirePaths.Cluster + _query), cancellation);
+            Reached reached = await transport.ReachAsync(route.Candidates(seed), isBulk: false, retries: true, cancellation);
+            seed = reached.Seed;
+            reached.ThrowIfFailed();
+            using FrameSocket socket = await FrameSocket.DialAsync(transport, seed.At(WirePaths.Cluster + _query), cancellation);
             route.Welcomed();
             long began = Environment.TickCount64;
+            socket.Watch(new SilenceProbe(transport, seed, route));
             await ExchangeAsync(socket, attach, cancellation);
             route.Lost(seed, TimeSpan.FromMilliseconds(Environment.TickCount64 - began), isSilent: socket.IsSilent);
             if (!socket.IsReplaced)

@@ -38,6 +38,11 @@ internal sealed class LinkWords(TimeProvider time)
                     + $"{lost.Reason.TrimEnd('.')}. Reconnecting; work continues.",
                     ("seed", Address(lost.Seed)), ("reason", lost.Reason));
             case LinkEvent.Failed failed: return OfTrouble(Address(failed.Seed), failed.Reason, failed.Reason);
+            case LinkEvent.Silent silent:
+                return new LinkLine(Trouble, "silent", $"{Address(silent.Seed)} does not answer: the link is congested or "
+                    + "interrupted, or the seed node hangs. Waiting; work continues.", ("seed", Address(silent.Seed)));
+            case LinkEvent.Heard heard:
+                return new LinkLine(News, "heard", $"{Address(heard.Seed)} answers again", ("seed", Address(heard.Seed)));
             case LinkEvent.AttachmentMissed missed:
                 return new LinkLine(Trouble, "letter-missed", "an attachment could not be downloaded from "
                     + $"{Address(missed.Seed)}: {missed.Reason.TrimEnd('.')}. It will be requested again when the seed node "
@@ -85,13 +90,14 @@ internal sealed class LinkWords(TimeProvider time)
     private static string Advice(Refusal refusal) =>
         refusal.Reason == Reasons.BadTensors ? "This node is skipping the run and will retry later."
         : refusal.Retryable ? TryingAgain
+        : refusal.Reason == Reasons.WrongRole ? DialFailure.LostCertificate
         : refusal.Reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid
             ? "If this machine's clock is right and the certificate is within its validity period, correct that seed node's "
                 + "clock. Otherwise replace this node's kit with a renewed one; no restart is needed. The node keeps running "
                 + "and retries each seed node within 30 seconds."
         : "The node will try the other seed nodes and exit only if all of them refuse it.";
 
-    private static string Address(Uri seed) => seed.GetLeftPart(UriPartial.Authority);
+    private static string Address(Uri seed) => seed.Text();
 }
 
 /// <summary>A log line that describes a link event.</summary>
