@@ -33,7 +33,9 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     {
         RunInput.FromClient sent => new FromSite(sent.Client, input),
         RunInput.FollowUpAnswer answer => new FromSite(answer.Client, input),
-        RunInput.SessionLost lost => new FromSite(lost.Client, input),
+
+        // This does not use the site's share, because a refusal would let the site's next session overtake it.
+        RunInput.SessionLost => new FromSite(Client: null, input),
         RunInput.Transferring moved => new FromSite(moved.Client, input),
         _ => new Command(input),
     };
@@ -43,7 +45,7 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     {
         switch (message)
         {
-            // An update (see RoundMachine.Admit), a heartbeat, the answer to a task or a follow-up, or a lost session.
+            // An update (UpdateReady, see RoundMachine.Admit), a heartbeat, the answer to a task or follow-up, or a lost session.
             case FromSite site: Take(site.Input); break;
 
             // RunTimer.Deadline closes the round without its stragglers. Silence and Reconnect give up on a dropout.
@@ -79,7 +81,7 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     private protected override void PipeBack<T>(Task<T> work, Func<T, RunInput> toInput) =>
         work.PipeTo(Inbox, success: outcome => new WorkDone(() => toInput(outcome)));
 
-    private sealed record FromSite(ClientId Client, RunInput Input) : LocalMessage
+    private sealed record FromSite(ClientId? Client, RunInput Input) : LocalMessage
     {
         public override bool IsBounded => true;
 

@@ -5,6 +5,8 @@ namespace FedActors.Actors;
 /// <summary>
 /// Takes part in one run at <c>/user/client/RUN</c> on a site's node: it fetches the model, trains it and uploads the update.
 /// <see cref="ClientMachine"/> decides, and <see cref="ClientExecutor"/> performs. Both survive a restart of the actor.
+/// If the whole process dies, the aggregator receives <see cref="RunInput.SessionLost"/>. Follow-up queries change no state at a
+/// site, so the session gives them directly to <c>FollowUpAnswerer</c> (decision 38).
 /// </summary>
 public sealed class ClientActor : ExecutorActor<ClientInput>
 {

@@ -75,7 +75,11 @@ public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput
         StartTimer(key, due, input);
     }
 
-    void IExecutorHost<TInput>.CancelTimer(int key) => Timers.Cancel(key);
+    void IExecutorHost<TInput>.CancelTimer(int key)
+    {
+        Inbox.Timeouts.Remove(key);
+        Timers.Cancel(key);
+    }
 
     void IExecutorHost<TInput>.RunWork<TResult>(Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput) =>
         PipeBack(Inbox.Limits.Work.RunAsync(work), toInput);

@@ -21,7 +21,9 @@ internal sealed class SchedulerActor(
             switch (effect)
             {
                 case LifecycleEffect.StartTimer timer:
-                    Host.StartTimer(NextTimeout, timer.Due, new LifecycleInput.TimerFired());
+                    // A .NET timer cannot wait for more than 49 days. After an early tick, the scheduler sets the timer again.
+                    TimeSpan due = TimeSpan.FromTicks(Math.Min(timer.Due.Ticks, TimeSpan.TicksPerDay));
+                    Host.StartTimer(NextTimeout, due, new LifecycleInput.TimerFired());
                     break;
                 default: perform(effect); break;
             }

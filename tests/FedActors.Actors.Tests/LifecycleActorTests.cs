@@ -41,6 +41,20 @@ public sealed class LifecycleActorTests : FederationKit
     }
 
     [Fact]
+    public void A_run_may_wait_for_longer_than_a_timer_can()
+    {
+        RunInbox<LifecycleInput> scheduler = LeadingSeed().Member.Tree.StartScheduler(new RunScheduler(1), Clock, Report, Report);
+        var plan = new RunPlan([RunStep.Train]) { SitesMin = 3, WaitMax = TimeSpan.FromDays(3650) };
+
+        scheduler.Tell(new LifecycleInput.Submitted([new SubmittedRun(1, new RunRecord("lungs", RunKind.Training), plan)]));
+        scheduler.Tell(new LifecycleInput.Stalled("lungs", new SiteNeed([])));
+
+        FishForMessage(effect => effect is LifecycleEffect.Store { Record.State: LifecycleState.Waiting });
+        Assert.True(scheduler.Ask(new CatchUp()));
+        scheduler.Send(new Finish());
+    }
+
+    [Fact]
     public void A_sites_life_cycle_and_its_timer_outlive_the_actor()
     {
         RunInbox<SiteInput> site = new ActorTree().HostIn(Sys).StartSite(new SiteLifecycle(2), Clock, Report, Report);

@@ -143,8 +143,15 @@ public sealed class JoiningTests : IDisposable
         TrainAndPredict();
         Assert.Contains(grant, Run("laptop", [.. Step(7), "--model", "trees"], code: 4), StringComparison.Ordinal);
         Array.ForEach(nodes, node => node.Kill());
-        Array.ForEach(Sites("--set", grant), node => ReadUntil(node, "already joined"));
+        Array.ForEach(nodes = Sites("--set", grant), node => ReadUntil(node, "already joined"));
         TrainAndPredict("--model", "trees", "--set", "name=granted");
+
+        // Repeating the command does not grant again what the steward has withdrawn.
+        Array.ForEach(nodes, node => node.Kill());
+        string file = At("north/north/node.conf"), withdrawal = $"{grant.Split('=')[0]} = []\n";
+        File.AppendAllText(file, withdrawal);
+        ReadUntil(Begin("north", [.. Step(4, lines[0]), "--set", grant]), "Starting the node");
+        Assert.EndsWith(withdrawal, File.ReadAllText(file), StringComparison.Ordinal);
     }
 
     [Fact]

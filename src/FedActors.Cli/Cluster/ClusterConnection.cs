@@ -74,15 +74,23 @@ internal sealed class ClusterConnection : IDisposable
         var relay = new RelayClient(seeds, proxy, TimeProvider.System) { Kit = kit };
         var renewal = KitRenewal.Start(kit, relay, (text, isWarning) => ErrorLine.Warn(isWarning ? [text] : []));
         ErrorLine.Warn(kit.Warnings(DateTimeOffset.UtcNow));
-        var transport = new PeerTransport(new SiteCredentials(kit), proxy: proxy) { Waiting = ErrorLine.WarnOnce };
-        return new ClusterConnection(transport, seeds)
+        try
         {
-            Relay = relay with { Waiting = ErrorLine.WarnOnce },
-            Renewal = renewal,
-            Identity = kit.Identity,
-            Signer = new(kit, settings.Project),
-            Site = node is not null && kit.Identity.Role == PeerRole.Node ? SiteRecords.Read(file, changes!) : null,
-        };
+            var transport = new PeerTransport(new SiteCredentials(kit), proxy: proxy) { Waiting = ErrorLine.WarnOnce };
+            return new ClusterConnection(transport, seeds)
+            {
+                Relay = relay with { Waiting = ErrorLine.WarnOnce },
+                Renewal = renewal,
+                Identity = kit.Identity,
+                Signer = new(kit, settings.Project),
+                Site = node is not null && kit.Identity.Role == PeerRole.Node ? SiteRecords.Read(file, changes!) : null,
+            };
+        }
+        catch
+        {
+            renewal.Dispose();
+            throw;
+        }
     }
 
     public SeedPage Page() => new(_transport, _seeds);

@@ -6,7 +6,7 @@ namespace FedActors.Cli.Joining;
 internal static class JoinCommand
 {
     // Holds the public id of the invitation that made a kit.
-    private const string OriginFile = "invitation.id";
+    private const string OriginFile = "invitation.id", SavedFile = "join.settings";
 
     private static readonly Option<bool> Start = Options.Flag("--start", "For a site: run its node after joining. Repeat the "
         + "same command to run it again; new values of --data and --set are then saved in the kit.");
@@ -89,6 +89,7 @@ internal static class JoinCommand
         Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
             () => $"the administrator, whose `fedactors invite {invitation.Name}` must be running");
         File.AppendAllText(file, settings);
+        DurableFile.Write(Path.Combine(kit, SavedFile), settings);
         DurableFile.Write(Path.Combine(kit, OriginFile), invitation.Id);
         PeerIdentity self = SiteKit.Load(kit).Identity;
         Console.Out.WriteLine($"Joined '{self.Federation}' as {self}. The kit is in {kit}; keep {SiteKit.KeyFile} secret.");
@@ -107,9 +108,14 @@ internal static class JoinCommand
         FileOwner.RequireNotForeign(kit);
         ErrorLine.Warn(approved is [] ? [] : ["--approve applies only when the site joins. Use `fedactors site approve` now."]);
         Console.Out.WriteLine($"The site has already joined; its kit is in {kit}.");
-        if (!File.ReadAllText(file).EndsWith(settings, StringComparison.Ordinal))
+        if (settings == "" || KitFiles.Read(kit, SavedFile) == settings)
+        {
+            Console.Out.WriteLine($"The settings in {file} apply, including any edits.");
+        }
+        else
         {
             File.AppendAllText(file, $"\n{settings}");
+            DurableFile.Write(Path.Combine(kit, SavedFile), settings);
             Console.Out.WriteLine($"This command's settings are now at the end of {file}. Other settings there still apply.");
         }
     }

@@ -24,8 +24,7 @@ internal abstract class RunGate : ISessionGate
 /// <summary>The session gate of a node that has prepared for one run and polls the seed nodes for the next step.</summary>
 internal sealed class SingleRunGate : RunGate
 {
-    /// <param name="part">The run to admit; null to admit none.</param>
-    public SingleRunGate(SiteRun? part) => Part = part;
+    public SingleRunGate(SiteRun part) => Part = part;
 
     public override Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation) =>
         Task.FromResult(Part is { IsAccepted: true } part && terms.Description == part.DescriptionDigest);

@@ -40,6 +40,6 @@ internal sealed record HostedRun(string? Name)
     /// </summary>
     public bool IsOfFolds { get; init; }
 
-    /// <summary>Whether this is the training run itself, and not a sum of statistics or a warm-up.</summary>
+    /// <summary>Whether this is the training run itself, and not a sum of statistics.</summary>
     public bool Trains => Sum is null && Over is null;
 }

@@ -123,7 +123,7 @@ internal sealed class SeedHost : ILeadershipHost
         host._leadership.Start();
         started?.Invoke();
         Task warmUp = options.IsRehearsal ? Task.CompletedTask
-            : WarmUp.Begin(options, store.Store, () => LeaderWatch.GreetAsync(host._transport, new Uri(network.Address)), log, stop.Token);
+            : WarmUp.Begin(options, store.Store, log, stop.Token);
         (string reason, HostExit exit) = stop.Wait();
         host.StopAll(reason);
 

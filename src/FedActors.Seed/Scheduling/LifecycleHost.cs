@@ -102,7 +102,11 @@ internal sealed class LifecycleHost : IRunKeeper
         Poll();
 
         // Admit nodes only after the scheduler has offered the stored runs, because nodes discard the files of an unknown run.
-        _scheduler.Ask(new CatchUp());
+        if (!_scheduler.Ask(new CatchUp()))
+        {
+            return;
+        }
+
         _queue.Post(() =>
         {
             _offered.Admit(

@@ -9,12 +9,16 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     // A reason can list the settings that the run needs.
     private const int NamedMax = 5, ReasonLengthMax = 1000;
 
+    // The leader stores each change of a decision, so one site must not change faster than the store writes.
+    private const int ChangesPerSecond = 2, ChangesAtOnce = 50;
+
     // Nodes resend their decision twice a second. An older decision is from a node that is gone, and is not shown.
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, (SiteVerdict Verdict, long At)> _said = new(StringComparer.Ordinal);
     private readonly HashSet<string> _excluded = [.. excluded ?? []], _accepted = [.. accepted ?? []], _otherCode = [];
+    private readonly ConcurrentDictionary<string, TokenBucket> _changes = new(StringComparer.Ordinal);
     private volatile IReadOnlyList<string> _only = [];
 
     /// <summary>Called with each decision that differs from the site's last one. The handler must not block.</summary>
@@ -76,6 +80,7 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
                 : verdict is { Objects: true, Cause: not DeclineCause.Busy } && _accepted.Remove(verdict.Site);
             if (verdict != before)
             {
+                _changes.GetOrAdd(verdict.Site, _ => new TokenBucket(ChangesPerSecond, ChangesAtOnce, time)).Charge(1);
                 Changed?.Invoke(verdict);
             }
         }
@@ -90,6 +95,9 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
             Hear(new SiteVerdict(site, Acceptance.Accepted));
         }
     }
+
+    /// <summary>How long a site that keeps changing its decision must wait until it is heard again.</summary>
+    public TimeSpan PauseOf(string site) => _changes.GetValueOrDefault(site)?.Take(0) ?? TimeSpan.Zero;
 
     public bool Excludes(string site) =>
         IsOutsider(site) || _gate.Read(() => _excluded.Contains(site) || (Subject.IsBinding && !_accepted.Contains(site)));

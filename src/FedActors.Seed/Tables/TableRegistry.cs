@@ -219,6 +219,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public async Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation)
     {
         ClientId client = node.Client!.Value;
+        while (said is not null && Decisions.PauseOf(node.Name) is { Ticks: > 0 } pause)
+        {
+            await Task.Delay(pause, time, cancellation);
+        }
+
         said = TurnsAway(node) ? null : said;
         if (said is not null && Read(said, AgreementJson.Default.SiteDecision) is { Decision: { } decision } position)
         {

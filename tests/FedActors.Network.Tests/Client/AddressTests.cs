@@ -47,6 +47,8 @@ public sealed class AddressTests : IAsyncDisposable
     public async Task A_name_that_is_not_known_is_told_and_the_next_seed_is_dialled()
     {
         await using SeedFixture seed = await StartAsync(IPAddress.Loopback);
+        _bench.Resolve = (name, _) => name == "localhost" ? Task.FromResult<IPAddress[]>([IPAddress.Loopback])
+            : throw new SocketException((int)SocketError.HostNotFound);
         Link("https://no-such-seed.invalid:7443", seed.Address.AbsoluteUri);
         Assert.Contains("'no-such-seed.invalid' cannot be resolved", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
         await _bench.NextAsync<LinkEvent.Connected>();
@@ -74,9 +76,17 @@ public sealed class AddressTests : IAsyncDisposable
     [Fact]
     public async Task A_name_with_addresses_that_nobody_answers_at_is_reached_by_the_one_that_works()
     {
-        // These addresses are reserved for documentation and never respond (RFC 5737, RFC 3849).
-        _bench.Resolve = (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Parse("192.0.2.1"), IPAddress.Parse("192.0.2.2"), IPAddress.Parse("2001:db8::1"), IPAddress.Loopback]);
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs 127.0.0.2, and a full backlog that drops connections silently.");
         await using SeedFixture seed = await StartAsync(IPAddress.Loopback);
+        var silent = new IPEndPoint(IPAddress.Parse("127.0.0.2"), seed.Server.Endpoints[0].Port);
+        using var listener = new TcpListener(silent);
+        listener.Start(1);
+
+        // Two connections fill a backlog of one, so later ones get no answer.
+        using TcpClient first = new(AddressFamily.InterNetwork), second = new(AddressFamily.InterNetwork);
+        await first.ConnectAsync(silent, TestContext.Current.CancellationToken);
+        await second.ConnectAsync(silent, TestContext.Current.CancellationToken);
+        _bench.Resolve = (_, _) => Task.FromResult<IPAddress[]>([silent.Address, silent.Address, IPAddress.Loopback]);
         Link($"https://localhost:{seed.Server.Endpoints[0].Port}");
         await _bench.NextAsync<LinkEvent.Connected>();
     }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Net.WebSockets;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
@@ -229,6 +231,8 @@ public sealed class NodeLinkTests : IAsyncDisposable
         StubSeed seed = await _bench.SeedAsync();
         var proxy = new FaultyProxy(seed.Port);
         await proxy.DisposeAsync();
+        _bench.Resolve = (name, _) => name == "localhost" ? Task.FromResult<IPAddress[]>([IPAddress.Loopback])
+            : throw new SocketException((int)SocketError.HostNotFound);
         _bench.Link($"https://localhost:{proxy.Port}", "https://no-such-host.invalid:1");
         Assert.Contains("nothing is listening", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
         Assert.Contains("cannot be resolved", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);

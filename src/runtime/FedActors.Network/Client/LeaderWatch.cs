@@ -24,16 +24,6 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
     /// <summary>Starts monitoring the given leader instead of the previous one.</summary>
     public void Follow(Uri leader, Epoch epoch) => _watching.Begin(cancellation => WatchAsync(leader, epoch, cancellation));
 
-    /// <summary>Connects to a seed node in the same way as the leader monitor, then disconnects.</summary>
-    /// <exception cref="Exception">
-    /// The connection failed. If <see cref="DialFailure.IsExpected"/> returns true for the exception, the seed node is
-    /// unreachable.
-    /// </exception>
-    public static async Task GreetAsync(PeerTransport transport, Uri seed)
-    {
-        using FrameSocket socket = await DialAsync(transport, seed, CancellationToken.None);
-    }
-
     /// <summary>Stops monitoring, because this seed node is the leader or there is no leader.</summary>
     public void Rest() => _watching.Rest();
 

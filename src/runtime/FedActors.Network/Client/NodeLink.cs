@@ -275,7 +275,10 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         _hasServed = true;
         _shape = shape ?? _shape;
         _route.Welcomed();
-        _route.Learn(session.Terms.Seeds);
+
+        // A tunnel that the site has not configured must not become a way around its TLS inspection.
+        bool usesTunnels = _route.Seeds.Any(known => known.IsIngress());
+        _route.Learn(session.Terms.Seeds.Where(address => usesTunnels || SeedUri.Parse(address)?.IsIngress() != true));
         _route.Alias(seed, session.Terms.Seeds is [var advertised, ..] ? advertised : null);
         long began = Environment.TickCount64;
         Refusal? refusal = null;

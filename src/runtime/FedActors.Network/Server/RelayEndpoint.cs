@@ -16,7 +16,7 @@ internal sealed class RelayEndpoint(TrustRelay relay, TimeProvider time)
 
     // Addresses share a fixed number of buckets, which bounds both the memory and the total rate.
     private readonly TokenBucket[] _anonymous =
-        [.. Enumerable.Range(0, 64).Select(_ => new TokenBucket(RequestsPerSecond, Burst, time))];
+        [.. Enumerable.Range(0, 128).Select(_ => new TokenBucket(RequestsPerSecond, Burst, time))];
 
     private readonly SemaphoreSlim _store = new(2);
 
@@ -91,9 +91,10 @@ internal sealed class RelayEndpoint(TrustRelay relay, TimeProvider time)
 
     private Problem? Limit(HttpContext context)
     {
-        // A tunnel has no address, so tunnels spread over all buckets.
-        long bucket =
-            (uint)HashCode.Combine(context.Connection.RemoteIpAddress ?? (object)context.Connection.Id) % _anonymous.Length;
+        // A tunnel has no address, so tunnels spread over the second half, where they cannot starve direct callers.
+        int half = _anonymous.Length / 2;
+        long bucket = context.Connection.RemoteIpAddress is { } address ? (uint)HashCode.Combine(address) % half
+            : half + ((uint)HashCode.Combine(context.Connection.Id) % half);
         return context.Features.Get<Peer>() is null && _anonymous[bucket].Take(1) is { Ticks: > 0 } wait
             ? IdentityQuota.Exceeded($"This address sent more than {RequestsPerSecond} requests per second", wait) : null;
     }
