@@ -148,10 +148,10 @@ public sealed class JoiningTests : IDisposable
 
         // Repeating the command does not grant again what the steward has withdrawn.
         Array.ForEach(nodes, node => node.Kill());
-        string file = At("north/north/node.conf"), withdrawal = $"{grant.Split('=')[0]} = []\n";
-        File.AppendAllText(file, withdrawal);
+        string edited = At("north/north/node.conf"), withdrawal = $"{grant.Split('=')[0]} = []\n";
+        File.AppendAllText(edited, withdrawal);
         ReadUntil(Begin("north", [.. Step(4, lines[0]), "--set", grant]), "Starting the node");
-        Assert.EndsWith(withdrawal, File.ReadAllText(file), StringComparison.Ordinal);
+        Assert.EndsWith(withdrawal, File.ReadAllText(edited), StringComparison.Ordinal);
     }
 
     [Fact]
