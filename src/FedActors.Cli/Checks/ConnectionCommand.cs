@@ -27,6 +27,11 @@ internal static class ConnectionCommand
             ? throw new UsageException("--connection tests one kit or invitation. Remove --kit or the argument.")
             : subject ?? parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(ClusterConnection.Variable)
                 ?? throw new UsageException("--connection needs a kit's directory or an invitation.");
+        if (!subject.Contains(',') && SeedUri.Parse(subject) is not null)
+        {
+            throw new UsageException($"an address is tested with a kit or an invitation: --connection KIT --seed {subject}");
+        }
+
         string[] seeds = [.. (parsed.GetValue(Seeds) ?? []).Select(KitSettings.RequireSeed)];
         ConnectionReport[] reports = subject == "-" || (subject.Contains(',') && !Path.Exists(subject))
             ? OfInvitation(Invitation.Parse(subject == "-" ? Console.In.ReadLine() ?? "" : subject), seeds, parsed.Settings)

@@ -93,6 +93,17 @@ public sealed class NodeLinkTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_node_with_direct_addresses_does_not_learn_a_way_through_an_ingress()
+    {
+        StubSeed seed = await _bench.SeedAsync();
+        seed.Greet = _ => new WireMessage.Welcome(StubSeed.Terms(seed.Address, "wss://localhost:1"));
+        NodeLink link = _bench.Link(seed.Address);
+        await _bench.NextAsync<LinkEvent.Connected>();
+
+        Assert.Equal(new Uri(seed.Address), Assert.Single(link.Seeds));
+    }
+
+    [Fact]
     public async Task A_leader_that_steps_down_names_the_next_one()
     {
         StubSeed first = await _bench.SeedAsync(), second = await _bench.SeedAsync();

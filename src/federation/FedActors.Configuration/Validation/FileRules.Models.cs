@@ -24,7 +24,7 @@ internal sealed partial class FileRules
         rules.With("No test examples at the seed node (data.source = declared)", !isNode && Data.Source == DataSource.Declared)
             .Refuse("run.target-accuracy", hasAccuracy,
                 "found a target, but with data.source = declared the seed node has no test examples to measure accuracy; give "
-                + "the seed node test examples, or use run.target-loss.")
+                + "the seed node test examples, or use run.target-loss with training.evaluate-first = true.")
             .Refuse("run.target-loss without training.evaluate-first", hasLoss && !Local.EvaluateFirst,
                 "found a target, but with data.source = declared the seed node has no test examples to measure the loss; set "
                 + "training.evaluate-first = true to use the median of the sites' losses.")

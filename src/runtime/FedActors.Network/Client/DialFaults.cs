@@ -77,8 +77,8 @@ internal static class DialFaults
 
     public static DialFault HandshakeBroken(DialStage stage, Uri seed, Exception error) => new(stage,
         $"the TLS handshake with {Place(seed)} failed ({Plain(error.GetBaseException().Message)})",
-        "Check that this is the seed node's port, and that any load balancer reaches the seed node. Then ask the network's "
-        + $"administrator whether a firewall or proxy blocks TLS to {seed.Host}.");
+        "Check that this is the seed node's port and not a plain HTTP server's, and that any load balancer reaches the seed "
+        + $"node. Then ask the network's administrator whether a firewall or proxy blocks TLS to {seed.Host}.");
 
     public static DialFault Inspected(Uri seed, X509Certificate2 shown) => new(DialStage.Tls,
         $"{Place(seed)} is not trusted as a seed node: its certificate was issued by {IssuerOf(shown)}, so a device inspects "

@@ -158,7 +158,9 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
         ? new(DialStage.Identity, "this kit's certificate did not reach the seed node", DialFailure.LostCertificate)
         : new(refusal.Status == 403
             ? DialStage.Identity : DialStage.Session, $"{refusal.Reason}: {DialFaults.Plain(refusal.Detail)}",
-            "Tell the federation's operator.");
+            refusal.Reason == Reasons.InvitationUsed
+                ? "If you have joined with it, test your kit's directory instead. Otherwise, tell the federation's operator."
+                : "Tell the federation's operator.");
 
     private void CheckClock(DateTimeOffset? theirs, X509Certificate2 shown, DialTrace trace, ConnectionReport report)
     {
