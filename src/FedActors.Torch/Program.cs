@@ -1,7 +1,8 @@
 using System.Runtime.Loader;
 using TorchSharp;
 
-// FedActors starts this program as a child process and communicates with it over its standard streams; see docs/PROTOCOL.md.
+// FedActors starts this program as a child process and communicates with it over its standard streams;
+// see docs/reference/trainer-protocol.md.
 AssemblyLoadContext.Default.Resolving += (context, wanted) => wanted.Name != "TorchSharp" ? null
     : context.LoadFromAssemblyPath(Path.Combine(AppContext.BaseDirectory, "torchsharp", "TorchSharp.dll"));
 try

@@ -97,7 +97,8 @@ internal static class PredictCommand
         answers.RequirePlace();
         Schema schema = model.Card.Schema ?? throw new UsageException(
             "the model file has no column schema: it was written by an earlier version or another program, or the model was "
-            + "not trained on a table. Give the schema with --schema FILE.json; docs/PROTOCOL.md#model-files has an example.");
+            + "not trained on a table. Give the schema with --schema FILE.json; "
+            + "docs/reference/output-files.md#model-files has an example.");
         return answers.Write(new TablePredictor(model, TablePredictor.OpenTable(answers.Data, schema, said), kept), model.Card, kept, "row");
     }
 

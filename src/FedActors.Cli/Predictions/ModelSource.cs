@@ -9,7 +9,8 @@ internal static class ModelSource
     private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, or the "
         + "directory in which fedactors run saved the model (--out).");
     private static readonly Option<string?> Given = Options.Text("--schema", "FILE.json", "A JSON file that lists the model's "
-        + "columns and classes, if the model file does not record them. See docs/PROTOCOL.md#model-files for an example.");
+        + "columns and classes, if the model file does not record them. "
+        + "See docs/reference/output-files.md#model-files for an example.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [Model, Given];
 

@@ -27,7 +27,8 @@ internal static class NetworkPredictions
         Schema schema = card.Schema ?? (isText ? TextPredictor.SchemaOf(run.Data.Text) : NetworkScorer.ImageSchemaOf(run))
             ?? throw new UsageException("the model file does not describe the model's inputs and classes. Give them with "
                 + """--schema FILE.json, such as {"label":"class","picture":[1,28,28],"classes":["no","yes"]} for images; """
-                + "docs/PROTOCOL.md#model-files has an example for tables. If the run's configuration names the images, "
+                + "docs/reference/output-files.md#model-files has an example for tables. "
+                + "If the run's configuration names the images, "
                 + "--config FILE.conf is enough.");
         using var network = NetworkScorer.Open(path, schema, run, line => Console.Error.WriteLine(Screen.Printable(line)));
         IPredictor predictor = !isText ? network.Scores.Open(answers.Data, said, kept)

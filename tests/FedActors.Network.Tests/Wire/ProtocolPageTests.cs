@@ -4,12 +4,13 @@ using FedActors.Network.Wire;
 namespace FedActors.Network.Tests.Wire;
 
 /// <summary>
-/// Checks docs/PROTOCOL.md against the code: its examples must equal the golden files, and its table must list every reason and
+/// Checks docs/reference against the code: its examples must equal the golden files, and its table must list every reason and
 /// status.
 /// </summary>
 public sealed class ProtocolPageTests
 {
-    private static readonly string Page = File.ReadAllText(Path.Combine(Root(), "docs", "PROTOCOL.md"));
+    private static readonly string Page =
+        string.Concat(Directory.GetFiles(Path.Combine(Root(), "docs", "reference")).Select(File.ReadAllText));
 
     [Fact]
     public void Every_golden_file_is_an_example_of_the_page() =>

@@ -336,7 +336,7 @@ public sealed partial class AccessTests : IDisposable
     }
 
     private static IEnumerable<(string Path, string Method, string[] Cells)> Table() =>
-        from line in File.ReadLines(Path.Combine(AppContext.BaseDirectory, "../../../../docs/PROTOCOL.md"))
+        from line in File.ReadLines(Path.Combine(AppContext.BaseDirectory, "../../../../docs/reference/http-api.md"))
             .SkipWhile(line => !line.StartsWith("| Route | Method | Seed node |", StringComparison.Ordinal))
             .TakeWhile(line => line.Length > 0).Skip(2)
         let cells = line.Split('|', StringSplitOptions.TrimEntries)

@@ -2,7 +2,7 @@ namespace FedActors.Data.Streams;
 
 /// <summary>
 /// Limits on table files. A file that exceeds them is rejected before it can use excessive memory or time. The limits are
-/// documented in docs/PROTOCOL.md#table-files.
+/// documented in docs/reference/input-files.md#table-files.
 /// </summary>
 internal static class TableLimits
 {

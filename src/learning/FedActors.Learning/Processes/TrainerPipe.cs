@@ -107,7 +107,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         bytes &= ~IsShared;
         if (got < HeadBytes || (isShared && bytes / sizeof(float) > (ulong)(_shared?.Values.Length ?? 0)) || !Enum.IsDefined((FrameKind)kind) || length > TextMax || bytes % sizeof(float) != 0)
         {
-            throw new IOException("the received data is not a valid protocol frame (docs/PROTOCOL.md)");
+            throw new IOException("the received data is not a valid protocol frame (docs/reference/trainer-protocol.md)");
         }
 
         if (bytes / sizeof(float) > ModelShape.DimensionMax)
@@ -155,7 +155,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
 /// <param name="Floats">The number of float32 values that follow.</param>
 public readonly record struct TrainerFrame(FrameKind Kind, byte[] Text, int Floats);
 
-/// <summary>The kind of a frame between FedActors and a trainer process. See docs/PROTOCOL.md for the protocol.</summary>
+/// <summary>The kind of a frame between FedActors and a trainer process. See docs/reference/trainer-protocol.md.</summary>
 public enum FrameKind : uint
 {
     /// <summary>To the trainer, as the first frame: the run's random seed and the shape of the examples.</summary>

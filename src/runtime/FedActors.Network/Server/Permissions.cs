@@ -2,7 +2,7 @@ using FedActors.Core.Projects;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Decides who may do what. Routes, lists and blobs all ask this function; docs/PROTOCOL.md has the table.</summary>
+/// <summary>Decides who may do what, for routes, lists and blobs alike. docs/reference/http-api.md has the table.</summary>
 internal static class Permissions
 {
     /// <param name="subject">The run or project; null to ask whether the role may do this to anything at all.</param>

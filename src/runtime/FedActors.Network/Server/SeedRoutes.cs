@@ -8,7 +8,8 @@ using static FedActors.Network.Server.ProblemAnswers;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// All routes of a seed node with their authorisation policies. A new route needs a line here and a row in docs/PROTOCOL.md.
+/// All routes of a seed node with their authorisation policies. A new route needs a line here and a row in
+/// docs/reference/http-api.md.
 /// </summary>
 internal static class SeedRoutes
 {

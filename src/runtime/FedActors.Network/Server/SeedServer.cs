@@ -226,7 +226,7 @@ internal sealed class SeedServer : IAsyncDisposable
     }
 
     private static Task RefuseUnknown(HttpContext context, RequestDelegate next) => context.GetEndpoint() is not null ? next(context)
-        : context.Refuse(new Problem(404, Reasons.NotFound, "There is no such route; docs/PROTOCOL.md lists the "
+        : context.Refuse(new Problem(404, Reasons.NotFound, "There is no such route; docs/reference/http-api.md lists the "
             + "routes.", Retryable: false));
 }
 

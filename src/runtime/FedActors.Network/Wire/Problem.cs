@@ -30,7 +30,7 @@ internal sealed record Problem(
 }
 
 /// <summary>The reason for a refusal, in both machine-readable and human-readable form.</summary>
-/// <param name="Reason">A stable reason code from the table in docs/PROTOCOL.md.</param>
+/// <param name="Reason">A stable reason code from the table in docs/reference/refusals.md.</param>
 /// <param name="Detail">A message that states what was requested, what was found and what is allowed.</param>
 /// <param name="Retryable">Whether the same request may succeed later.</param>
 /// <param name="Leader">The leader's https address, if the request must be sent there.</param>

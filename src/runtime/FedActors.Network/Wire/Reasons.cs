@@ -1,8 +1,8 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The stable reason codes for refusals. Programs branch on these codes instead of the detail text. docs/PROTOCOL.md explains
-/// each code and its remedy.
+/// The stable reason codes for refusals. Programs branch on these codes instead of the detail text.
+/// docs/reference/refusals.md explains each code and its remedy.
 /// </summary>
 internal static class Reasons
 {
