@@ -19,11 +19,11 @@ public static class ActorSystems
           log-dead-letters = off
           scheduler.implementation = "{{typeof(TimerScheduler).AssemblyQualifiedName}}"
           log-dead-letters-during-shutdown = off
-          coordinated-shutdown { run-by-clr-shutdown-hook = off, run-by-actor-system-terminate = off, exit-clr = off }
+          coordinated-shutdown { run-by-clr-shutdown-hook = off, exit-clr = off }
         }
         """);
 
-    private static readonly Lazy<ActorSystem> Started = new(() => CreateLocal("fedactors"));
+    private static readonly Lazy<ActorSystem> Started = new(() => Create("fedactors", Settings, []));
 
     private static int _count;
 
@@ -42,7 +42,9 @@ public static class ActorSystems
     public static ActorInbox<TInput> Start<TInput>(string name, Props props, ActorLimits seat)
         where TInput : class => new(OfProcess.ActorOf(props, $"{name}-{Interlocked.Increment(ref _count)}"), seat);
 
-    internal static ActorSystem CreateLocal(string name) => Create(name, Settings, []);
+    /// <summary>Creates a short-lived actor system that no host program sees, so it has no shutdown tasks.</summary>
+    internal static ActorSystem CreateLocal(string name) => Create(name, ConfigurationFactory
+        .ParseString("akka.coordinated-shutdown.run-by-actor-system-terminate = off").WithFallback(Settings), []);
 
     /// <summary>Like <c>ActorSystem.Create</c>, without the app.config lookup, which loads 5 MB of XML libraries.</summary>
     internal static ActorSystem Create(string name, Config settings, Setup[] setups)

@@ -21,9 +21,7 @@ internal sealed class SchedulerActor(
             switch (effect)
             {
                 case LifecycleEffect.StartTimer timer:
-                    // A .NET timer cannot wait for more than 49 days. After an early tick, the scheduler sets the timer again.
-                    TimeSpan due = TimeSpan.FromTicks(Math.Min(timer.Due.Ticks, TimeSpan.TicksPerDay));
-                    Host.StartTimer(NextTimeout, due, new LifecycleInput.TimerFired());
+                    Host.StartTimer(NextTimeout, timer.Due, new LifecycleInput.TimerFired());
                     break;
                 default: perform(effect); break;
             }

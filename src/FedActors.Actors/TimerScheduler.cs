@@ -62,11 +62,15 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
     /// <summary>A one-off or repeating scheduled action.</summary>
     private sealed class Due
     {
+        // A .NET timer cannot wait for more than 49 days, so a longer delay passes in parts.
+        private static readonly TimeSpan PartMax = TimeSpan.FromDays(49);
+
         private readonly TimerScheduler _scheduler;
         private readonly TimeSpan _interval;
         private readonly Action _action;
         private readonly ITimer _timer;
         private readonly CancellationTokenRegistration _cancelled;
+        private TimeSpan _rest;
 
         public Due(TimerScheduler scheduler, TimeSpan interval, Action action, ICancelable? cancelable)
         {
@@ -78,8 +82,10 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
 
         public void Wait(TimeSpan delay)
         {
+            _rest = delay > PartMax ? delay - PartMax : TimeSpan.Zero;
+
             // The timer's Change method returns false if the action was cancelled or the actor system has terminated.
-            if (_scheduler._isOver || !_timer.Change(delay, Timeout.InfiniteTimeSpan))
+            if (_scheduler._isOver || !_timer.Change(delay - _rest, Timeout.InfiniteTimeSpan))
             {
                 End();
             }
@@ -94,6 +100,12 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
 
         private void Come()
         {
+            if (_rest > TimeSpan.Zero)
+            {
+                Wait(_rest);
+                return;
+            }
+
             try
             {
                 _action();

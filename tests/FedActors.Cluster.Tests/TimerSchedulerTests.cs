@@ -22,6 +22,14 @@ public sealed class TimerSchedulerTests : IDisposable
     }
 
     [Fact]
+    public void A_delay_of_a_year_is_accepted_and_does_not_end_early()
+    {
+        _system.Scheduler.ScheduleTellOnce(TimeSpan.FromDays(365), _inbox.Receiver, "next year", ActorRefs.NoSender);
+        _system.Scheduler.ScheduleTellOnce(Soon, _inbox.Receiver, "soon", ActorRefs.NoSender);
+        Assert.Equal(["soon"], Hear(1));
+    }
+
+    [Fact]
     public void What_is_due_comes_again_and_again_until_it_is_cancelled()
     {
         using var again = new Cancelable(_system.Scheduler);

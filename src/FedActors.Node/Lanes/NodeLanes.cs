@@ -36,6 +36,8 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
             node.Log.Event(level, "stopping", $"stopping: {reason}", ("reason", reason));
         }
 
+        // After a fault too, the stop request's time-out must end the process if a lane hangs.
+        node.Process.Ask("the node has failed", HostExit.Failed);
         _closing.Cancel();
         node.Comparisons.Dispose();
         _site.Ask(new CatchUp());

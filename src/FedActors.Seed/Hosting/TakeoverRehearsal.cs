@@ -111,7 +111,7 @@ internal static class TakeoverRehearsal
         private readonly TrainingPool _training = new(_ => new LocalCentre(new SyntheticTrainer(Examples)), threads: 1, waitingMax: 4);
         private readonly PeerTransport _transport;
         private readonly NodeLink _link;
-        private readonly RunInbox<ClientInput> _mailbox;
+        private readonly RunInbox<ClientInput> _client;
 
         public Client(SiteKit kit, string seed, ClientOptions options)
         {
@@ -120,15 +120,15 @@ internal static class TakeoverRehearsal
             ClientMachine machine = new SiteSecurity { Trust = CertificateTrust.Of(kit, TimeProvider.System, out _) }
                 .CreateClient(kit.Identity.Client!.Value, Examples, options);
             var limits = new ActorLimits(_work, mailboxMax: 64, _ => { });
-            _mailbox = new ActorTree().StartClient(Name, new ClientExecutor(machine, _link, _training, _ => { }), limits);
-            _mailbox.Tell(new ClientInput.Start());
-            _link.Start(_mailbox);
+            _client = new ActorTree().StartClient(Name, new ClientExecutor(machine, _link, _training, _ => { }), limits);
+            _client.Tell(new ClientInput.Start());
+            _link.Start(_client);
         }
 
         public async Task EndAsync()
         {
             await _link.DisposeAsync();
-            await _mailbox.StopAsync(EndMax);
+            await _client.StopAsync(EndMax);
             _transport.Dispose();
             _training.Dispose();
             _work.Dispose();

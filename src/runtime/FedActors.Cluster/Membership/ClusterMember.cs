@@ -15,6 +15,8 @@ namespace FedActors.Cluster.Membership;
 /// <param name="options">The settings and actors that the operator or the host program adds to the actor system.</param>
 internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Action<string> say, MemberOptions? options = null) : IAsyncDisposable
 {
+    private static readonly TimeSpan TerminateMax = TimeSpan.FromSeconds(30);
+
     private readonly SemaphoreSlim _turn = new(1);
     private readonly MemberOptions _options = options ?? new MemberOptions();
     private volatile ActorSystem? _system;
@@ -266,7 +268,14 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         if (_system is { } system)
         {
             (_system, port.IsEnding) = (null, true);
-            await system.Terminate();
+
+            // A host program's actor that never stops must not keep this member out of the cluster.
+            Task ending = system.Terminate();
+            await ending.WaitAsync(TerminateMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!ending.IsCompleted)
+            {
+                say($"the actor system of {port.Self} has not stopped after {TerminateMax.TotalSeconds} s, and is abandoned");
+            }
         }
     }
 
