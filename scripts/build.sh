@@ -98,11 +98,10 @@ build() {
   case "$1" in
     solution|all-*) ;;
     quick-*) options=(-p:RunAnalyzers=false) ;;
-    *) [[ -f "$stamp" || ( "$1" == plain && -f "$stamps/cli" ) ]] ||
-      options=(-p:RunAnalyzers=false -p:Features=run-nullable-analysis=never) ;;
+    *) [[ -f "$stamp" ]] || options=(-p:RunAnalyzers=false -p:Features=run-nullable-analysis=never) ;;
   esac
   # Only later builds and packages need reference assemblies and XML documentation. Once they exist, omitting them would recompile.
-  if [[ "$1" =~ ^(plain|cli|bench)$ && ${#options[@]} != 0 && ! -f "$root/artifacts/obj/FedActors.Kernel/release/FedActors.Kernel.xml" ]]; then
+  if [[ "$1" =~ ^(cli|bench)$ && ${#options[@]} != 0 && ! -f "$root/artifacts/obj/FedActors.Kernel/release/FedActors.Kernel.xml" ]]; then
     options+=(-p:ProduceReferenceAssembly=false -p:GenerateDocumentationFile=false)
   fi
   begun="$(mktemp "$stamps/$1.XXXXXX")"
