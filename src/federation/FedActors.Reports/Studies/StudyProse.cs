@@ -99,7 +99,7 @@ internal static class StudyProse
             ("Description digest", facts.DescriptionDigest, true), ("Result digest", facts.ResultDigest, true),
             ("Model digest", TreeSummary.Of(result)?.Model.ToString(), true),
             ("Last record's digest", facts.RecordDigest, true), ("Command", facts.Command, true),
-            ("Report written by", $"FedActors {typeof(StudyProse).Assembly.GetName().Version!.ToString(3)}", false),
+            ("Report written by", $"FedActors {HostSoftware.Version}", false),
         ];
         return entries.Where(entry => entry.Text is not null).Select(entry => (entry.Name, entry.Text!, entry.IsCode));
     }
