@@ -41,6 +41,15 @@ public abstract class SiteRegistryContract
     }
 
     [Fact]
+    public void A_site_keeps_the_time_of_its_first_connection()
+    {
+        var connected = new DateTimeOffset(2020, 3, 4, 5, 6, 7, TimeSpan.Zero);
+        Sites.Register(North, Boot(1), connected);
+        Sites.Register(North, Boot(2), connected.AddDays(1));
+        Assert.Equal(connected, Assert.Single(Sites.All()).FirstSeen);
+    }
+
+    [Fact]
     public void Number_of_another_site_is_refused()
     {
         Sites.Register(North, Boot(1));

@@ -107,8 +107,9 @@ public sealed class InitImagesTests : IDisposable
             // The dashboard is announced when the seed node answers.
         }
 
-        Run("start study/run.conf --set name=second --wait --to second --kit study/kits/operator");
+        CliOutcome start = Run("start study/run.conf --set name=second --wait --to second --kit study/kits/operator");
         up.InterruptToEnd(out _);
+        Assert.DoesNotMatch("earlier runs|model export", start.Errors + start.Output);
         Assert.Contains("0.png,blue,", Run("predict --model second --config study/network.conf --data new/blue/0.png").Output);
     }
 

@@ -91,6 +91,9 @@ internal static class StartCommand
 
         CentresSummary sites = ClusterResults.AwaitScores(connection, started.RunId);
         ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
+
+        // The advice after a finished run is to export its model, which --to does.
+        ended = directory is null || parsed.WantsJson ? ended : ended with { Next = null };
         PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary }, sites.Participation);
         if (directory is not null)
         {
@@ -118,6 +121,7 @@ internal static class StartCommand
     private static string Sentence(RunRow started, bool isPrivate) =>
         $"run {started.RunId} is {(isPrivate ? "submitted" : "started")}"
         + (started.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")
-        + (started.IsConcurrent ? " as a concurrent run" : "; it will begin when the earlier runs have ended or are waiting")
+        + (started.IsConcurrent ? " as a concurrent run"
+            : started.IsFirstInQueue ? "" : "; it will begin when the earlier runs have ended or are waiting")
         + (isPrivate ? ", unless a site declines it for lack of privacy budget" : "");
 }

@@ -61,13 +61,17 @@ internal sealed class RunStarter(
         }
 
         new Auditing(runs, log).Start(run, by);
+        bool isFirst = !isConcurrent && !runs.Active().Any(other =>
+            other.Name != run.Name && other is { IsConcurrent: false, State: LifecycleState.Running or LifecycleState.Queued });
         string when = isConcurrent
             ? "it is now running concurrently with the other runs"
+            : isFirst ? "it begins now"
             : "it will begin when the runs ahead of it have ended or are waiting";
         log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.Name}; {when}", ("run", run.Name),
             ("by", by));
         return runs.RowOf(run.Name) with
         {
+            IsFirstInQueue = isFirst,
             Sites = run.Run.Sites is [] ? null : run.Run.Sites,
             Warnings = StartWarnings.Of(run, sites, caller.SeesAll).ToArray() is [_, ..] warnings ? warnings : null,
         };

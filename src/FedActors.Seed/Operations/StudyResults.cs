@@ -92,11 +92,14 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
         return warnings.Count == 0 ? result : result with { Analyses = [.. result.Analyses.Select(Warned)] };
     }
 
+    private static Problem Routine(string detail) => Problems.BadSettings(detail) with { IsRoutine = true };
+
     private Problem WhyNone(FederationOptions run, RunStatus? status)
     {
         if (run is { Study: null, Validation: null })
         {
-            return Problems.BadSettings($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches "
+            // `results` and `up` learn from this answer that they must ask for the model's scores instead.
+            return Routine($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches "
                 + "the model, and `fedactors centres` shows its metrics. `fedactors results --wait` waits for its test scores.");
         }
 

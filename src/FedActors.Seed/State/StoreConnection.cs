@@ -89,6 +89,9 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
 
     Incarnation ISiteRegistry.Register(SiteName site, Guid boot) => Store.Sites.Register(site, boot);
 
+    Incarnation ISiteRegistry.Register(SiteName site, Guid boot, DateTimeOffset? firstSeen) =>
+        Store.Sites.Register(site, boot, firstSeen);
+
     IReadOnlyList<RegisteredSite> ISiteRegistry.All() => Store.Sites.All();
 
     void IBlobStore.Put(Sha256Digest digest, Action<Stream> write) => Store.Blobs.Put(digest, write);

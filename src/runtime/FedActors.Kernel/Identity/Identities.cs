@@ -40,7 +40,7 @@ public readonly record struct SiteName(string Name, ClientId Client)
 
 /// <summary>A site that has joined at least once.</summary>
 /// <param name="Incarnation">The number of times the site's node process has started, including the current start.</param>
-/// <param name="FirstSeen">The time at which the site first joined, by the store's clock.</param>
+/// <param name="FirstSeen">The time at which the site first connected.</param>
 /// <param name="LastSeen">The time at which the site's current process first connected, by the store's clock.</param>
 public sealed record RegisteredSite(SiteName Site, Incarnation Incarnation, DateTimeOffset FirstSeen, DateTimeOffset LastSeen);
 

@@ -117,6 +117,9 @@ public interface ISiteRegistry
     /// </exception>
     Incarnation Register(SiteName site, Guid boot);
 
+    /// <summary>Also records when a new site first connected, which can be long before its first run.</summary>
+    internal Incarnation Register(SiteName site, Guid boot, DateTimeOffset? firstSeen) => Register(site, boot);
+
     IReadOnlyList<RegisteredSite> All();
 }
 

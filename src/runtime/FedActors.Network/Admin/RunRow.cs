@@ -28,6 +28,10 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Next { get; init; }
 
+    /// <summary>Whether no earlier run holds up this one in the queue. Set only in the response to a start request.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFirstInQueue { get; init; }
+
     /// <summary>Doubts about the run's settings. Set only in the response to a start request.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }

@@ -9,7 +9,7 @@ namespace FedActors.Network.Server;
 /// and may have abandoned a connection from the previous incarnation. If the abandoned connection were registered last, it
 /// would count as a newer process and stop the node.
 /// </remarks>
-internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limits)
+internal sealed class ConnectionRecorder(ISiteRegistry sites, SitePresence presence, ServerLimits limits)
 {
     private readonly SemaphoreSlim _open = new(limits.RegistrationsMax);
     private readonly ConcurrentDictionary<ClientId, Site> _sites = new();
@@ -51,7 +51,7 @@ internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limit
         await _open.WaitAsync(cancellation);
         try
         {
-            return await Task.Run(() => sites.Register(name, boot), cancellation);
+            return await Task.Run(() => sites.Register(name, boot, presence.FirstSeen(name.Name)), cancellation);
         }
         finally
         {

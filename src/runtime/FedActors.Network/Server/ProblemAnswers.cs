@@ -26,7 +26,8 @@ internal static class ProblemAnswers
     public static async Task Refuse(this HttpContext context, Problem problem, PeerIdentity? who = null)
     {
         RefusalLog refusals = context.RequestServices.GetRequiredService<RefusalLog>();
-        refusals.Note(who ?? context.Features.Get<Peer>()?.Identity, $"{context.Request.Method} {context.Request.Path}", problem.Reason, problem.Detail);
+        refusals.Note(who ?? context.Features.Get<Peer>()?.Identity, $"{context.Request.Method} {context.Request.Path}",
+            problem.Reason, problem.Detail, problem.IsRoutine);
         if (context.Response.HasStarted)
         {
             // Abort, so that a partial response is not mistaken for a complete one.

@@ -21,10 +21,11 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
     /// <param name="who">The refused peer; null if unknown.</param>
     /// <param name="what">The request's method and path, or the channel on which the frame arrived.</param>
     /// <param name="reason">The stable reason code.</param>
-    public void Note(PeerIdentity? who, string what, string reason, string detail)
+    public void Note(PeerIdentity? who, string what, string reason, string detail, bool isRoutine = false)
     {
+        isRoutine |= Reasons.IsOrdinary(reason);
         metrics.Refused(reason);
-        if (who?.Client is { } node && !Reasons.IsOrdinary(reason))
+        if (who?.Client is { } node && !isRoutine)
         {
             string last = $"{reason}: {Plain(detail)}";
             _ofNodes.AddOrUpdate(node, (1, last), (_, known) => (known.Count + 1, last));
@@ -42,7 +43,7 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
             Unsaid(log, unsaid);
         }
 
-        Refused(log, Reasons.IsOrdinary(reason) ? LogLevel.Information : LogLevel.Warning, reason, who?.Role.ToString() ?? "somebody", who?.Name ?? "unknown", Plain(what), Plain(detail));
+        Refused(log, isRoutine ? LogLevel.Information : LogLevel.Warning, reason, who?.Role.ToString() ?? "somebody", who?.Name ?? "unknown", Plain(what), Plain(detail));
     }
 
     /// <summary>Logs an internal error.</summary>

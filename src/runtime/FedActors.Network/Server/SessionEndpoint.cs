@@ -13,7 +13,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
     private readonly ServerLimits _limits = seed.Limits;
     private readonly TimeProvider _time = seed.Time;
-    private readonly ConnectionRecorder _recorder = new(seed.Sites, seed.Limits);
+    private readonly ConnectionRecorder _recorder = new(seed.Sites, seed.Presence, seed.Limits);
     private long _dials;
     private int _count;
     private int _most;

@@ -27,6 +27,8 @@ internal sealed class SitePresence(TimeProvider time)
         AsksForRuns = Volatile.Read(ref site.Asking) > 0 || time.GetElapsedTime(Volatile.Read(ref site.AskedAt)) < AskIntervalMax,
     });
 
+    public DateTimeOffset? FirstSeen(string site) => _sites.GetValueOrDefault(site)?.First?.FirstSeen;
+
     /// <summary>The middleware that observes requests. People's requests with a node's kit do not count.</summary>
     public Task Observe(HttpContext context, RequestDelegate next)
     {

@@ -16,6 +16,9 @@ internal sealed record Problem(
     [JsonPropertyOrder(-1)]
     public string Title => Reason.Length == 0 ? "" : char.ToUpperInvariant(Reason[0]) + Reason[1..].Replace('-', ' ');
 
+    /// <summary>Whether correct use causes this refusal, so that the seed node logs no warning. It is not sent.</summary>
+    internal bool IsRoutine { get; init; }
+
     /// <summary>Converts a refusal to a problem with the HTTP status for its reason.</summary>
     public static Problem From(Refusal refusal) => new(
         Reasons.StatusOf(refusal.Reason), refusal.Reason, refusal.Detail, refusal.Retryable, refusal.Leader, refusal.RetryAfterMilliseconds);

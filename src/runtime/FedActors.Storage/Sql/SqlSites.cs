@@ -3,15 +3,21 @@ namespace FedActors.Storage.Sql;
 /// <summary>The site registry. Concurrent registrations of one site are serialised by a lock on its row.</summary>
 internal sealed class SqlSites(ISqlDatabase database) : ISiteRegistry
 {
-    public Incarnation Register(SiteName site, Guid boot) => database.Together($"registering site {site}", session =>
+    public Incarnation Register(SiteName site, Guid boot) => Add(site, boot, firstSeen: null);
+
+    Incarnation ISiteRegistry.Register(SiteName site, Guid boot, DateTimeOffset? firstSeen) => Add(site, boot, firstSeen);
+
+    private Incarnation Add(
+        SiteName site, Guid boot, DateTimeOffset? firstSeen) => database.Together($"registering site {site}", session =>
     {
         int client = site.Client.Value;
         session.Execute(
             """
-            insert into sites (client, name, incarnation, first_seen, last_seen) values ($1, $2, 0, clock_timestamp(), clock_timestamp())
+            insert into sites (client, name, incarnation, first_seen, last_seen)
+            values ($1, $2, 0, coalesce($3, clock_timestamp()), clock_timestamp())
             on conflict do nothing
             """,
-            client, site.Name);
+            client, site.Name, firstSeen);
         SiteRules.RequireSame(database.Name, site, session.Rows(
             row => new SiteName(row.GetString(0), new ClientId(row.GetInt32(1))),
             $"select name, client from sites where name = $1 or client = $2 order by client{database.Dialect.ForUpdate}", site.Name, client));

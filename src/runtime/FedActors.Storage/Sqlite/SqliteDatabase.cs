@@ -159,6 +159,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
                 null => DBNull.Value,
                 Sha256Digest digest => digest.ToArray(),
                 Guid id => id.ToString("n"),
+                DateTimeOffset moment => StoreClock.Microseconds(moment),
                 var value => value,
             };
         }
