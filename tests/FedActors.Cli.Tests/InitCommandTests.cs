@@ -53,6 +53,18 @@ public sealed class InitCommandTests : IDisposable
         Assert.False(Directory.Exists(_directory["study"]));
     }
 
+    [Theory]
+    [InlineData("run.rounds=5", "blobs")]
+    [InlineData("partition.kind=iid", "blobs")]
+    [InlineData("data.synthetic.classes=3", "synthetic")]
+    public void Generated_data_follow_the_stated_settings_without_a_warning(string setting, string source)
+    {
+        CliOutcome init = Run("init", "--to", "trial", "a", "b", "--set", setting);
+
+        Assert.Equal((ExitCode.Done, ""), (init.Code, init.Errors));
+        Assert.Contains($"data.source = {source}", File.ReadAllText(_directory["trial/run.conf"]), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_directory_with_files_is_left_alone()
     {
@@ -97,6 +109,7 @@ public sealed class InitCommandTests : IDisposable
         Assert.True(up.Code == ExitCode.Done, up.Output + up.Errors);
         Assert.Contains("5 of 5 rounds committed", up.Output, StringComparison.Ordinal);
         Assert.Contains("3 of 3 sites took part", up.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Refused", File.ReadAllText(_directory["my study/logs/seed-1.log"]), StringComparison.Ordinal);
         string model =
             Assert.Single(Directory.GetFiles(_directory["my study/results"], "model.safetensors", SearchOption.AllDirectories));
         Assert.Equal("the outcome", TrainedModel.Open(model).Card.Schema!.Label.Name);

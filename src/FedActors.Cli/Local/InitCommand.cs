@@ -9,7 +9,7 @@ internal static class InitCommand
         {
             Description = "A site's name (a-z, 0-9 and hyphen) and, optionally, its table or its image folder, which has one "
                 + "subfolder per class. The data are read in place, not copied. Without files, --label or --analysis, "
-                + "the sites use synthetic data. With --host, give only names, or none.",
+                + "the sites use generated data. With --host, give only names, or none.",
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "

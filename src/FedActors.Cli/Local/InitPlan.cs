@@ -11,8 +11,6 @@ internal sealed class InitPlan
 
     private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
 
-    private static readonly string[] Generated =
-        ["data.source=synthetic", "data.synthetic.examples-max=2000"];
 
     private readonly string? _runFile;
     private readonly string[] _defaults;
@@ -171,7 +169,7 @@ internal sealed class InitPlan
 
         yield return $"data.centres={Sites.Count}";
         foreach (string setting in UsesSiteData
-            ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
+            ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? RunDefaults.Data(stated) : [])
         {
             yield return setting;
         }

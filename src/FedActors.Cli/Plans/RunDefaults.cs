@@ -10,9 +10,22 @@ internal static class RunDefaults
     public static IEnumerable<string> Unstated(ConfigSection stated, IEnumerable<string> defaults) =>
         defaults.Where(setting => !stated.HasValue(setting.Split('=')[0]));
 
+    /// <summary>
+    /// Generated data for sites without files. The sites share one task and have equally many rows, but different mixes of the
+    /// classes. A run with only some of them therefore learns, and improves when the others join.
+    /// </summary>
+    public static string[] Data(ConfigSection stated) => stated.HasValue("data.synthetic")
+        ? ["data.source=synthetic", "data.synthetic.examples-max=2000"]
+        :
+        [
+            "data.source=blobs", "data.blobs.classes=10", "data.blobs.features=20", "data.blobs.separation=0.8",
+            "data.blobs.examples=1000", "data.blobs.test-examples=200", "partition.test-share=0.1",
+            .. stated.HasValue("partition.kind") ? [] : (string[])["partition.kind=inner-dirichlet", "partition.alpha=1"],
+        ];
+
     /// <summary>Turns automatic training on where it takes effect.</summary>
     /// <param name="parseWith">Parses the run with one more default.</param>
-    /// <param name="isGenerated">Whether the run uses the synthetic data of <c>init</c>.</param>
+    /// <param name="isGenerated">Whether the run uses the generated data of <c>init</c>.</param>
     public static string[] Training(Func<string, ConfigSection> parseWith, bool isGenerated)
     {
         const string Automatic = "training.automatic=true";
