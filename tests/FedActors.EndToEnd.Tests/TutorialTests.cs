@@ -16,20 +16,30 @@ public sealed class TutorialTests : IDisposable
     public void Dispose() => _clone.Dispose();
 
     [Fact]
-    public async Task The_readme_leads_from_csv_files_to_predictions()
+    public async Task The_readme_shows_what_its_commands_print_and_its_cluster_learns()
     {
         _clone.StartsEveryCommand = true;
+        _clone.Copy("hocon/scenarios/fleet.conf");
+        var random = new Random(1);
         foreach (string file in (string[])["north", "south", "east", "new"])
         {
-            File.WriteAllLines(
-                Path.Combine(_clone.Root, $"{file}.csv"),
-                ["age,outcome", .. Enumerable.Range(0, 120).Select(row => $"{20 + (row % 60)},{(row % 60 < 30 ? "no" : "yes")}")]);
+            IEnumerable<string> rows = Enumerable.Range(0, 300).Select(row => 20 + (row % 60))
+                .Select(age => $"{age},{(age + random.Next(-12, 13) < 50 ? "no" : "yes")}");
+            File.WriteAllLines(Path.Combine(_clone.Root, $"{file}.csv"), ["age,outcome", .. rows]);
         }
 
-        // The reader stops `up` with Ctrl-C, and has the default port to themselves.
-        string commands = Tutorial.Commands(File.ReadAllText(Path.Combine(Cluster.Root, "README.md")));
-        await RunAsync(commands.Replace(" up study", $" up study --exit-when-run-ends --port {FreePorts.Take()}"));
+        // The reader stops `up` with Ctrl-C, and has the default port to themselves. DemoTests checks the demo's lines.
+        string page = File.ReadAllText(Path.Combine(Cluster.Root, "README.md"));
+        string output = await RunAsync(Tutorial.Script(page)
+            .Replace(" init ", $" init --port {FreePorts.Take()} ").Replace(" up study", " up study --exit-when-run-ends"));
+        Tutorial.Check(page, output);
 
+        // The cluster's figures vary with timing, but must make the same sense on the page as in the output.
+        Assert.All([page, output], text =>
+        {
+            Assert.Matches(@"accuracy [789]\d\.\d %  loss 1\.\d+ .*counted 2/2", text);
+            Assert.Matches(@"run trial: .*accuracy [89]\d\.\d %, loss 0\.", text);
+        });
         string[] predictions = Read("predictions.csv").Split('\n');
         Assert.StartsWith("no,", predictions[1], StringComparison.Ordinal);
         Assert.StartsWith("yes,", predictions[60], StringComparison.Ordinal);

@@ -51,6 +51,8 @@ internal static class Catalogue
         new("quality-trees", "default boosted trees on fresh rows, compared with XGBoost", QualityBench.Trees),
         new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
         new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
+        new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
+            DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },
         new("actors", "messages between actors of one process", ActorsBench.Throughput),
         new("simulator", "protocol-only events per second with a million sites", SimulatorBench.Million, SimulatorBench.BareHeap),
         new("regions", "ten regions of 100 sites against 1,000 sites on one seed node: an identical model with a tenth of the "

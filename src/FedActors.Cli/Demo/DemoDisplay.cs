@@ -1,55 +1,33 @@
-using Spectre.Console;
-using Spectre.Console.Rendering;
-using Table = Spectre.Console.Table;
+using System.Diagnostics;
 
 namespace FedActors.Cli.Demo;
 
-/// <summary>
-/// Displays the demo's progress: a live table on a terminal, plain lines when the output is piped, and nothing with
-/// <c>--json</c>.
-/// </summary>
-internal sealed class DemoDisplay(Screen screen, DemoBoard board)
+/// <summary>Prints the demo's story as lines without colours. On a terminal, one more line shows the progress.</summary>
+internal sealed class DemoDisplay(Screen screen) : IDisposable
 {
-    private const int NewsShown = 8, BarColumns = 40;
+    private const string EraseLine = "\r\u001b[K";
 
-    public TResult Show<TResult>(Func<TResult> work)
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+
+    public double Seconds => _clock.Elapsed.TotalSeconds;
+
+    private TextWriter Writer =>
+        screen.Progress == ProgressKind.None ? TextWriter.Null : screen.ProgressConsole.Profile.Out.Writer;
+
+    public void Say(string line)
     {
-        switch (screen.Progress)
+        ShowProgress("");
+        Writer.WriteLine(Screen.Printable(line));
+    }
+
+    public void ShowProgress(string line)
+    {
+        if (screen.Progress == ProgressKind.Live)
         {
-            case ProgressKind.Lines:
-                board.Said = line => Console.Out.WriteLine(Screen.Printable(line));
-                return work();
-            case ProgressKind.Live: return Screen.DrawWhile(work, screen.ProgressConsole, Draw);
-            default: return work();
+            // A line that wraps could not be erased.
+            Writer.Write(EraseLine + string.Concat(line.Take(screen.ProgressConsole.Profile.Width - 1)));
         }
     }
 
-    internal Rows Draw()
-    {
-        int filled = (int)(BarColumns * board.Trained);
-        Table table = new Table().Border(TableBorder.Simple);
-        foreach (string head in (string[])["node", "examples", "state", "cluster", "counted", "round time"])
-        {
-            table.AddColumn(new TableColumn(head).RightAligned().NoWrap());
-        }
-
-        foreach (DemoSite site in board.Sites)
-        {
-            string colour = site.State switch { "training" => "green", "killed" => "red", _ => "yellow" };
-            table.AddRow(site.Name, site.Examples > 0 ? $"{site.Examples}" : "-", $"[{colour}]{site.State}[/]", site.Cluster,
-                $"{site.Counted}", site.Seconds is { } seconds ? Figures.Seconds(seconds) : "-");
-        }
-
-        List<IRenderable> lines =
-        [
-            .. board.Studies.Select(study => new Markup(
-                $"[bold]{study.Name,-6}[/]  round [bold]{study.Round,4}[/]   accuracy [bold]{Figures.Percent(study.Accuracy)}[/]   "
-                + $"loss [bold]{Figures.Loss(study.Loss)}[/]")),
-            new Markup($"[green]{new string('━', filled)}[/][grey]{new string('─', BarColumns - filled)}[/]  [grey]Ctrl-C stops[/]"),
-            table,
-        ];
-        lines.AddRange(board.Last(NewsShown)
-            .Select(news => new Markup($"[grey]{Markup.Escape(Screen.Printable(news))}[/]").Overflow(Overflow.Ellipsis)));
-        return new Rows(lines);
-    }
+    public void Dispose() => ShowProgress("");
 }

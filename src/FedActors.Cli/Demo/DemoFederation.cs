@@ -1,30 +1,34 @@
 namespace FedActors.Cli.Demo;
 
-/// <summary>The settings of the demo's two runs.</summary>
+/// <summary>The settings of the demo's run and nodes, as <c>path=value</c>.</summary>
 internal static class DemoFederation
 {
-    public const string FirstRun = "demo", SecondRun = "beside";
+    public const string Run = "demo", Mlp = "mlp", Cnn = "cnn";
+    public const string Description = "Five sites want to read drawn digits, but each has images of only two or three.";
 
-    /// <summary>Five sites of different sizes with non-IID data.</summary>
-    public static string FirstSettings { get; } = $$"""
-        name = {{FirstRun}}
-        description = "One seed node and five unequal nodes, as processes on this machine."
-        seed = 8
-        run { rounds = 100000, cohort = all, uploads-min = 2, members-min = 4, deadline = auto, deadline-min = 200 ms }
-        clients.heartbeat = 1 s
-        model { kind = mlp, hidden = [50] }
-        training { epochs = 1, batch-size = 10, learning-rate = 0.02, weight-decay = 0.005 }
-        data { source = synthetic, centres = 5, synthetic { alpha = 0.3, beta = 0.3, examples-max = 4000 } }
-        threads = 1
-        """;
+    /// <remarks>
+    /// The schema lists all digits, because the model needs outputs for those that only the late site has. The number of rounds
+    /// is out of reach, so that the run cannot end before its story on a slow machine.
+    /// </remarks>
+    public static string[] RunSettings(string model) =>
+    [
+        $"name={Run}",
+        $"description={HoconText.Quoted(Description)}",
+        "run={ rounds = 10000, cohort = all, members-min = 4, uploads-min = 3, deadline = auto, deadline-min = 300 ms }",
+        "training.automatic=true",
+        model == Cnn ? "model={ kind = cnn, layers = [conv 8 3x3, pool 2, dense 64] }" : "model={ kind = mlp, hidden = [64] }",
+        $"data={{ source = declared, centres = {DemoSite.All.Count} }}",
+        $"data.schema={{ label = {LabelledImages.Label}, picture = [1, {DrawnDigits.Side}, {DrawnDigits.Side}], "
+            + $"classes = [{string.Join(", ", DemoFolder.Classes.Select(HoconText.Quoted))}] }}",
+    ];
 
-    /// <summary>
-    /// The settings of the second run: the same sites and model as in the first run, but FedProx instead of FedAvg.
-    /// </summary>
-    public static string SecondSettings { get; } = $"""
-        {FirstSettings}
-        name = {SecondRun}
-        description = "FedProx on the same sites, beside the first run."
-        strategy.name = fedprox
-        """;
+    public static FederationOptions OptionsOf(string model) =>
+        FederationReader.ReadText(HoconText.Lines(RunSettings(model)), "the demo's settings");
+
+    public static string[] NodeSettings(DemoSite site, DemoFolder folder) =>
+    [
+        "data.source=pictures",
+        $"data.pictures={{ grey = true, directory = {HoconText.Quoted(Path.GetFullPath(folder.ImagesOf(site.Name)))} }}",
+        $"node.emulate.speed={site.Speed}",
+    ];
 }

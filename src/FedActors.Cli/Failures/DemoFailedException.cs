@@ -1,4 +1,4 @@
 namespace FedActors.Cli.Failures;
 
-/// <summary>A demo process exited unexpectedly, or a run did not recover after the demo killed a process.</summary>
+/// <summary>A process of the demo exited unexpectedly, or the demo's story did not happen.</summary>
 internal sealed class DemoFailedException(string message) : Exception(message);

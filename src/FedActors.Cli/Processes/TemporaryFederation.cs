@@ -6,6 +6,8 @@ namespace FedActors.Cli.Processes;
 /// <summary>The kits of <c>demo</c> and <c>simulate --live</c>, on a free port. Disposal deletes them.</summary>
 internal sealed class TemporaryFederation : IDisposable
 {
+    private readonly Socket _reservation = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+
     /// <param name="logs">The directory for the processes' logs.</param>
     /// <param name="run">The text of the run file that the seed node and all nodes include.</param>
     public TemporaryFederation(string name, string logs, string run, IReadOnlyList<string> sites)
@@ -15,7 +17,7 @@ internal sealed class TemporaryFederation : IDisposable
         // A forced exit skips Dispose, but must not leave private keys behind.
         AppDomain.CurrentDomain.ProcessExit += OnExit;
         File.WriteAllText(Local.RunFile, run);
-        int port = FreePort();
+        int port = ReservePort();
         Address = LocalFederation.AddressOf(port);
         CertificateAuthority authority =
             CertificateAuthority.Init(Local.Authority, name, CertificateAuthority.DefaultRootLifetime);
@@ -40,6 +42,7 @@ internal sealed class TemporaryFederation : IDisposable
     public void Dispose()
     {
         AppDomain.CurrentDomain.ProcessExit -= OnExit;
+        _reservation.Dispose();
         Directory.Delete(Local.Root, recursive: true);
     }
 
@@ -55,10 +58,19 @@ internal sealed class TemporaryFederation : IDisposable
         }
     }
 
-    private static int FreePort()
+    /// <summary>
+    /// Linux gives a bound port to no other program that asks for a free one, but still lets the seed node listen on it. The
+    /// port therefore stays available while the seed node starts or is down.
+    /// </summary>
+    private int ReservePort()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
+        _reservation.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        int port = ((IPEndPoint)_reservation.LocalEndPoint!).Port;
+        if (!OperatingSystem.IsLinux())
+        {
+            _reservation.Dispose();
+        }
+
+        return port;
     }
 }

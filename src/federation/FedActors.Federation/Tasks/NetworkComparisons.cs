@@ -53,7 +53,7 @@ internal sealed class NetworkComparisons(FederationOptions options, SiteExamples
     }
 
     // Each row of a trainer's answers begins with the true class.
-    private static LocalNetwork OfTrainer(TrainerProcesses process) => new(
+    public static LocalNetwork OfTrainer(TrainerProcesses process) => new(
         process.TakeFirst(), rows => new ProcessTrainer(process, 0, rows, new TrainingSecrets(_ => SystemRandomness.Instance)),
         (weights, rows) => [.. process.Answer(rows, weights).Where((_, at) => at % (rows.ClassCount + 1) != 0)],
         TorchExamplesMax);

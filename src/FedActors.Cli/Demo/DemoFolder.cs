@@ -1,0 +1,100 @@
+using Sdcb.SimdCodecs.Png;
+
+namespace FedActors.Cli.Demo;
+
+/// <summary>The demo's output directory, with its images, logs, model and report. One demo at a time can use it.</summary>
+internal sealed class DemoFolder : IDisposable
+{
+    /// <summary>The folder of the images that no site has.</summary>
+    public const string Test = "test";
+
+    private const int SiteImagesPerDigit = 200, TestImagesPerDigit = 100;
+    private const string ImagePrefix = "drawn-";
+
+    private readonly FileStream _held;
+
+    /// <summary>Deletes the files of an earlier demo.</summary>
+    /// <exception cref="UsageException">The directory contains anything else, or another demo is using it.</exception>
+    public DemoFolder(string root)
+    {
+        OutputPlace.RequireDirectory("--out", Root = root);
+        Directory.CreateDirectory(root);
+        string[] entries = [.. Directory.GetFileSystemEntries(root).Except([LockFile]).Order(StringComparer.Ordinal)];
+        if (entries.FirstOrDefault(entry => !IsOwn(entry)) is { } foreign)
+        {
+            throw new UsageException($"--out is {root}, which contains {Path.GetFileName(foreign)}, but the demo replaces "
+                + "only its own files. Specify a new or empty directory.");
+        }
+
+        _held = Lock();
+        Array.ForEach(Array.FindAll(entries, File.Exists), File.Delete);
+        Array.ForEach(Array.FindAll(entries, Directory.Exists), directory => Directory.Delete(directory, recursive: true));
+    }
+
+    public static IReadOnlyList<string> Classes { get; } = [.. Enumerable.Range(0, 10).Select(digit => $"{digit}")];
+
+    public string Root { get; }
+
+    public string Model => Path.Combine(Root, "model.safetensors");
+
+    public string Report => Path.Combine(Root, "report");
+
+    public string ReportFile => Path.Combine(Report, ReportWriter.PageName);
+
+    private string Images => Path.Combine(Root, "images");
+
+    private string LockFile => Path.Combine(Root, ".demo");
+
+    /// <param name="owner">A site's name, or <see cref="Test"/>.</param>
+    public string ImagesOf(string owner) => Path.Combine(Images, owner);
+
+    public string ImageOf(string owner, int digit, int number) =>
+        Path.Combine(ImagesOf(owner), Classes[digit], $"{ImagePrefix}{number}.png");
+
+    /// <summary>Draws the images of all sites and the test images. They are the same in every demo.</summary>
+    public void DrawImages(CancellationToken stop)
+    {
+        var random = new SeededRandom(1, 0, 0, RandomPurpose.DataGeneration);
+        IEnumerable<(string Owner, int Digit, int Count)> folders =
+        [
+            .. Enumerable.Range(0, Classes.Count).Select(digit => (Test, digit, TestImagesPerDigit)),
+            .. DemoSite.All.SelectMany(site => site.Digits.Select(digit => (site.Name, digit, SiteImagesPerDigit))),
+        ];
+        foreach ((string owner, int digit, int count) in folders)
+        {
+            Directory.CreateDirectory(Path.Combine(ImagesOf(owner), Classes[digit]));
+            for (int number = 1; number <= count; number++)
+            {
+                stop.ThrowIfCancellationRequested();
+                byte[] image = PngWriter.EncodeGray8(
+                    DrawnDigits.Draw(digit, random), DrawnDigits.Side, DrawnDigits.Side, new PngWriteOptions());
+                File.WriteAllBytes(ImageOf(owner, digit, number), image);
+            }
+        }
+    }
+
+    public ExampleSet Read(string owner) =>
+        LabelledImages.Read(ImagesOf(owner), new ImageOptions { Grey = true, Classes = Classes }, threadsMax: 1).Train;
+
+    public void Dispose() => _held.Dispose();
+
+    // An interrupted download leaves a file whose name begins with the model's.
+    private bool IsOwn(string entry) => !Directory.Exists(entry)
+        ? entry == Model || Path.GetExtension(entry) == ".log"
+            || (entry.StartsWith(Model, StringComparison.Ordinal) && Path.GetExtension(entry) is ".part" or ".tmp")
+        : File.Exists(LockFile) && (entry == Report ? ReportWriter.ObstacleAt(entry) is null
+            : entry == Images && Directory.EnumerateFiles(entry, "*", new EnumerationOptions { RecurseSubdirectories = true })
+                .All(file => Path.GetFileName(file).StartsWith(ImagePrefix, StringComparison.Ordinal)));
+
+    private FileStream Lock()
+    {
+        try
+        {
+            return new FileStream(LockFile, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        }
+        catch (IOException error) when (!DiskRoom.IsUsedUp(error) && !DiskRoom.IsReadOnly(error))
+        {
+            throw new UsageException($"another demo is using {Root}. Wait until it has ended, or specify another --out.");
+        }
+    }
+}

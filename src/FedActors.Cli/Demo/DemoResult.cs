@@ -1,0 +1,38 @@
+namespace FedActors.Cli.Demo;
+
+/// <summary>What one demo has observed and measured.</summary>
+/// <param name="BeforeJoin">The scores of the federation's model before the late site started.</param>
+internal sealed record DemoResult(
+    DemoScores BeforeJoin, DemoScores Federation, IReadOnlyList<(DemoSite Site, DemoScores Scores)> Alone)
+{
+    private const double AccuracyMin = 0.95, LeadMin = 0.2;
+
+    public IReadOnlyList<DemoEvent> Events { get; init; } = [];
+
+    public int Rounds { get; init; }
+
+    public int RoundsAfterRestart { get; init; }
+
+    public string EndDetail { get; init; } = "";
+
+    public string ModelDigest { get; init; } = "";
+
+    /// <summary>Returns why the figures do not support the story, or null if they do.</summary>
+    public string? Validate()
+    {
+        double? accuracy = Federation.Overall.Accuracy;
+        (DemoSite best, DemoScores alone) = Alone.MaxBy(site => site.Scores.Overall.Accuracy);
+        IReadOnlyList<int> late = DemoSite.Newcomer.Digits;
+        string reads = $"the federation's model reads {Figures.Percent(accuracy)} of the test images";
+        return !(accuracy > AccuracyMin) ? $"{reads}; expected more than {Figures.Percent(AccuracyMin)}"
+            : accuracy - alone.Overall.Accuracy < LeadMin
+                ? $"{reads}, but {best.Name} alone already reads {Figures.Percent(alone.Overall.Accuracy)}"
+            : Federation.On(late).Accuracy - BeforeJoin.On(late).Accuracy < LeadMin
+                ? $"the model has not learnt its digits from {DemoSite.Newcomer.Name}"
+            : null;
+    }
+}
+
+/// <param name="Name">The event's name in the JSON output.</param>
+/// <param name="Seconds">The time since the demo began.</param>
+internal sealed record DemoEvent(string Name, string? Site, int Round, double Seconds, string Text);
