@@ -232,6 +232,7 @@ public sealed class RunCommandTests : IDisposable
         Assert.Equal(
             ["centres.csv", "index.html", "rounds.csv", "rounds.jsonl", "summary.json", "timeline.csv"],
             Directory.EnumerateFiles(_directory["report"]).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal));
+        Assert.Contains("<title>round 2: training", File.ReadAllText(_directory["report/index.html"]), StringComparison.Ordinal);
         Directory.CreateDirectory(_directory["mine"]);
         File.WriteAllText(_directory["mine/notes.txt"], "keep me");
         CliOutcome refused = CliProcess.Run(_directory.Path, "run", file, "--out", "c", "--report", "mine");

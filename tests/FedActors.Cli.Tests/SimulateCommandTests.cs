@@ -36,6 +36,19 @@ public sealed class SimulateCommandTests : IDisposable
         Assert.Contains("still working", File.ReadAllText(_directory["report/index.html"]), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("fleet", 12, ">east<.*?<small>[^<]*shortened", ">island<.*?<small>[^<]*absent", "downloading", "uploading")]
+    [InlineData("aggregator-crash", 10, "A new leader took over")]
+    [InlineData("regions", 2, ">region 0<")]
+    [InlineData("private", 2, "^<p class='soft'>This run has no timeline")]
+    public void The_timeline_of_a_report_shows_what_the_scenario_scripts(string scenario, int rounds, params string[] patterns)
+    {
+        Json(scenario, "--rounds", $"{rounds}", "--report", "report");
+        string timeline =
+            File.ReadAllText(_directory["report/index.html"]).Split("<h2>Timeline</h2>\n")[1].Split("</section>")[0];
+        Assert.All(patterns, pattern => Assert.Matches(pattern, timeline));
+    }
+
     [Fact]
     public void A_long_run_prints_about_sixty_lines_and_what_to_do_next_with_the_same_settings()
     {

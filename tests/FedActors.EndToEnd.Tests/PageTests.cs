@@ -77,6 +77,9 @@ public sealed partial class PageTests
         data = new Uri(new Uri(own.Link), "/v1/page");
         told = await site.GetFromJsonAsync<JsonElement>(data, Stop);
         Assert.Equal(["node-1"], NamesIn(told));
+        Assert.Contains(">node-1<", TimelineIn(told), StringComparison.Ordinal);
+        Assert.DoesNotContain("node-0", TimelineIn(told), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.BadRequest, (await site.GetAsync(new Uri(data, "?page=-1"), Stop)).StatusCode);
         Assert.Equal((0, JsonValueKind.Null), (told.GetProperty("siteCount").GetInt32(), told.GetProperty("best").ValueKind));
         Assert.False(told.GetProperty("mayWish").GetBoolean());
         Assert.Equal(0, told.GetProperty("queued").GetArrayLength());
@@ -106,7 +109,9 @@ public sealed partial class PageTests
     {
         string? browser = Browsers.FirstOrDefault(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(place => File.Exists(Path.Combine(place, name))));
         Assert.SkipWhen(browser is null, "There is no Chromium on this machine.");
-        using var cluster = new Cluster(Run);
+
+        // This model is too large to travel inside the tasks and offers.
+        using var cluster = new Cluster(Run + "\nmodel { kind = mlp, hidden = [600, 600] }");
         Site seed = cluster.Seed();
         cluster.Node(0, Cluster.Paced);
         cluster.Node(1);
@@ -119,6 +124,7 @@ public sealed partial class PageTests
         string text = Tags().Replace(await shown.StandardOutput.ReadToEndAsync(Stop), " ");
         await shown.WaitForExitAsync(Stop);
         Assert.All(["federation hospitals", "node-0", "node-1", "Round", "of 100,000", "Accuracy"], word => Assert.Contains(word, text, StringComparison.Ordinal));
+        Assert.Matches("round 2: downloading [0-9.]+ s, training [0-9.]+ s, uploading", text);
         Assert.DoesNotContain("Content Security Policy", await complaints, StringComparison.Ordinal);
     }
 
@@ -136,6 +142,8 @@ public sealed partial class PageTests
             await Task.Delay(200, Stop);
         }
     }
+
+    private static string? TimelineIn(JsonElement told) => told.GetProperty("timeline").GetProperty("html").GetString();
 
     private static IEnumerable<string> NamesIn(JsonElement told) => told.GetProperty("sites").EnumerateArray().Select(site => site.GetProperty("name").GetString()!).Order(StringComparer.Ordinal);
 

@@ -17,8 +17,8 @@ internal static class PageBench
 {
     private const int Sites = 100, Cohort = 20, Pages = 100, Looks = 9;
 
-    // The dashboard is fully rendered once the first site's row appears.
-    private const string Site = "#sites tbody tr";
+    // The dashboard is fully rendered once the timeline and the table have a site's row.
+    private const string Site = "main:has(.t-site) #sites tbody tr";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3), Every = TimeSpan.FromSeconds(2), RoundTripMax = TimeSpan.FromMilliseconds(100);
 
@@ -39,8 +39,34 @@ internal static class PageBench
         string kit = cluster.Operator();
         using var operators = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
         Transfer(report, operators, seed);
-        FirstPicture(report, kit, seed);
+        FirstPicture(report, kit, seed, Sites, atMost: 0.5);
         OpenPages(report, operators, seed, TimeSpan.FromSeconds(report.IsQuick ? 6 : 20));
+    }
+
+    /// <summary>Measures the dashboard of 1,000 sites. Each has more tasks and scores than the dashboard draws singly.</summary>
+    public static void RunLarge(BenchReport report)
+    {
+        int sites = report.IsQuick ? 200 : 1000;
+        using var cluster = new BenchCluster();
+        IReadOnlyList<string> kits = cluster.Kits(sites);
+        var plan = new SeedPlan { Cohort = sites / 10, MembersMin = sites, Settings = ["run.receipts = off"] };
+        using SeedProcess seed = SeedProcess.Start("seed-1", cluster.Configure(plan));
+        using (var fast = new Fleet(kits, seed, TimeSpan.Zero))
+        {
+            fast.Nodes.AwaitPast(RoundsOf(report), Patience);
+        }
+
+        Judge(kits, seed, RoundsOf(report), reports: 13);
+        using var slow = new Fleet(kits, seed, TimeSpan.FromSeconds(1));
+        string kit = cluster.Operator();
+        using var operators = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
+        var client = new SeedClient(operators, [seed.Address]);
+        long began = Stopwatch.GetTimestamp();
+        int bytes = Ask(client, AdminPaths.PageData).Length;
+        report.Ours("the seed node's first answer to a dashboard", Stopwatch.GetElapsedTime(began).TotalSeconds, "s", atMost: 1);
+        FirstPicture(report, kit, seed, sites, atMost: 1);
+        bytes = Math.Max(bytes, Ask(client, $"{AdminPaths.PageData}?last=50").Length);
+        report.Ours($"largest refresh of {sites:#,0} sites, with the whole history", bytes / 1e3, "kB", atMost: 1000);
     }
 
     private static int RoundsOf(BenchReport report) => report.IsQuick ? 200 : 1000;
@@ -81,9 +107,9 @@ internal static class PageBench
     /// <summary>
     /// Measures the first render as an operator sees it: through <c>fedactors page</c>, in a browser that is already running.
     /// </summary>
-    private static void FirstPicture(BenchReport report, string kit, SeedProcess seed)
+    private static void FirstPicture(BenchReport report, string kit, SeedProcess seed, int sites, double atMost)
     {
-        string what = $"first render of {Sites} sites and {RoundsOf(report):#,0} rounds in Chromium";
+        string what = $"first render of {sites:#,0} sites and {RoundsOf(report):#,0} rounds in Chromium";
         using Browser? browser = Browser.Start();
         if (browser is null)
         {
@@ -92,7 +118,7 @@ internal static class PageBench
         }
 
         double[] seconds = [.. Enumerable.Range(0, Looks).Select(_ => FirstVisit(browser, kit, seed))];
-        report.Ours(what, seconds.Order().ElementAt(Looks / 2), "s", atMost: 0.5, note: string.Create(
+        report.Ours(what, seconds.Order().ElementAt(Looks / 2), "s", atMost: atMost, note: string.Create(
             CultureInfo.InvariantCulture, $"median of {Looks} new links, longest {seconds.Max():0.00} s, first load "
                 + $"{seconds[0]:0.00} s; load average {Machine.LoadNow():0.0}"));
     }

@@ -105,6 +105,7 @@ internal static class Catalogue
             AnalysisClusterBench.StartToResult, AnalysisClusterBench.MaskedRound) { QuickParts = 1 },
         new("cluster-page", "the dashboard with 100 sites and 1,000 rounds, and the seed node's load from 100 open "
             + "dashboards", PageBench.Run),
+        new("cluster-timeline", "the dashboard and its timeline with 1,000 sites and 1,000 rounds", PageBench.RunLarge),
         new("cluster-smoke", "smoke test of the cluster benchmarks: three rounds with two nodes, and three cluster "
             + "members", SmokeBench.Run, MembersBench.Few),
         new("networks", "ten sites behind NAT on slow, distant and lossy lines, with cuts and new addresses; needs root",

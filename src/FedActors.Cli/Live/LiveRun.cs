@@ -207,6 +207,7 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
         IReadOnlyList<RoundRecord> records = store.OpenJournal(new SeedIncarnation("reader", Guid.Empty)).Read(_scenario.Name);
         FleetEstimate fleet = store.Steering.FleetOf(_scenario.Name) ?? new();
         log.Recall(records, fleet);
+        log.Timeline = new TimelineRecorder(StoredTimeline.Read(store, _scenario.Name).Timeline);
         LifecycleState.Ended? ended = store.Records.Find(_scenario.Name)?.End;
         var end = new RunEnd(
             ended?.Reason ?? RunEndReason.Failed, records.Count, records is [.., var last] ? last.NextModel : default,

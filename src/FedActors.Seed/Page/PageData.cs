@@ -98,6 +98,10 @@ internal sealed record PageData
     /// <summary>The committed rounds that the dashboard has not received yet.</summary>
     public required PageRounds Rounds { get; init; }
 
+    public PagePacing? Pacing { get; init; }
+
+    public PageTimeline? Timeline { get; init; }
+
     /// <summary>The site that is slowing down the rounds, or null. Sent to operators only.</summary>
     public PageDelay? Delay { get; init; }
 
@@ -107,6 +111,6 @@ internal sealed record PageData
     /// <summary>The number of sites that are disconnected or unresponsive.</summary>
     public int SilentCount { get; init; }
 
-    /// <summary>The sites that the viewer may see. In a very large federation, only the most active sites are listed.</summary>
+    /// <summary>The sites that the viewer may see. In a very large federation, missing and active sites are preferred.</summary>
     public required IReadOnlyList<PageSite> Sites { get; init; }
 }

@@ -6,12 +6,13 @@ internal sealed record PageFile(byte[] Html, string Policy)
     // The script files share one JavaScript scope and run in this order.
     private static readonly string[] Scripts =
         ["format.js", "state.js", "summary.js", "chart.js", "trial.js", "sites.js", "rounds.js", "report.js", "controls.js",
-            "catalogue.js", "poll.js"];
+            "catalogue.js", "timeline.js", "poll.js"];
 
     /// <summary>Assembles the page from this assembly's resources, so that a browser needs only one request.</summary>
     public static PageFile Load()
     {
-        string style = Read("page.css"), script = $"'use strict';\n{string.Join('\n', Scripts.Select(Read))}";
+        string style = Read("page.css") + TimelineStyle.Css.ReplaceLineEndings("\n");
+        string script = $"'use strict';\n{string.Join('\n', Scripts.Select(Read))}";
         string html = Read("page.html")
             .Replace("<style></style>", $"<style>{style}</style>", StringComparison.Ordinal)
             .Replace("<script></script>", $"<script>{script}</script>", StringComparison.Ordinal);

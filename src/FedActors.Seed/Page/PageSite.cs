@@ -15,6 +15,10 @@ internal sealed record PageSite(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRegion { get; init; }
 
+    /// <inheritdoc cref="TimelineRow.IsLate"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLate { get; init; }
+
     /// <summary>The site's shares of the data and of the counted work. Sent to operators only.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double?[]? Shares { get; init; }

@@ -6,16 +6,21 @@ namespace FedActors.Seed.Page;
 /// </summary>
 internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns inactive, SiteKit kit, TimeProvider time)
 {
-    private const int AnswersMax = 256, SitesMax = 500;
+    private const int AnswersMax = 256, SitesMax = 1000;
+
+    // The sites' curves share this many points, which bounds the size of a response.
+    private const int PointsMax = 12_000;
 
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1), MetricsFresh = TimeSpan.FromSeconds(5), LookMax = TimeSpan.FromSeconds(2);
 
     private readonly SiteHistory _sites = shown.Sites;
     private readonly Lock _gate = new();
-    private readonly RoundHistory _rounds = new();
+    private readonly RoundHistory _rounds = shown.Rounds.History;
     private Task<Look>? _look;
     private long? _lookedAt, _measuredAt;
     private Look? _last;
+    private RunTimeline? _stored;
+    private bool _hasReports;
 
     /// <summary>Whether the run is one of the <see cref="InactiveRuns"/>.</summary>
     public bool IsInactive { get; init; }
@@ -25,19 +30,29 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
     /// <inheritdoc cref="IPageSource.ReadAsync"/>
     public async Task<byte[]> ReadAsync(Caller caller, PageQuery query, CancellationToken cancellation) =>
-        AnswerOf(await PresentAsync(cancellation), caller, query.Run, query.After, query.Heard, query.Measure);
+        AnswerOf(await PresentAsync(cancellation), caller, query);
 
-    private byte[] AnswerOf(Look look, Caller caller, string? run, int after, long heard, string? measure)
+    private byte[] AnswerOf(Look look, Caller caller, PageQuery query)
     {
+        (_, string? run, int after, long heard, string? measure, TimelineQuery part) = query;
         (int Round, long Heard) known = run is not null && run == look.Status.Run?.RunId ? (after, heard) : default;
         PeerIdentity who = caller.Identity;
-        (string, int, long, string?) reader = (who.May(Operation.Administer) ? "" : $"{who}", known.Round, known.Heard, measure);
+        var reader = (who.May(Operation.Administer) ? "" : $"{who}", known.Round, known.Heard, measure, part);
         if (look.Answers.TryGetValue(reader, out byte[]? answer))
         {
             return answer;
         }
 
         PageData data = who.Role == PeerRole.Node ? ForNode(look, who, known, measure) : ForOperator(look, who, known, measure);
+        if (data.Run is { } seen)
+        {
+            data = data with
+            {
+                Pacing = PagePacing.Of(shown.Run, seen.Round, seen.IsStudy || look.Status.RegionOf is not null),
+                Timeline = PageTimeline.Of(look.Timeline, who, part),
+            };
+        }
+
         answer = JsonSerializer.SerializeToUtf8Bytes(PageFilter.Apply(data, caller, shown.Record), PageJson.Options);
         if (look.Answers.Count < AnswersMax)
         {
@@ -75,7 +90,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     }
 
     private Look Stale() =>
-        new(Status(), _last?.Members ?? [], _last?.Result) { Inactive = _last?.Inactive ?? InactiveRuns.Snapshot.Empty };
+        new(Status(), _last?.Members ?? [], _last?.Result)
+        {
+            Inactive = _last?.Inactive ?? InactiveRuns.Snapshot.Empty, Timeline = _last?.Timeline,
+        };
 
     /// <summary>Returns the seed node's status, with the displayed run instead of the queue's current run.</summary>
     private SeedStatus Status() => IsInactive ? view.Status() with { Run = InactiveRuns.StatusOf(shown) }
@@ -92,6 +110,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         try
         {
             IReadOnlyList<MemberRow> members = view.Members(shown.RunId) ?? [];
+            TimelineView? timeline = status.Run is { IsStudy: false, IsDeleted: false } ? TimelineOf(members) : null;
             members = IsInactive ? [.. members.Where(member => shown.HasEnded && member.Asked != 0)] : members;
             if (status.Run is { } run)
             {
@@ -106,6 +125,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             return _last = new Look(status, members, ResultOf(status))
             {
                 Heard = _sites.Heard,
+                Timeline = timeline,
+                Late = [.. timeline?.Timeline.Rows.Where(row => row.IsLate && !shown.HasEnded).Select(row => row.Site) ?? []],
                 Shares = status.Run is { IsStudy: false } ? view.Measured.Shares(shown.RunId) : null, Queued = queued,
                 Inactive = inactive.Refresh(status),
             };
@@ -117,9 +138,22 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         }
     }
 
+    private TimelineView TimelineOf(IReadOnlyList<MemberRow> members)
+    {
+        if (shown.OpenlySampledRun is not { } run)
+        {
+            return TimelineView.Secret;
+        }
+
+        Dictionary<int, string> names = members.ToDictionary(member => member.Client, member => member.Name);
+        RunTimeline timeline = shown.Timeline?.Snapshot()
+            ?? (_stored ??= TimelineCodec.Read(view.Catalog.Store.Timelines.Find(run)) ?? RunTimeline.Empty);
+        return new TimelineView(timeline, site => names.GetValueOrDefault(site) ?? $"site {site}");
+    }
+
     private void CatchUp(string run)
     {
-        if (run != _rounds.Run)
+        if (!_hasReports)
         {
             _sites.Begin(run);
 
@@ -128,6 +162,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             {
                 _sites.Hear(run, client, report);
             }
+
+            _hasReports = true;
         }
 
         lock (_rounds)
@@ -165,6 +201,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     {
         (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, null);
         string run = look.Status.Run?.RunId ?? "";
+        Dictionary<int, SiteShare>? shares = look.Shares?.ToDictionary(site => site.Centre);
         return Base(look, "", after, measures, measure, isOperator: true) with
         {
             MayWish = who.May(Operation.Start),
@@ -193,7 +230,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             SilentCount = look.Members.Count(member => member.State is "away" or "suspected"),
             Sites = [.. Shown(look.Members).Select(member => SiteOf(look, member, measure, after) with
             {
-                Shares = look.Shares?.FirstOrDefault(site => site.Centre == member.Client) is { } own
+                Shares = shares?.GetValueOrDefault(member.Client) is { } own
                     ? [own.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(own.WorkShare, 3)] : null,
             })],
         };
@@ -243,9 +280,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             : ModelMeasures.Parse(name) switch { ModelMeasure.Named => 1, ModelMeasure.Accuracy => 2, ModelMeasure.R2 => 3, _ => 4 };
     }
 
-    /// <summary>Returns all sites or, in a very large federation, the sites with the most aggregated updates.</summary>
+    /// <summary>Returns all sites or, in a very large federation, the missing ones and those with the most updates.</summary>
     private static IEnumerable<MemberRow> Shown(IReadOnlyList<MemberRow> members) =>
-        members.Count <= SitesMax ? members : members.OrderByDescending(member => member.Counted ?? 0).ThenBy(member => member.Client).Take(SitesMax);
+        members.Count <= SitesMax ? members : members.OrderByDescending(member => member.State is "away" or "suspected")
+            .ThenByDescending(member => member.Counted ?? 0).ThenBy(member => member.Client).Take(SitesMax);
 
     /// <summary>
     /// Builds the dashboard data for a site: the site's entry, the run's progress and the seed node's measurements. Other
@@ -300,11 +338,14 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     private PageSite SiteOf(Look look, MemberRow member, string? measure, (int Round, long Heard) after)
     {
         (IReadOnlyList<SiteTask> tasks, IReadOnlyList<double[]> judged) = _sites.Of(look.Status.Run?.RunId ?? "", new ClientId(member.Client), measure ?? "", after.Heard, look.Heard);
+        int pointsMax = PointsMax / Math.Min(look.Members.Count, SitesMax);
+        judged = [.. Figures.Spread(judged.Count, pointsMax).Select(i => judged[i])];
         return new PageSite(
             member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, StateOf(member, look.Status.Run?.Round), member.Since, member.Examples, member.Asked, member.Counted,
             [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], shown.SitesHidden is null ? judged : [])
         {
             IsRegion = member.Centres is not null, SilentSince = member.SilentSince, Objection = member.Objection,
+            IsLate = look.Late.Contains(member.Client),
             TestRows = shown.SitesHidden is null ? _sites.TestRowsOf(shown.RunId, new ClientId(member.Client)) : null,
         };
     }
@@ -331,12 +372,18 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         /// <summary>The cursor into the sites' history at the time of the snapshot.</summary>
         public long Heard { get; init; }
 
+        public TimelineView? Timeline { get; init; }
+
+        /// <summary>The sites that are still working for a round that has closed.</summary>
+        public HashSet<int> Late { get; init; } = [];
+
         public IReadOnlyList<SiteShare>? Shares { get; init; }
 
         public IReadOnlyList<string> Queued { get; init; } = [];
 
         public InactiveRuns.Snapshot Inactive { get; init; } = InactiveRuns.Snapshot.Empty;
 
-        public ConcurrentDictionary<(string Reader, int Round, long Heard, string? Measure), byte[]> Answers { get; } = new();
+        public ConcurrentDictionary<(string Reader, int Round, long Heard, string?, TimelineQuery), byte[]> Answers { get; } =
+            new();
     }
 }

@@ -128,6 +128,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             Aggregator = host.Actor,
             Receipts = host.Receipts,
             FollowUps = options.FollowUps,
+            Signalled = options.IsMain && progress.Timeline is { } timeline ? timeline.Hear : null,
             MembersMin = rounds.MembersMin,
             Description = lane.Tables.DescriptionDigestFor,
             Shape = task.Shape,

@@ -2,4 +2,5 @@ namespace FedActors.Seed.State;
 
 /// <summary>A log line as the dashboard shows it.</summary>
 /// <param name="IsBad">Whether the line is a warning or an error.</param>
-internal sealed record PageNews(DateTimeOffset At, string Text, bool IsBad, bool IsError);
+/// <param name="Count">How often the line was logged; <paramref name="At"/> is the last time.</param>
+internal sealed record PageNews(DateTimeOffset At, string Text, bool IsBad, bool IsError, int Count = 1);

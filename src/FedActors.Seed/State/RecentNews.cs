@@ -11,7 +11,7 @@ internal sealed class RecentNews(TimeProvider time)
     // The log events to exclude. These events name the selected sites, which some runs must keep secret.
     private static readonly string[] Elsewhere = ["round", "slot-ended"];
 
-    private readonly Queue<PageNews> _lines = [];
+    private readonly List<PageNews> _lines = [];
 
     public void Hear(LogEntry entry)
     {
@@ -22,13 +22,15 @@ internal sealed class RecentNews(TimeProvider time)
 
         lock (_lines)
         {
+            int earlier = _lines.Find(line => line.Text == entry.Text)?.Count ?? 0;
+            _lines.RemoveAll(line => line.Text == entry.Text);
             if (_lines.Count == LinesMax)
             {
-                _lines.Dequeue();
+                _lines.RemoveAt(0);
             }
 
-            _lines.Enqueue(
-                new PageNews(time.GetUtcNow(), entry.Text, entry.Level >= LogLevel.Warning, entry.Level >= LogLevel.Error));
+            _lines.Add(new PageNews(
+                time.GetUtcNow(), entry.Text, entry.Level >= LogLevel.Warning, entry.Level >= LogLevel.Error, earlier + 1));
         }
     }
 

@@ -101,6 +101,11 @@ internal sealed class RunProgress
     /// <summary>Null before training begins, and if site sampling is secret.</summary>
     public SiteMeter? Meter { get; set; }
 
+    /// <inheritdoc cref="Meter"/>
+    public LeaderTimeline? Timeline { get; set; }
+
+    public CommittedRounds Rounds { get; } = new();
+
     /// <summary>Returns the names of the connected sites that have stated the given condition.</summary>
     public string[] SitesWith(Func<Capabilities, bool> condition) => [.. _gate.Read(() => _stated.ToArray())
         .Where(site => condition(site.Value)).Select(site => Sessions?.NameOf(site.Key) ?? $"{site.Key}")
@@ -300,7 +305,10 @@ internal sealed class RunProgress
 
             OpenRound? open = _open is not { } plan ? null : new OpenRound(
                 plan.Round.Value, plan.Attempt, plan.Slots.Count, _counted, plan.UploadsWanted, plan.UploadsMin,
-                Math.Max(0, (plan.Deadline - _clock()).TotalSeconds)) { Working = [.. _working.Keys] };
+                Math.Max(0, (plan.Deadline - _clock()).TotalSeconds))
+            {
+                Working = [.. _working.Keys], PaceSeconds = plan.Pace?.TotalSeconds,
+            };
             bool lacksNodes = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing or RunNotice.MasksNeedMore;
             RunNotice? notice = lacksNodes ? WhyMissing(_notice!, objections, nameOf) : _notice;
             string? cause = lacksNodes ? $"{notice!.Cause}{WhoHasLeft(nameOf)}" : notice?.Cause;

@@ -5,7 +5,7 @@ namespace FedActors.Seed.State;
 /// </summary>
 internal sealed class SiteHistory
 {
-    private const int TasksMax = 40;
+    private const int TasksMax = 10;
 
     private readonly Lock _gate = new();
     private readonly TaskClock _tasks = new();
@@ -64,6 +64,11 @@ internal sealed class SiteHistory
                 _waits.Commit(committed.Record.Round.Value);
             }
 
+            if (happened is RunEvent.UpdateLate late)
+            {
+                SiteOf(late.Client).Arrive(late.Key.Round.Value, now, ++_heard);
+            }
+
             if (_tasks.Hear(now, happened) is not { } took || happened is not RunEvent.SlotEnded ended)
             {
                 return;
@@ -71,6 +76,7 @@ internal sealed class SiteHistory
 
             _waits.Add(ended.Key.Round.Value, ended.Client, took.TotalSeconds, ended.Outcome);
             Site site = SiteOf(ended.Client);
+            site.LastEndedAt = now;
             site.Add(new SiteTask(ended.Key.Round.Value, took.TotalSeconds, ended.Outcome, ++_heard));
             if (ended is { Score: { } score, Key.Round.Value: > 1 and var round })
             {
@@ -164,6 +170,18 @@ internal sealed class SiteHistory
         public Judgements Judged { get; } = new();
 
         public long? TestRows { get; set; }
+
+        public Instant LastEndedAt { get; set; }
+
+        /// <summary>Extends a late task, which was timed only until its round closed.</summary>
+        public void Arrive(int round, Instant now, long order)
+        {
+            if (Tasks is [.., { Outcome: SlotOutcome.Straggler } task] && task.Round == round)
+            {
+                Tasks[^1] = task with { Seconds = task.Seconds + (now - LastEndedAt).TotalSeconds, Order = order };
+                LastEndedAt = now;
+            }
+        }
 
         public void Add(SiteTask task)
         {

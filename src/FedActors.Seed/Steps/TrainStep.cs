@@ -43,6 +43,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
         (var warnings, var code) = (new ParticipationLog(run), new CodeLog(run));
         SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
             : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll) { Saved = warnings.Check };
+        LeaderTimeline? timeline = run.Progress.Timeline =
+            meter is null ? null : new LeaderTimeline(run.Name, run.Store, run.Term.Epoch, run.Term.Seed.Clock);
         await MainRounds.LeadAsync(run, () =>
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);
@@ -50,12 +52,19 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             {
                 lines.Observe(now, happened);
                 meter?.Hear(now, happened);
+                timeline?.Hear(now, happened);
+                if (happened is RunEvent.RoundCommitted committed)
+                {
+                    run.Progress.Rounds.Follow(committed.Record);
+                }
+
                 code.Hear(happened);
                 above?.Hear(happened);
             });
             return LeadAsync(run, observed, cancellation);
         }, cancellation);
         code.Save();
+        timeline?.Save(isFinal: true);
         if (meter is not null)
         {
             meter.Saved = null;

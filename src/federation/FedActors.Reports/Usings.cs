@@ -6,3 +6,4 @@ global using FedActors.Reports.Results;
 global using FedActors.Reports.Studies;
 global using FedActors.Reports.Summaries;
 global using FedActors.Reports.Sweeps;
+global using FedActors.Reports.Timeline;

@@ -38,6 +38,8 @@ internal abstract class FederationStore : IDisposable
 
     internal SqlSteering Steering => field ??= new SqlSteering(Database);
 
+    internal SqlTimelines Timelines => field ??= new SqlTimelines(Database);
+
     public SqlCohorts Cohorts => field ??= new SqlCohorts(Database);
 
     public SqlSiteFacts SiteFacts => field ??= new SqlSiteFacts(Database);

@@ -4,8 +4,9 @@ using FedActors.Core.Leadership;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Federation.InProcess;
-using FedActors.Seed.Page;
+using FedActors.Daemon.Logging;
 using FedActors.Seed.State;
+using Microsoft.Extensions.Logging;
 
 namespace FedActors.Seed.Tests.Page;
 
@@ -71,8 +72,11 @@ public sealed class HistoryTests
         }
 
         IReadOnlyList<SiteTask> tasks = history.Of("trial", client, "loss", after: 0, history.Heard).Tasks;
-        Assert.Equal((40, 11, 2.5), (tasks.Count, tasks[0].Round, tasks[0].Seconds));
+        Assert.Equal((10, 41, 2.5), (tasks.Count, tasks[0].Round, tasks[0].Seconds));
         Assert.Equal(new SiteTask(50, 2.5, SlotOutcome.Straggler, history.Heard), tasks[^1]);
+
+        history.Hear("trial", new Instant(507_000_000), new RunEvent.UpdateLate(new(new RoundNumber(50), 1, 0), client, true));
+        Assert.Equal(7, Assert.Single(history.Of("trial", client, "loss", history.Heard - 1, history.Heard).Tasks).Seconds);
     }
 
     [Theory]
@@ -157,6 +161,29 @@ public sealed class HistoryTests
         history.CatchUp(first.RunId, journal);
         Assert.Equal([true, false], history.After(first.RunId, 0, null, isOfOperator: true, isRegion: true).Skipped);
         Assert.Null(history.After(first.RunId, 0, null, isOfOperator: true, isRegion: false).Skipped);
+    }
+
+    [Fact]
+    public void Commits_are_followed_without_gaps_and_late_updates_are_counted_apart()
+    {
+        static AcceptedUpdate Update(int round) => new(new(new RoundNumber(round), 1, 0), Client, default, 10, 10, default);
+        var rounds = new CommittedRounds();
+        rounds.Follow(Records.Make(1, new Epoch(1), null));
+        rounds.Follow(Records.Make(2, new Epoch(1), null) with { Accepted = [Update(1), Update(2)] });
+        rounds.Follow(Records.Make(4, new Epoch(1), null));
+
+        Assert.Equal([0, 1], rounds.History.After(Records.Run, 0, null, isOfOperator: true, isRegion: false).Carried);
+        Assert.Null(rounds.History.After(Records.Run, 0, null, isOfOperator: false, isRegion: false).Carried);
+        Assert.Equal(2, rounds.Participation.Last.Value);
+    }
+
+    [Fact]
+    public void A_repeated_log_line_is_shown_once()
+    {
+        var news = new RecentNews(TimeProvider.System);
+        Array.ForEach(["a", "b", "a"], text => news.Hear(new LogEntry(LogLevel.Information, "waiting", text, [])));
+
+        Assert.Equal([("b", 1), ("a", 2)], news.Lines().Select(line => (line.Text, line.Count)));
     }
 
     private static CentreReport Scored(int round, int right, int wrong)

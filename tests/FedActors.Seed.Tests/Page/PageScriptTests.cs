@@ -2,11 +2,14 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using Contracts;
+using FedActors.Reports.Charts;
+using FedActors.Reports.Pages;
+using FedActors.Reports.Timeline;
 using FedActors.Seed.Page;
 
 namespace FedActors.Seed.Tests.Page;
 
-/// <summary>The page in Chromium, 390 px wide and in virtual time, with the responses in <c>scenes.js</c> instead of a seed node.</summary>
+/// <summary>The page in Chromium, in virtual time, with the responses in <c>scenes.js</c> instead of a seed node.</summary>
 public sealed class PageScriptTests
 {
     private static readonly string? Browser = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
@@ -19,6 +22,11 @@ public sealed class PageScriptTests
         CancellationToken stop = TestContext.Current.CancellationToken;
         using var directory = new TemporaryDirectory();
         string file = Path.Combine(directory.Path, "scenes.html"), scenes = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Page", "scenes.js"), stop);
+        TimelineView[] views = [ScriptedRounds.Play(sites: 4, rounds: 12), ScriptedRounds.Play(sites: 1000, rounds: 100)];
+        var timelines = views.Select(
+            view => new { chart = new TimelineChart(view).Draw(), report = ReportPage.Begin("") + TimelineSection.Draw(view) });
+        scenes = $"const timelines = {JsonSerializer.Serialize(timelines)}, "
+            + $"hostile = {JsonSerializer.Serialize(ScriptedRounds.HostileName)};\n{scenes}";
         await File.WriteAllTextAsync(file, $"<!doctype html><meta charset=utf-8><body><script>const html = {JsonSerializer.Serialize(Encoding.UTF8.GetString(PageFile.Load().Html))};\n{scenes}</script>", stop);
         using Process shown = Process.Start(new ProcessStartInfo(Browser!,
         [

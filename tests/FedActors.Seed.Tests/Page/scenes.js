@@ -7,7 +7,7 @@ const usual = () => ({
   rounds: { numbers, seconds: each(2), asked: each(3), counted: each(3), values: each(0.75) },
   delay: { client: 1, seconds: 3.6, share: 0.52, rounds: 12, last: 11 }, siteCount: 3, silentCount: 0, sites: [site(0, 'anna', 47, 0.16), site(1, 'ben', 869, 0.58), site(2, 'carla', 223, 0.28)],
 });
-let seed, frame, posted, scene, askedAt;
+let seed, frame, posted, scene, askedAt, asked;
 const failures = [], find = selector => frame.contentDocument.querySelector(selector), textOf = selector => find(selector).innerText.replace(/\s+/g, ' ');
 const equal = (expected, found) => { if (expected !== found) failures.push(`${scene}: expected ${expected}, found ${found}`); };
 const says = (selector, words) => { if (!textOf(selector).includes(words)) equal(words, textOf(selector)); };
@@ -17,6 +17,7 @@ const press = selector => { find(selector).focus(); find(selector).click(); retu
 window.answer = async (path, { body }) => {
   if (!seed) throw new TypeError('no answer');
   askedAt.push(performance.now());
+  asked = path;
   if (body) posted = `${path} ${body}`;
   const query = new URLSearchParams(path.split('?')[1]), run = seed.runs?.find(each => each.runId === query.get('show')) ?? seed.run, isKnown = query.get('run') === run.runId;
   if (path === 'v1/catalogue') return { ok: true, text: async () => JSON.stringify(seed.catalogue) };
@@ -33,7 +34,66 @@ async function look() {
   await new Promise(done => setTimeout(done, 2500));
 }
 
+// Checks at the widths of a laptop and a phone that nothing is cut off or overlaps, and that names are text.
+async function checkLayout() {
+  for (const width of [1280, 390]) {
+    frame.width = width;
+    await look();
+    const page = frame.contentDocument, box = node => node.getBoundingClientRect(), chart = find('.timeline');
+    for (const node of page.querySelectorAll('html, .scroll')) equal(node.clientWidth, node.scrollWidth);
+    const row = box(find('.t-site svg')), lines = box(find('.t-rows > svg'));
+    equal(true, row.width > width * 0.4 && row.height >= 16);
+    equal([row.left, row.right].join(), [lines.left, lines.right].join());
+    for (const axis of chart.querySelectorAll('.t-axis svg')) {
+      const labels = [...axis.children].map(box).filter(label => label.width).toSorted((a, b) => a.left - b.left);
+      equal(true, labels.length > 1 && labels.every((label, i) => !i || label.left > labels[i - 1].right));
+    }
+    equal(true, [...chart.querySelectorAll('b')].some(name => name.textContent === hostile && name.title === hostile));
+    equal(null, find('img'));
+  }
+}
+
 const scenes = {
+  async 'the timeline and the widest table of sites fit a laptop and a phone'() {
+    seed.runs = [Object.assign(seed.run, { runId: hostile })];
+    for (const one of seed.sites) Object.assign(one, { shares: [0.33, 0.33], testRows: 12345, asked: 1000, counted: 1000 });
+    Object.assign(seed.sites[0], { name: hostile, state: 'suspected', silentSince: '2026-01-01T11:59:48Z' });
+    await look();
+    for (const { chart } of timelines) {
+      seed.timeline = { html: chart, page: 0, pages: 40, isCrowded: true };
+      await checkLayout();
+    }
+    [find('#timeline-range').value, find('#timeline-find').value] = [10, 'a&b'];
+    find('#timeline-next').click();
+    equal('last=10&page=1&site=a%26b', asked.slice(asked.indexOf('last=')));
+  },
+  async 'the timeline of a report fits a laptop and a phone, and has a row for each site'() {
+    await look();
+    for (const { report } of timelines) {
+      await new Promise(done => Object.assign(frame, { onload: done, srcdoc: report }));
+      await checkLayout();
+    }
+    equal(1000, new Set([...frame.contentDocument.querySelectorAll('.t-site b')].map(name => name.title)).size);
+  },
+  async 'automatic pacing has no deadline, and counts late updates apart'() {
+    Object.assign(seed, { pacing: { kind: 'automatic', seconds: 1.3 }, news: [{ at: seed.now, text: 'waiting', count: 3 }] });
+    Object.assign(seed.rounds, { asked: each(4), counted: each(5), carried: each(1), waits: [900, ...Array(11).fill(1)] });
+    seed.run.round = { round: 13, asked: 2, counted: 1, wanted: 2, secondsLeft: 3600 };
+    [seed.sites[0].state, seed.sites[1].isLate] = ['working', true];
+    await look();
+    says('#detail', 'Waiting for anna; automatic pacing aims at 1.3 s for this round. Still working for an earlier round: ben.');
+    for (const part of ['#rounds', '#point']) says(part, '4 of 4, plus 1 late');
+    says('#sites', 'ben working on a late update');
+    says('#facts', 'about 2 min left');
+    says('#news', 'waiting (3 times)');
+    for (const words of ['deadline', '5 of 4', 'task-sizing']) lacks('main', words);
+    seed.pacing = { kind: 'deadline' };
+    await look();
+    says('#detail', 'the deadline is in 60 min');
+    seed.pacing = { kind: 'asynchronous' };
+    await look();
+    lacks('#rounds', 'of 4');
+  },
   async 'the catalogue shows what is published, as text, and where sites disagree'() {
     const columns = [{ name: '<b>weight', type: 'number', unit: 'lb' }];
     seed.catalogue = {
@@ -61,7 +121,7 @@ const scenes = {
   },
   async 'a study says for whom it waits, has no training charts, and ends with its report'() {
     Object.assign(seed, { measures: [], measure: null, judged: [], sitesHidden: 'masked', delay: null });
-    Object.assign(seed.run, { isStudy: true, roundsMax: 0, purpose: 'glm: iteration 3', round: { round: 13, counted: 2, wanted: 3, secondsLeft: 20 } });
+    Object.assign(seed.run, { isStudy: true, roundsMax: 0, purpose: 'glm: iteration 3', round: { round: 13, asked: 3, counted: 2, wanted: 3, secondsLeft: 20 } });
     seed.sites[1].state = 'working';
     await look();
     says('#state', 'Running');
@@ -213,13 +273,13 @@ const scenes = {
     equal(0, +find('#chart .level').textContent);
   },
   async 'sites are named at their lines, whose colour means nothing else'() {
-    seed.sites[0].tasks = [0, 1, 2, 3, 4].map(code => [8 + code, 1, code]);
+    seed.timeline = { html: timelines[0].chart, page: 0, pages: 1 };
     await look();
     const all = (selector, of) => [...frame.contentDocument.querySelectorAll(selector)].map(of);
     equal('anna,ben,carla', all('#chart text.site', label => label.textContent).join());
     equal(3, new Set(all('#chart text.site', label => label.getAttribute('y'))).size);
     const lines = new Set(all('#chart path.site', line => getComputedStyle(line).stroke));
-    equal('1,4,false', [lines.size, new Set(all('.strip path', bar => getComputedStyle(bar).fill)).size, all('.strip path, #times rect', bar => lines.has(getComputedStyle(bar).fill)).includes(true)].join());
+    equal('1,false', [lines.size, all('.timeline path, #times rect', bar => lines.has(getComputedStyle(bar).fill)).includes(true)].join());
     await press('[data-site="1"]');
     says('#lines', 'ben, test rows 50.0 %');
   },

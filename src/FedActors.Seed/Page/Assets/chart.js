@@ -15,7 +15,7 @@ function ticks(low, high, count) {
 // An axis fitted to the data makes one misclassified row look like a collapse. Unless the reader zooms, a score's axis
 // therefore spans at least 0.5 to 1, and any other axis includes zero.
 function axisRange(values) {
-  let low = Math.min(...values), high = Math.max(...values);
+  let low = values.reduce((a, b) => Math.min(a, b), Infinity), high = values.reduce((a, b) => Math.max(a, b), -Infinity);
   if (!$('zoom').checked) {
     [low, high] = isScore(measure) ? [Math.min(0.5, Math.floor(low * 10) / 10), 1] : [Math.min(0, low), Math.max(0, high)];
   }
@@ -83,7 +83,7 @@ function drawLegend(whole, own) {
     ...whole.map(line => entry(line.isSecond ? 'second' : '', nameOf(line), line.points)),
     ...named.map(line => entry(line.isPicked ? 'site picked' : 'site', `${line.site.name}, test rows`, line.site.judged)),
     ...(named.length < own.length ? [entry('site', 'Single sites, test rows (select one in the table to highlight it)')] : []));
-  const updates = isNumber(rounds.counted[at]) ? `; ${rounds.counted[at]} of ${rounds.asked[at]} updates were counted` : '';
+  const updates = isNumber(rounds.counted[at]) ? `. Updates counted: ${updatesText(at)}` : '';
   const result = rounds.skipped[at] ? 'ran without this region' : `took ${duration(rounds.seconds[at])}${updates}`;
   const text = `Round ${grouped(round)} ${result}.`;
   // Assigning unchanged text would make screen readers repeat it.

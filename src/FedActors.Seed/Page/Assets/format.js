@@ -35,7 +35,8 @@ const richText = text => text.split('`').flatMap((part, i) => i % 2 ? element('c
 const capitalised = text => text[0].toUpperCase() + text.slice(1);
 const sentence = text => text ? `${capitalised(text).replace(/\.$/, '')}.` : '';
 const isNumber = value => typeof value === 'number' && Number.isFinite(value);
-const grouped = count => count?.toLocaleString('en', { useGrouping: 'min2' }) ?? '–';
+const grouping = new Intl.NumberFormat('en', { useGrouping: 'min2' });
+const grouped = count => isNumber(count) ? grouping.format(count) : '–';
 const counted = (count, noun) => `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
 const listed = names =>
   new Intl.ListFormat('en-GB').format(names.length > 5 ? [...names.slice(0, 5), `${names.length - 5} more`] : names);

@@ -10,6 +10,7 @@ function draw() {
   drawAlarms();
   drawFacts(lines);
   drawQuality();
+  drawTimeline();
   drawChart(lines);
   drawSites();
   drawTrial();
@@ -23,7 +24,7 @@ function draw() {
 
 async function request(known) {
   const selection = { ...(chosen && { show: chosen }), ...(wantedMeasure && { measure: wantedMeasure }) };
-  const query = new URLSearchParams({ ...known, ...selection });
+  const query = new URLSearchParams({ ...known, ...selection, ...timelineQuery() });
   const response = await fetch(`v1/page?${query}`, { cache: 'no-store', signal: AbortSignal.timeout(15000) });
   const body = await response.json();
   if (!response.ok) throw new Error(body.detail);
@@ -42,13 +43,14 @@ function showFailure(error) {
 // Returns the time of the next poll, on the clock of performance.now().
 async function refresh() {
   try {
-    const requested = chosen, previous = data, previousRun = run;
+    const choice = () => JSON.stringify([chosen, timelineQuery()]), requested = choice(), previous = data, previousRun = run;
     let response = await request(run === null ? {} : { run, after: rounds.numbers.at(-1) ?? 0, heard: data.heard });
-    // A different metric needs the whole history. So does a run that has moved between memory and the store.
-    const isOutdated = response.measure !== measure || response.isInactive !== data?.isInactive || response.heard < data?.heard;
+    // A different metric needs the whole history. So does a run that has moved between memory, the store or seed nodes.
+    const isOutdated = response.measure !== measure || response.isInactive !== data?.isInactive || response.heard < data?.heard
+      || response.seed !== data?.seed;
     if (run !== null && response.run?.runId === run && isOutdated) response = { ...await request({}), isWhole: true };
-    // Drop the response if the reader has selected another run, or a later request has already been answered.
-    if (requested !== chosen || previous !== data) return performance.now();
+    // Drop the response if the reader has selected something else, or a later request has already been answered.
+    if (requested !== choice() || previous !== data) return performance.now();
     const next = performance.now() + (response.askInMillis ?? intervalMillis);
     merge(response);
     if (run !== previousRun) offerSettings();

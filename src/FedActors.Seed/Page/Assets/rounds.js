@@ -5,7 +5,7 @@ function drawDurations() {
   const label = (x, y, anchor, text) => shape('text', { x, y, 'text-anchor': anchor }, text);
   const bars = recent.map((seconds, i) => {
     const at = from + i, isSkipped = rounds.skipped[at], height = isSkipped ? 4 : Math.max(1, 92 * seconds / top);
-    const colour = isSkipped ? 'faint' : rounds.counted[at] < rounds.asked[at] ? 'warn-fill' : 'main';
+    const colour = isSkipped ? 'faint' : !isAsynchronous() && onTime(at) < rounds.asked[at] ? 'warn-fill' : 'main';
     const box = { x: plot.left + i * width, y: 102 - height, width: Math.max(1, width - 1), height };
     return holding(
       shape('rect', { fill: `var(--${colour})`, ...box }),
@@ -18,7 +18,8 @@ function drawDurations() {
     label(right, 122, 'end', recent.length > 20 ? grouped(rounds.numbers.at(-1)) : ''), ...bars);
   // A site may not learn whether the other sites' updates arrived.
   $('outcomes').replaceChildren(
-    ...(data.reader ? [] : [legendEntry('main', 'all sites responded'), legendEntry('warn-fill', 'some sites were missing')]),
+    ...(data.reader || isAsynchronous() ? []
+      : [legendEntry('main', 'all selected sites responded'), legendEntry('warn-fill', 'some were late or missing')]),
     ...(rounds.skipped.includes(true, from) ? [legendEntry('faint', 'without this region')] : []));
 }
 
@@ -32,7 +33,8 @@ function adviceFor(site, paces) {
       ? `It has more training rows: ${grouped(site.examples)} in ${duration(own)}, `
         + `against ${grouped(next.site.examples)} in ${duration(next.typical)} at ${next.site.name}.`
       : 'Check its machine and its network connection.';
-  return richText(` ${cause}${data.run?.isStudy ? ''
+  return richText(` ${cause}${data.run?.isStudy || isAsynchronous() ? ''
+    : isAutoPaced() ? ' Automatic pacing decides how long each round waits for it.'
     : ' To give slow sites less work in the next run, set `run.task-sizing.enabled = true` and a shorter `run.deadline`.'}`);
 }
 
@@ -93,7 +95,7 @@ function drawRounds(lines) {
     const row = holding(element('tr'), element('td', grouped(round))), at = from + i;
     row.append(rounds.skipped[at] ? element('td', 'without this region', { class: 'soft', colspan: has.counted ? 2 : 1 })
       : element('td', duration(rounds.seconds[at])));
-    if (has.counted && !rounds.skipped[at]) row.append(element('td', `${rounds.counted[at]} of ${rounds.asked[at]}`));
+    if (has.counted && !rounds.skipped[at]) row.append(element('td', updatesText(at)));
     if (has.values) row.append(element('td', metricText(values.get(round))));
     return row;
   }).reverse());
@@ -106,6 +108,7 @@ function drawLog() {
   list.dataset.last = data.news.at(-1)?.at;
   list.replaceChildren(...data.news.map(line => holding(
     element('li'), element('time', timeOf(new Date(line.at)), { datetime: line.at }),
-    holding(element('span', null, { class: line.isError ? 'bad' : line.isBad ? 'warn' : '' }), ...richText(line.text)),
+    holding(element('span', null, { class: line.isError ? 'bad' : line.isBad ? 'warn' : '' }), ...richText(line.text),
+      line.count > 1 ? element('small', ` (${grouped(line.count)} times)`, { class: 'soft' }) : ''),
   )).reverse());
 }

@@ -1,12 +1,13 @@
 // The table of sites.
-const siteRowsMax = 200, searchFrom = 16;
-const taskColours = ['main', 'warn-fill', 'bad', 'faint', 'bad'];
+const siteRowsMax = 50, searchFrom = 16;
+const byName = new Intl.Collator('en', { numeric: true }).compare;
 let sort = null;
 
 function stateText(site) {
   if (site.objection) return 'refuses the run\'s model';
   if (isDone(site)) return 'done';
   if (isSilent(site)) return absence(site);
+  if (site.isLate) return 'working on a late update';
   const last = site.state === 'idle' ? site.tasks.at(-1)?.[2] : null;
   return last === outcome.declined ? 'declined its last task'
     : last === outcome.refused ? 'its last update was refused' : site.state;
@@ -28,21 +29,9 @@ function timeCell(site) {
 const metricCell = site => holding(element('td', metricText(site.judged.at(-1)?.[1])),
   site.testRows && site.judged.length ? element('small', ` on ${counted(site.testRows, 'row')}`, { class: 'soft' }) : '');
 
-function tasksCell(site, longest) {
-  const label = `${site.tasks.filter(task => task[2] === outcome.counted).length} of the last ${site.tasks.length} tasks counted`;
-  const strip = shape('svg', { class: 'strip', viewBox: '0 0 320 32', role: 'img', 'aria-label': label });
-  taskColours.forEach((colour, code) => {
-    const heightOf = task => code === outcome.counted ? Math.max(3, 32 * task[1] / longest).toFixed(1) : 32;
-    const bars = site.tasks.map((task, i) => task[2] === code ? `M${i * 8} 32v-${heightOf(task)}h7V32` : '').join('');
-    if (bars) strip.append(shape('path', { fill: `var(--${colour})`, d: bars }));
-  });
-  return holding(element('td', null, { class: 'text' }), strip);
-}
-
 // Returns the columns that have data. `key` sorts a column, and `isText` aligns it left.
 function siteColumns() {
   const all = allSites(), hasTasks = all.some(site => site.tasks.length);
-  const longest = Math.max(0.001, ...all.flatMap(site => site.tasks.map(task => task[1])));
   return [
     { id: 'name', title: 'Site', isText: true, key: () => 0, cell: nameCell },
     !data.isInactive && {
@@ -55,8 +44,9 @@ function siteColumns() {
       cell: site => element('td', grouped(site.examples)),
     },
     all.some(site => isNumber(site.asked)) && {
-      id: 'counted', title: 'Rounds counted', key: site => -(site.counted ?? 0),
-      cell: site => element('td', `${grouped(site.counted)} of ${grouped(site.asked)}`),
+      id: 'counted', title: 'Updates counted', key: site => -(site.counted ?? 0),
+      // A late update can count although the attempt that asked for it was never committed.
+      cell: site => element('td', `${grouped(site.counted)} of ${grouped(Math.max(site.asked, site.counted))}`),
     },
     all.some(site => site.shares) && {
       id: 'shares', title: 'Share of data / work', key: site => site.shares ? site.shares[1] - site.shares[0] : 0,
@@ -66,7 +56,6 @@ function siteColumns() {
       id: 'value', title: titleOf(measure), key: site => -(site.judged.at(-1)?.[1] ?? -Infinity), cell: metricCell,
     },
     hasTasks && { id: 'time', title: 'Task time', key: site => -(paceOf(site).typical || 0), cell: timeCell },
-    hasTasks && { id: 'tasks', title: 'Recent tasks', isText: true, cell: site => tasksCell(site, longest) },
   ].filter(Boolean);
 }
 
@@ -81,7 +70,7 @@ function sortedSites(columns) {
   const urgency = site =>
     isSilent(site) ? 0 : site.state.startsWith('not selected') ? 1 : site.client === data.delay?.client ? 2 : 3;
   const key = columns.find(column => column.id === sort?.by)?.key ?? urgency, sought = $('find').value.toLowerCase();
-  const compare = (a, b) => key(a) < key(b) ? -1 : key(a) > key(b) ? 1 : a.name.localeCompare(b.name, 'en', { numeric: true });
+  const compare = (a, b) => key(a) < key(b) ? -1 : key(a) > key(b) ? 1 : byName(a.name, b.name);
   const found = allSites().filter(site => site.name.toLowerCase().includes(sought)).toSorted(compare);
   return sort?.isReversed ? found.reverse() : found;
 }
@@ -95,18 +84,15 @@ function drawSites() {
   $('sites').querySelector('thead tr').replaceChildren(...columns.map(headCell));
   body.replaceChildren(...found.slice(0, siteRowsMax).map(site => holding(element('tr'),
     ...columns.map(column => filled(column.cell(site), null, column.isText ? {} : { 'data-label': column.title })))));
-  const more = $('find').value ? 0 : Math.max(data.siteCount, found.length) - Math.min(found.length, siteRowsMax);
+  const more = Math.max($('find').value ? 0 : data.siteCount, found.length) - Math.min(found.length, siteRowsMax);
   if (more > 0) {
-    const text = richText(`${grouped(more)} more; \`fedactors members\` lists all sites.`);
+    const text = richText(`${grouped(more)} more. Sort or search to see them; \`fedactors members\` lists all sites.`);
     body.append(holding(element('tr'), holding(element('td', null, { colspan: columns.length }), ...text)));
   }
-  $('task-legend').hidden = columns.at(-1).id !== 'tasks';
   if (focused.site) body.querySelector(`[data-site="${focused.site}"]`)?.focus();
   if (focused.sort) $('sites').querySelector(`[data-sort="${focused.sort}"]`)?.focus();
 }
 
-$('task-legend').append(element('li', 'Recent tasks:'), legendEntry('main', 'counted (taller is slower)'),
-  legendEntry('warn-fill', 'late'), legendEntry('bad', 'dropped out or refused'), legendEntry('faint', 'declined'));
 $('find').addEventListener('input', drawSites);
 $('sites').addEventListener('click', event => {
   const { site, sort: by } = event.target.closest('button')?.dataset ?? {};

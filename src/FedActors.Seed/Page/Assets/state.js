@@ -1,6 +1,6 @@
 // The data of the run that is shown. Responses carry only new rounds and tasks, which are merged here.
-const tasksMax = 40, pointsMax = 400, roundsMax = 2000;
-const rounds = { numbers: [], seconds: [], skipped: [], asked: [], counted: [], values: [] };
+const tasksMax = 10, pointsMax = 400, roundsMax = 2000;
+const rounds = { numbers: [], seconds: [], skipped: [], asked: [], counted: [], carried: [], waits: [], values: [] };
 const sites = new Map();
 // The latest response, the name of its run, the metric that it carries, and that metric pooled over the sites.
 let data = null, run = null, measure = null, judged = [];
@@ -46,7 +46,8 @@ function merge(response) {
   sites.clear();
   for (const site of response.sites) {
     const known = before.get(site.client) ?? { tasks: [], judged: [] };
-    const tasks = [...known.tasks, ...site.tasks].slice(-tasksMax);
+    // A late task is sent again with its full duration when its update arrives.
+    const tasks = [...new Map([...known.tasks, ...site.tasks].map(task => [task[0], task])).values()].slice(-tasksMax);
     sites.set(site.client, { ...site, tasks, judged: merged(known.judged, site.judged) });
   }
   data = response;
@@ -54,6 +55,13 @@ function merge(response) {
 
 const allSites = () => [...sites.values()];
 const hasEnded = () => data.run?.phase === 'ended';
+const isAutoPaced = () => data.pacing?.kind === 'automatic';
+const isAsynchronous = () => data.pacing?.kind === 'asynchronous';
+
+// Late updates come from sites that the round did not select. An asynchronous run expects no particular site in a round.
+const onTime = at => rounds.counted[at] - rounds.carried[at];
+const updatesText = at => isAsynchronous() ? `${rounds.counted[at]}`
+  : `${onTime(at)} of ${rounds.asked[at]}${rounds.carried[at] ? `, plus ${rounds.carried[at]} late` : ''}`;
 
 // The end of a run closes all sessions. Only a site that left earlier has a disconnection time.
 const isDone = site => hasEnded() && site.state === 'away' && !site.since;
@@ -65,7 +73,7 @@ function absence(site) {
 }
 
 function paceOf(site) {
-  const recent = site.tasks.slice(-10).filter(task => task[2] <= outcome.late);
+  const recent = site.tasks.filter(task => task[2] <= outcome.late);
   const late = recent.filter(task => task[2] === outcome.late).length;
   return { typical: median(recent.map(task => task[1])), late, of: recent.length };
 }

@@ -50,14 +50,24 @@ function drawBar() {
   document.title = `${isTroubled ? '⚠ ' : ''}${progress}${run ?? data.federation}${site}`;
 }
 
+// Under automatic pacing, the round's own deadline is only the upper limit run.deadline-max.
+function roundEndText(open) {
+  if (isAsynchronous()) return '';
+  if (!isAutoPaced()) return `; the deadline is in ${duration(open.secondsLeft)}`;
+  return data.pacing.seconds ? `; automatic pacing aims at ${duration(data.pacing.seconds)} for this round`
+    : '; automatic pacing is still measuring the sites';
+}
+
 function openRoundText() {
-  const open = data.run?.round;
-  if (!open) return '';
-  const working = allSites().filter(site => site.state === 'working').map(site => site.name);
-  const waiting = open.counted >= open.wanted ? ''
-    : ` Waiting${working.length ? ` for ${listed(working)}` : ''}; the deadline is in ${duration(open.secondsLeft)}.`;
+  const open = data.run?.round, namesOf = test => listed(allSites().filter(test).map(site => site.name));
+  const working = namesOf(site => site.state === 'working'), late = namesOf(site => site.isLate && !isSilent(site));
+  const behind = late ? `Still working for an earlier round: ${late}.` : '';
+  if (!open) return behind;
+  const waiting = open.counted >= open.wanted || !working ? '' : ` Waiting for ${working}${roundEndText(open)}.`;
   const purpose = data.run.purpose ? ` (${data.run.purpose})` : '';
-  return `Round ${grouped(open.round)}${purpose}: ${open.counted} of ${open.wanted} sites have responded.${waiting}`;
+  const count = isAsynchronous() ? `${open.counted} of ${Math.max(open.counted, open.wanted)} updates have arrived`
+    : `${open.counted} of ${open.asked} sites have responded${open.wanted < open.asked ? `, and ${open.wanted} are enough` : ''}`;
+  return `Round ${grouped(open.round)}${purpose}: ${count}.${waiting} ${behind}`.trim();
 }
 
 function detailText() {
@@ -103,7 +113,10 @@ function drawAlarms() {
 // Each fact is a name, a value, a note and optionally a fraction for a bar.
 function* roundFacts() {
   const seconds = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-100), recent = seconds.slice(-20);
-  const mean = seconds.reduce((sum, each) => sum + each, 0) / seconds.length, left = data.run.roundsMax - data.run.committed;
+  // The longest wait between rounds is left out, because a pause or a change of leader will not recur.
+  const waits = rounds.waits.slice(-100).toSorted((a, b) => b - a).slice(1);
+  const mean = [...seconds, ...waits].reduce((sum, each) => sum + each, 0) / seconds.length;
+  const left = data.run.roundsMax - data.run.committed;
   const isRunning = recent.length && statusOf(data.run)[0] === 'Running';
   const { trees, treesMax, committed } = data.run;
   if (treesMax) {
@@ -111,7 +124,8 @@ function* roundFacts() {
       : trees > 2 && isRunning ? `about ${duration(mean * committed / trees * (treesMax - trees))} left` : '';
     yield ['Trees', `${grouped(trees)} of ${grouped(treesMax)}`, estimate];
   }
-  yield ['Rounds', roundsOf(data.run), isRunning && left > 0 ? `about ${duration(mean * left)} left` : ''];
+  const unless = data.pacing?.mayEndEarly ? ', unless the model stops improving' : '';
+  yield ['Rounds', roundsOf(data.run), isRunning && left > 0 ? `about ${duration(mean * left)} left${unless}` : ''];
   if (!recent.length) return;
   yield ['Time per round', duration(median(recent)), `longest of the last ${recent.length}: ${duration(Math.max(...recent))}`];
 }

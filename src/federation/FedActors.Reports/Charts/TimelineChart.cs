@@ -1,94 +1,155 @@
 namespace FedActors.Reports.Charts;
 
 /// <summary>
-/// A timeline with one panel per attempt and one bar per selected site, shortest first. Each bar spans the time from sending a
-/// task until its outcome. If there are too many attempts or sites, an evenly spaced sample is drawn.
+/// Draws a timeline as HTML, a page of sites at a time. The reports and the dashboard show the same markup, which needs
+/// <see cref="TimelineStyle"/> and no script.
 /// </summary>
-internal static class TimelineChart
+internal sealed class TimelineChart
 {
-    /// <summary>The maximum number of attempts drawn.</summary>
-    public const int PanelsMax = 24;
+    public const int PageSize = 25;
 
-    /// <summary>The maximum number of sites drawn per attempt.</summary>
-    public const int BarsMax = 30;
+    // Limits for what would crowd the chart or inflate the page: lines across all rows, and tooltips.
+    private const int LinesMax = 60, TitlesMax = 600;
 
-    private const double Width = 1140, Gap = 22, TitleHeight = 20, AxisHeight = 18, LabelWidth = 44;
-    // The maximum number of bars that are labelled with site numbers. With more bars, each is too thin for a label.
-    private const int LabelledMax = 20;
-    private const int Columns = 4, LabelLengthMax = 7;
-    private const double OneScaleRatioMax = 4;
+    private readonly TimelineView _view;
+    private readonly RunTimeline _timeline;
+    private readonly long _from;
+    private readonly (TimelineRow Row, TimelineSpan Total)[] _sites;
+    private readonly ILookup<MarkKind, TimelineMark> _marks;
 
-    /// <summary>
-    /// Returns the SVG, the number of attempts shown and in total, and whether the panels share a scale. Returns null if there
-    /// are no bars.
-    /// </summary>
-    public static (string Svg, int Shown, int Attempts, bool HasOneScale)? Draw(
-        IReadOnlyList<TimelineBar> bars, IReadOnlyList<(int Round, int Attempt, string Reason)> failures,
-        Func<int, string?> nameOf)
+    public TimelineChart(TimelineView view)
     {
-        TimelineBar[][] attempts = [.. bars.GroupBy(bar => (bar.Round, bar.Attempt)).OrderBy(group => group.Key).Select(group => group.ToArray())];
-        if (attempts.Length == 0)
-        {
-            return null;
-        }
-
-        TimelineBar[][] shown = [.. Figures.Spread(attempts.Length, PanelsMax).Select(i => Thin(attempts[i]))];
-        int most = shown.Max(panel => panel.Length);
-        double row = most <= LabelledMax ? 12 : 7;
-        double panelHeight = TitleHeight + (most * row) + AxisHeight, panelWidth = (Width - ((Columns - 1) * Gap)) / Columns;
-        int lines = (shown.Length + Columns - 1) / Columns;
-        double[] lengths = [.. shown.Select(panel => panel.Max(bar => bar.EndedSeconds - bar.StartedSeconds))];
-        double longest = lengths.Max();
-        // A shared time scale makes rounds comparable, but is not used if one long round would make all the other bars too
-        // short to read.
-        bool hasOneScale = longest <= OneScaleRatioMax * lengths.Order().ElementAt(lengths.Length / 2);
-        var svg = new SvgCanvas(Width, (lines * (panelHeight + Gap)) - Gap, "Timeline of the selected sites",
-            $"{shown.Length} of {attempts.Length} attempts; each bar starts when the task is sent and ends when the update "
-            + "arrives, the site drops out or the round closes");
-        HashSet<(int, int)> failed = [.. failures.Select(failure => (failure.Round, failure.Attempt))];
-        for (int i = 0; i < shown.Length; i++)
-        {
-            double end = hasOneScale ? longest : lengths[i];
-            double x = i % Columns * (panelWidth + Gap), y = i / Columns * (panelHeight + Gap);
-            TimelineBar first = shown[i][0];
-            string title = $"round {first.Round}" + (first.Attempt > 1 ? $", attempt {first.Attempt}" : "");
-            bool isFailed = failed.Contains((first.Round, first.Attempt));
-            svg.Text(x + LabelWidth, y + 13, isFailed ? "panel bad" : "panel", isFailed ? $"{title}: failed" : title);
-            var time = new Axis(x + LabelWidth, x + panelWidth - 22, 0, end > 0 ? end : 1, 3, isTight: true);
-            DrawPanel(svg, shown[i], time, y + TitleHeight, row, nameOf);
-        }
-
-        return (svg.Finish(), shown.Length, attempts.Length, hasOneScale);
+        (_view, _timeline, _from) = (view, view.Timeline, view.From);
+        _marks = _timeline.Marks.Where(mark => mark.At > _from).ToLookup(mark => mark.Kind);
+        _sites =
+        [
+            .. _timeline.Rows.Where(row => view.NameOf(row.Site).Contains(view.Sought, StringComparison.OrdinalIgnoreCase))
+                .Select(row => (Row: row, Total: row.Total()))
+                .OrderByDescending(site => IsCrowded ? Missed(site.Total) : 0).ThenBy(site => site.Row.Site),
+        ];
     }
 
-    private static void DrawPanel(SvgCanvas svg, TimelineBar[] bars, Axis time, double top, double row, Func<int, string?> nameOf)
+    public int Pages => Math.Max(1, (_sites.Length + PageSize - 1) / PageSize);
+
+    /// <summary>Whether the run has more sites than fit on one page.</summary>
+    public bool IsCrowded => _timeline.Rows.Count > PageSize;
+
+    private long Length => Math.Max(1, _timeline.To - _timeline.From);
+
+    public string RangeOf(int page) => $"Sites {Figures.Count((page * PageSize) + 1)} to "
+        + $"{Figures.Count(Math.Min(_sites.Length, (page + 1) * PageSize))} of {Figures.Count(_sites.Length)}";
+
+    /// <param name="page">The page, counted from 0.</param>
+    public string Draw(int page = 0)
     {
-        double bottom = top + (bars.Length * row);
-        foreach (double tick in time.Ticks)
+        if (_timeline.Rows.Count == 0)
         {
-            svg.Line(time[tick], top, time[tick], bottom, "grid");
-            svg.Text(time[tick], bottom + 13, "tick small middle", $"{tick.ToString($"F{time.Decimals}")}{(tick > 0 ? " s" : "")}");
+            return $"<p class='soft'>{(_view.IsSecret ? TimelineText.Secret : "No task has been recorded.")}</p>";
         }
 
-        for (int i = 0; i < bars.Length; i++)
+        var shapes = new TimelineShapes(_from, _timeline.To);
+        (TimelineRow Row, TimelineSpan Total)[] shown = [.. _sites.Skip(page * PageSize).Take(PageSize)];
+        bool hasTitles = Pages == 1 && shown.Sum(site => site.Row.Tasks.Count(shapes.Shows)) <= TitlesMax;
+        string rows = MarkRow(shapes, "commits", MarkKind.Commit, MarkKind.Failure)
+            + MarkRow(shapes, "deadlines", MarkKind.Deadline) + (IsCrowded && page == 0 ? AllSites(shapes) : "")
+            + string.Concat(shown.Select(site => Row(
+                "t-site", _view.NameOf(site.Row.Site), shapes.Row(site.Row, hasTitles),
+                TimelineText.Summarise(site.Total, Length))));
+        return $"<div class='timeline'>{RoundAxis(shapes)}<div class='t-rows'>{rows}{Lines(shapes)}</div>{TimeAxis(shapes)}"
+            + SvgCanvas.Legend(TimelineText.Legend.Where(entry => shapes.Styles.Contains(entry.Style)))
+            + $"<p class='soft'>{string.Join(' ', Notes(shapes, page))}</p></div>";
+    }
+
+    private static string Row(string style, string name, string shapes, string note)
+    {
+        string text = SvgCanvas.Escape(name);
+        return $"<div class='t-row {style}'><b title='{text}'>{text}</b>{Stretched(text, shapes)}<small>{note}</small></div>";
+    }
+
+    private static string Stretched(string label, string shapes) => $"<svg role='img' aria-label='{label}' "
+        + $"viewBox='0 0 {TimelineShapes.Width} {TimelineShapes.Height}' preserveAspectRatio='none'>{shapes}</svg>";
+
+    private static string AxisRow(string name, IEnumerable<(double Share, string Text)> labels) =>
+        $"<div class='t-row t-axis'><b>{name}</b><svg role='img' aria-label='{name}'>"
+        + string.Concat(labels.Select(label => $"<text x='{100 * label.Share:0.#}%' y='13'>{label.Text}</text>"))
+        + "</svg></div>";
+
+    /// <summary>Estimates the share of its work that a site has missed. A late or shortened task counts half.</summary>
+    private double Missed(TimelineSpan total) => Math.Round((double)total[SiteActivity.Absent] / Length, 2)
+        + ((total.Lost + (0.5 * (total.Late + total.Shortened))) / Math.Max(1, total.Tasks));
+
+    private string AllSites(TimelineShapes shapes)
+    {
+        int sites = _timeline.Rows.Count;
+        string shares = shapes.Shares(_timeline.Rows.SelectMany(row => row.Tasks.Concat(row.Absences)), sites);
+        return Row("t-all", $"{Figures.Count(sites)} sites", shares, "");
+    }
+
+    private string MarkRow(TimelineShapes shapes, string name, params MarkKind[] kinds) =>
+        Ticks(shapes, kinds) is { Length: > 0 } ticks ? Row("t-marks", name, ticks, "") : "";
+
+    private string Ticks(TimelineShapes shapes, IEnumerable<MarkKind> kinds) =>
+        string.Concat(kinds.Select(kind => shapes.Ticks(TimelineShapes.StyleOf(kind), _marks[kind].Select(mark => mark.At))));
+
+    private string Lines(TimelineShapes shapes) => Stretched(
+        "commits, deadlines and changes of leader",
+        shapes.Path("t-gap", string.Concat(_marks[MarkKind.Leader].Select(mark => shapes.Box(mark.At - mark.Gap, mark.At))))
+        + Ticks(shapes, Enum.GetValues<MarkKind>().Where(kind => kind == MarkKind.Leader || _marks[kind].Count() <= LinesMax)));
+
+    private string RoundAxis(TimelineShapes shapes)
+    {
+        List<(double Share, string Text)> labels = [];
+        foreach (TimelineMark commit in _marks[MarkKind.Commit].Reverse())
         {
-            TimelineBar bar = bars[i];
-            double y = top + (i * row), length = Math.Max(1.5, time[bar.EndedSeconds - bar.StartedSeconds] - time[0]);
-            string detail = bar.Detail is null ? "" : $". {bar.Detail}", name = nameOf(bar.Client) ?? $"{bar.Client}";
-            svg.Box(time[0], y + 1, length, row - 2, OutcomeText.Key(bar.Outcome),
-                $"site {name}: {OutcomeText.Name(bar.Outcome)} after "
-                + $"{Figures.Seconds(bar.EndedSeconds - bar.StartedSeconds)}{detail}");
-            if (row >= 12)
+            if (labels.Count == 0 || labels[^1].Share - shapes.Share(commit.At) > 0.09)
             {
-                svg.Text(time[0] - 5, y + row - 2.5, "tick small end", name.Length <= LabelLengthMax ? name : $"{bar.Client}");
+                labels.Add((shapes.Share(commit.At), $"{commit.Round}"));
             }
         }
+
+        return labels.Count == 0 ? "" : AxisRow("round", labels);
     }
 
-    private static TimelineBar[] Thin(TimelineBar[] bars)
+    private string TimeAxis(TimelineShapes shapes)
     {
-        TimelineBar[] sorted = [.. bars.OrderBy(bar => bar.Outcome == SlotOutcome.Counted ? 0 : 1)
-            .ThenBy(bar => bar.EndedSeconds - bar.StartedSeconds).ThenBy(bar => bar.Slot)];
-        return [.. Figures.Spread(sorted.Length, BarsMax).Select(i => sorted[i])];
+        (double unit, string name) = ((_timeline.To - _from) / 1e6) switch
+        {
+            > 4 * 3600 => (3600e6, "hours"),
+            > 600 => (60e6, "minutes"),
+            _ => (1e6, "seconds"),
+        };
+        var axis = new Axis(0, 1, (_from - _timeline.From) / unit, Length / unit, 10, isTight: true);
+        return AxisRow(name, axis.Ticks.Select(
+            tick => (shapes.Share(_timeline.From + (long)(tick * unit)), tick.ToString($"F{axis.Decimals}"))));
+    }
+
+    private IEnumerable<string> Notes(TimelineShapes shapes, int page)
+    {
+        if (_marks[MarkKind.Leader].ToArray() is [.., var last] changes)
+        {
+            yield return $"A new leader took over {(changes.Length > 1 ? $"{changes.Length} times, last " : "")}at "
+                + $"{TimelineText.Duration(last.At - _timeline.From)}.";
+        }
+
+        if (IsCrowded)
+        {
+            yield return _sites.Length == 0 ? "No site has such a name."
+                : $"{RangeOf(page)}; those that missed the most work come first.";
+        }
+
+        if (_timeline.IsPartial)
+        {
+            yield return $"Only the first {Figures.Count(TimelineRecorder.SitesMax)} sites of the run were recorded.";
+        }
+
+        if (shapes.HasShares)
+        {
+            yield return "Where tasks are too many to draw, a colour's height is its share of the time.";
+        }
+
+        if (_from > _timeline.From)
+        {
+            yield return "The counts cover the whole run.";
+        }
     }
 }

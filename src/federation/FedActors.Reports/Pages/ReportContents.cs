@@ -17,7 +17,9 @@ internal sealed record ReportContents
     /// <summary>The committed rounds in order.</summary>
     public required IReadOnlyList<ReportedRound> Rows { get; init; }
 
-    /// <summary>One timeline bar for each task that was sent to a site.</summary>
+    public TimelineView? Timeline { get; init; }
+
+    /// <summary>The rows of <c>timeline.csv</c>, one for each task.</summary>
     public required IReadOnlyList<TimelineBar> Bars { get; init; }
 
     /// <summary>The number of timeline bars that were not recorded because the limit was reached.</summary>
@@ -39,8 +41,13 @@ internal sealed record ReportContents
             Command = command,
             Rows = log.Rows,
             Bars = log.Bars,
+            Timeline = log.IsSampleSecret ? TimelineView.Secret
+                : new(log.Timeline.Snapshot(), site => log.HasRegions ? $"region {site}" : NameOf(summary, site)),
             BarsLeftOut = log.BarsLeftOut,
             Failures = log.Failures,
             PartitionSvg = partitionSvg,
         };
+
+    private static string NameOf(RunSummary summary, int site) =>
+        summary.Centres?.Rows.ElementAtOrDefault(site)?.Name ?? $"site {site}";
 }

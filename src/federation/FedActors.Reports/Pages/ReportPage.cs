@@ -47,7 +47,7 @@ internal sealed class ReportPage(ReportContents contents)
         DrawCurves("Loss", row => row.Loss, value => Figures.Loss(value), isShare: false, "Loss was not measured in this run.");
         DrawMetrics();
         DrawOutcomes();
-        DrawTimeline();
+        _html.Append(contents.Timeline is { } timeline ? TimelineSection.Draw(timeline) : "");
         DrawMembers();
         DrawCentres();
         DrawPartition();
@@ -183,26 +183,6 @@ internal sealed class ReportPage(ReportContents contents)
                 ("dropped-out", "dropped out or declined"), ("refused", "refused"), ("failed", "failed attempt")]) + Broad(chart));
     }
 
-    private void DrawTimeline()
-    {
-        // Behind regions, which have no participation report, a bar belongs to a region.
-        string? NameOf(int site) =>
-            Summary.Centres is { Participation: not null } sites ? sites.Rows.ElementAtOrDefault(site)?.Name : null;
-        if (TimelineChart.Draw(contents.Bars, contents.Failures, NameOf) is not { } chart)
-        {
-            return;
-        }
-
-        string shown = chart.Shown < chart.Attempts ? $"{chart.Shown} of {chart.Attempts} attempts, evenly spaced. " : "";
-        string left = contents.BarsLeftOut > 0 ? $" {Figures.Count(contents.BarsLeftOut)} later bars were not recorded, because "
-            + "the recording limit was reached." : "";
-        string note = $"<p class=\"soft\">{shown}Bars show seconds since the round "
-            + $"began{(chart.HasOneScale ? "" : ", each round on its own scale")}, and are labelled with site numbers. At most "
-            + $"{TimelineChart.BarsMax} sites are drawn per round.{left}</p>\n";
-        Section("Round timeline",
-            note + SvgCanvas.Legend([.. OutcomeText.Ended.Select(outcome => (OutcomeText.Key(outcome), OutcomeText.Name(outcome)))]) + Broad(chart.Svg));
-    }
-
     private void DrawMembers()
     {
         if (contents.Rows.Select(row => row.Members).Distinct().Count() < 2)
@@ -283,7 +263,9 @@ internal sealed class ReportPage(ReportContents contents)
         _html.Append($"<section><h2>Run it again</h2>\n<p><code>{Text(contents.Command)}</code></p>\n");
         _html.Append($"<p class=\"soft\">Model {SharedStyle.Code(Summary.ModelDigest)} (SHA-256 of its safetensors file). ");
         _html.Append("Data files in this folder: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, "
-            + "summary.json.</p></section>\n");
+            + "summary.json.");
+        _html.Append(contents.BarsLeftOut > 0 ? $" timeline.csv omits the last {Figures.Count(contents.BarsLeftOut)} tasks." : "")
+            .Append("</p></section>\n");
     }
 
     /// <summary>Lets a full-width chart scroll on a phone instead of shrinking until its labels are unreadable.</summary>

@@ -27,8 +27,8 @@ internal static class ReportStyle
         .partition svg { max-width: 900px; }
         .curve { fill: none; stroke: var(--curve); stroke-width: 2; stroke-linejoin: round; } .point { fill: var(--curve); }
         .grid { stroke: var(--rule); stroke-width: 1; } .axis { stroke: var(--soft); stroke-width: 1; }
-        text.tick { fill: var(--soft); font-size: 12px; } text.small { font-size: 10px; } text.label, text.panel { fill: var(--ink); font-size: 12px; }
-        text.panel { font-weight: 600; } text.bad { fill: var(--bad); } .middle { text-anchor: middle; } .end { text-anchor: end; }
+        text.tick { fill: var(--soft); font-size: 12px; } text.label { fill: var(--ink); font-size: 12px; }
+        .middle { text-anchor: middle; } .end { text-anchor: end; }
         .counted, .carried { --fill: var(--curve); } .straggler { --fill: var(--late); } .declined { --fill: var(--faint); }
         .dropped-out, .refused, .failed { --fill: var(--bad); } .carried, .refused { opacity: .5; }
         .counted, .carried, .straggler, .declined, .dropped-out, .refused, .failed { fill: var(--fill); }
@@ -42,7 +42,7 @@ internal static class ReportStyle
         th, td { text-align: right; padding: 4px 10px; border-bottom: 1px solid var(--rule); white-space: nowrap; } th { color: var(--soft); font-weight: 600; }
         h3 { font-size: 15px; margin: 18px 0 6px; } .confusion { width: auto; } .confusion td { background: color-mix(in srgb, var(--curve) var(--share), transparent); }
         td.text, th.text { text-align: left; white-space: normal; } code { font: 13px ui-monospace, monospace; overflow-wrap: anywhere; }
-        .broad svg { min-width: 800px; }
+        .broad svg { min-width: 800px; } summary { cursor: pointer; padding: 6px 0; }
         @media (max-width: 520px) { .pair text.tick, .pair text.label { font-size: 17px; } }
-        """ + SharedStyle.Css;
+        """ + SharedStyle.Css + TimelineStyle.Css;
 }

@@ -3,10 +3,6 @@ namespace FedActors.Reports.Summaries;
 /// <summary>The display names of task outcomes in tables and charts.</summary>
 internal static class OutcomeText
 {
-    /// <summary>The outcomes that a timeline bar can have, in legend order.</summary>
-    public static readonly SlotOutcome[] Ended =
-        [SlotOutcome.Counted, SlotOutcome.Straggler, SlotOutcome.DroppedOut, SlotOutcome.Declined, SlotOutcome.Refused];
-
     /// <summary>Returns the outcome's key for data files and CSS classes.</summary>
     public static string Key(SlotOutcome outcome) => outcome switch
     {

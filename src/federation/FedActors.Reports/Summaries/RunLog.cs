@@ -42,6 +42,15 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Measures the sites in the rounds that this process has seen.</summary>
     public SiteTracker Sites { get; } = new();
 
+    /// <summary>Records on the clock of <see cref="Elapsed"/>.</summary>
+    public TimelineRecorder Timeline { get; set; } = new();
+
+    /// <summary>Whether the run's members are regions instead of sites.</summary>
+    public bool HasRegions { get; set; }
+
+    /// <summary>Whether the privacy guarantee requires that the selection of sites stays secret.</summary>
+    public bool IsSampleSecret => _last?.Privacy?.Mechanism == PrivacyMechanism.Central;
+
     /// <summary>One timeline bar for each task, in order of completion.</summary>
     public IReadOnlyList<TimelineBar> Bars => _bars;
 
@@ -118,6 +127,8 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
                 WallSeconds = live is null ? 0 : Seconds,
                 Members = live?.Sites.Values.Count(site => site.Presence.Count(at => at <= Seconds) % 2 == 1) ?? Members,
             });
+            Timeline.Recall(
+                record, default(Instant) + (record.StartedAt - origin), default(Instant) + (record.ClosedAt - origin));
             Participation.Enter(record);
             Keep(record);
             _stragglers += record.Stragglers.Count;
@@ -126,7 +137,11 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         }
     }
 
-    public void Observe(Instant now, RunEvent happened)
+    /// <summary>Converts a time of this process to the time since the run began.</summary>
+    public Instant Elapsed(Instant now) => new((long)(_earlierSeconds * 1e6) + now.Microseconds - _origin.Microseconds);
+
+    /// <param name="isStale">Whether the event comes from an aggregator that has been replaced.</param>
+    public void Observe(Instant now, RunEvent happened, bool isStale = false)
     {
         if (!_hasOrigin)
         {
@@ -135,6 +150,14 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
 
         Seconds = SecondsOf(now);
         Sites.Hear(now, happened);
+        if (!isStale)
+        {
+            Timeline.Hear(
+                Elapsed(now),
+                happened is RunEvent.SlotEnded { Task: { TrainUntil: { } limit } task } slot
+                    ? slot with { Task = task with { TrainUntil = Elapsed(limit) } } : happened);
+        }
+
         switch (happened)
         {
             case RunEvent.MemberJoined joined:

@@ -110,6 +110,8 @@ internal sealed class SimulatedRun
 
     public Action<AggregatorProcess, Instant, RunEvent>? Observed { get; set; }
 
+    public Action<TaskSignal>? Signalled { get; set; }
+
     public Action<AggregatorProcess, ClientMessage>? Speaks { get; set; }
 
     /// <summary>

@@ -132,12 +132,25 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public void Leave() => _process.Tell(new ClientInput.Leave());
 
-    public void Send(AggregatorMessage message) => _cluster.SendUp(this, message);
+    public void Send(AggregatorMessage message)
+    {
+        if (message is AggregatorMessage.TaskAccepted accepted)
+        {
+            Signal(TaskSignalKind.Accepted, accepted.Key);
+        }
 
-    public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => _transfers.Fetch(key, model, replyTo);
+        _cluster.SendUp(this, message);
+    }
+
+    public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo)
+    {
+        Signal(TaskSignalKind.DownloadBegan, key);
+        _transfers.Fetch(key, model, replyTo);
+    }
 
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
+        Signal(TaskSignalKind.UploadBegan, key);
         _followUps?.OnSent(key, isHistogram: true);
         _transfers.Upload(key, update, replyTo);
     }
@@ -203,9 +216,15 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         });
     }
 
+    private void Signal(TaskSignalKind kind, TaskKey key) => Run.Signalled?.Invoke(new TaskSignal(Client, kind, key.Round));
+
     private void Observe(ClientEffect effect)
     {
-        if (effect is ClientEffect.Stop)
+        if (effect is ClientEffect.Train train)
+        {
+            Signal(TaskSignalKind.DownloadEnded, train.Key);
+        }
+        else if (effect is ClientEffect.Stop)
         {
             IsAlive = false;
             _training?.Cancel();

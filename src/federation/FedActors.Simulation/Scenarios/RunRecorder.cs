@@ -7,6 +7,7 @@ internal sealed class RunRecorder
     private readonly RunLog _log;
     private readonly ContributionMeter? _meter;
     private SimulatedRun _run = null!;
+    private AggregatorProcess? _leader;
     private long _progressAt;
 
     /// <exception cref="MalformedInputException">Contributions were requested but cannot be measured.</exception>
@@ -34,8 +35,22 @@ internal sealed class RunRecorder
         }
 
         run.Folded = _meter is null ? null : (_, order, update) => _meter.Take(order, update);
-        run.Observed += (_, now, happened) =>
+        (_log.Timeline.HasTransfers, _log.HasRegions) = (true, _scenario.Cluster.Regions > 0);
+        run.Signalled = signal =>
         {
+            if (_leader is { IsAlive: true })
+            {
+                _log.Timeline.Hear(_log.Elapsed(_leader.Seed.Time.Now), signal);
+            }
+        };
+        run.Observed += (aggregator, now, happened) =>
+        {
+            if (aggregator == run.Leader && aggregator != _leader)
+            {
+                _leader = aggregator;
+                _log.Timeline.Lead(_log.Elapsed(now), aggregator.Epoch, sitesRejoin: !_scenario.Cluster.OnDemand);
+            }
+
             _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed
                 ? now.Microseconds - origin.Microseconds : _progressAt;
             _meter?.Observe(happened);
@@ -44,7 +59,7 @@ internal sealed class RunRecorder
                 RunEvent.RoundFailed failed => failed with { Reason = WithNames(failed.Reason) },
                 RunEvent.SlotEnded { Detail: { } detail } ended => ended with { Detail = WithNames(detail) },
                 _ => happened,
-            });
+            }, isStale: aggregator != _leader);
         };
     }
 

@@ -193,6 +193,10 @@ internal sealed record OpenRound(int Round, int Attempt, int Asked, int Counted,
     /// <summary>The sites that were still working when this snapshot was taken. Used only within the seed node.</summary>
     [JsonIgnore]
     public IReadOnlyCollection<ClientId> Working { get; init; } = [];
+
+    /// <summary>The duration that automatic pacing aims at, if it has chosen one. Used only within the seed node.</summary>
+    [JsonIgnore]
+    public double? PaceSeconds { get; init; }
 }
 
 /// <summary>A member of the Akka.NET cluster, as seen by the responding seed node.</summary>

@@ -47,6 +47,30 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
                 + "lower-case hexadecimal digits.", Retryable: false);
         }
 
+        Signal(context, TaskSignalKind.DownloadBegan, digest);
+        Problem? problem = await Serve(context, digest);
+        if (problem is null && !context.RequestAborted.IsCancellationRequested)
+        {
+            Signal(context, TaskSignalKind.DownloadEnded, digest);
+        }
+
+        return problem;
+    }
+
+    // A request for a blob names no run, so each run compares the digest with the model of the site's task.
+    private void Signal(HttpContext context, TaskSignalKind kind, Sha256Digest digest)
+    {
+        if (Peer.Of(context).Identity is { Role: PeerRole.Node, Client: { } site })
+        {
+            foreach (SessionHub lane in Lanes!.Hubs)
+            {
+                lane.Signalled?.Invoke(new TaskSignal(site, kind, Blob: digest));
+            }
+        }
+    }
+
+    private async Task<Problem?> Serve(HttpContext context, Sha256Digest digest)
+    {
         if (Peer.Of(context).Identity is { Role: PeerRole.Researcher } person && IsVisible?.Invoke(digest, person) != true)
         {
             return Unknown(digest);

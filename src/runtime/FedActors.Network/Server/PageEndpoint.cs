@@ -12,7 +12,8 @@ internal sealed class PageEndpoint(IPageSource source)
         app.MapGet(AdminPaths.Page, Html).RequireAuthorization(Access.Everyone)
             .WithMetadata(new RouteShape(new RouteBody("text/html")));
         app.MapGet(AdminPaths.PageData, Data).RequireAuthorization(Access.To(Operation.Watch))
-            .WithMetadata(new RouteShape(RouteBody.AnyObject, null, "show", "run", "after", "heard", "measure"));
+            .WithMetadata(new RouteShape(
+                RouteBody.AnyObject, null, "show", "run", "after", "heard", "measure", "last", "page", "site"));
         app.MapGet(AdminPaths.PageNextRun, NextRun).RequireAuthorization(Access.To(Operation.Read))
             .WithMetadata(new RouteShape(AdminJson.Default.RunOrder, null, "run"));
         app.MapGet(AdminPaths.PageReport, Report).RequireAuthorization(Access.To(Operation.Read))
@@ -39,7 +40,15 @@ internal sealed class PageEndpoint(IPageSource source)
             return;
         }
 
-        var asked = new PageQuery(query["show"], query["run"], (int)after, heard, query["measure"]);
+        if (!TryRead(query["last"], int.MaxValue, out long last) || !TryRead(query["page"], int.MaxValue, out long page))
+        {
+            await context.Refuse(new Problem(400, Reasons.Malformed, "The query parameters \"last\" (the timeline's number of "
+                + "rounds) and \"page\" (its page of sites) must be whole numbers, 0 or more.", Retryable: false));
+            return;
+        }
+
+        var asked = new PageQuery(
+            query["show"], query["run"], (int)after, heard, query["measure"], new((int)last, (int)page, query["site"]));
         byte[] data;
         try
         {
@@ -138,4 +147,10 @@ internal interface IPageSource
 /// <param name="After">The last round that the dashboard already has.</param>
 /// <param name="Heard">The position in the stream of site events, as returned in the previous response.</param>
 /// <param name="Measure">The measure to plot. If it is null or unavailable, the run's default measure is used.</param>
-internal sealed record PageQuery(string? Show, string? Run, int After, long Heard, string? Measure);
+internal sealed record PageQuery(
+    string? Show, string? Run, int After, long Heard, string? Measure, TimelineQuery Timeline = default);
+
+/// <summary>The part of the timeline that a dashboard shows.</summary>
+/// <param name="LastRounds">The number of most recent rounds; 0 for the whole run.</param>
+/// <param name="Site">A part of the names of the sites to show.</param>
+internal readonly record struct TimelineQuery(int LastRounds, int Page, string? Site);

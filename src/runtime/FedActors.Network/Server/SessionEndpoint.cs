@@ -260,6 +260,11 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 hub.Greet(session, hello);
             }
 
+            if (node.Message is AggregatorMessage.TaskAccepted accepted)
+            {
+                terms.Signalled?.Invoke(new TaskSignal(session.Client, TaskSignalKind.Accepted, accepted.Key.Round));
+            }
+
             if (node.Message is AggregatorMessage.UpdateReady offer)
             {
                 if (session.WasOffered(offer))

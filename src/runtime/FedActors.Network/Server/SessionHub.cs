@@ -106,6 +106,8 @@ internal sealed class SessionHub : IClientLinks
     /// <summary>The minimum number of nodes that the current run requires.</summary>
     internal int MembersMin => _admission.Terms?.MembersMin ?? 0;
 
+    internal Action<TaskSignal>? Signalled => _admission.Terms?.Signalled;
+
     internal ICollection<NodeSession> Open => _sessions.Values;
 
     public IReadOnlyList<SessionRow> Sessions => [.. _sessions.Values

@@ -56,6 +56,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
                 + "FIRST-LAST/TOTAL, and the two must agree.", Retryable: false);
         }
 
+        lane.Signalled?.Invoke(new TaskSignal(peer.Client, TaskSignalKind.UploadBegan, address.Key.Round));
         return receipt is not null ? await Acknowledge(context, receipt) : await Take(context, lane, peer, address, range);
     }
 

@@ -37,6 +37,7 @@ internal sealed class SqlRunRecords(ISqlDatabase database)
                 if (record.IsDeleted)
                 {
                     SqlSiteReports.Delete(session, record.Name);
+                    SqlTimelines.Delete(session, record.Name);
                 }
                 else if (record is { IsConcurrent: false, Address: not RunAddress.None, End.IsReplaced: false })
                 {

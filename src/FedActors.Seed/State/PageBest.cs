@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>The best model of a run.</summary>
 /// <param name="By">The metric's name, as written in <c>run.best-by</c>.</param>

@@ -1,13 +1,16 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>An in-memory copy of a run's committed rounds for the dashboard's charts. Not thread-safe.</summary>
 internal sealed class RoundHistory
 {
     // Long runs are downsampled to about one point per pixel of a large screen. The most recent rounds are not downsampled.
-    private const int PointsMax = 900, WholeMin = 100, ReadMax = 1000;
+    private const int PointsMax = 900, WholeMin = 100, ReadMax = 256;
 
     private readonly List<Round> _rounds = [];
     private readonly HashSet<string> _measures = [], _measuresOfSeed = [], _tested = [];
+    private Instant _closedAt;
+
+    public int Count => _rounds.Count;
 
     /// <summary>The run's name; null before the first <see cref="CatchUp"/>.</summary>
     public string? Run { get; private set; }
@@ -31,17 +34,24 @@ internal sealed class RoundHistory
         do
         {
             read = journal.Read(run, _rounds.Count + 1, ReadMax);
-            _rounds.AddRange(read.Select(Round.Of));
-            foreach (Round round in _rounds[^read.Count..])
+            foreach (RoundRecord record in read)
             {
-                _measures.UnionWith(round.Measures(isOfOperator: true));
-                _measuresOfSeed.UnionWith(round.Measures(isOfOperator: false));
-                _tested.UnionWith(round.Named.Tested().Select(metric => metric.Name));
+                Enter(record);
             }
-
-            Best = read is [.., { Best: { } best }] ? new PageBest(best.Goal.Name, best.Round.Value, best.Value) : Best;
         }
         while (read.Count == ReadMax);
+    }
+
+    /// <summary>Adds the round that follows the last one.</summary>
+    public void Enter(RoundRecord record)
+    {
+        Round round = Round.Of(record) with { Wait = Count == 0 ? 0 : Math.Max(0, (record.StartedAt - _closedAt).TotalSeconds) };
+        (Run, _closedAt) = (record.RunId, record.ClosedAt);
+        _rounds.Add(round);
+        _measures.UnionWith(round.Measures(isOfOperator: true));
+        _measuresOfSeed.UnionWith(round.Measures(isOfOperator: false));
+        _tested.UnionWith(round.Named.Tested().Select(metric => metric.Name));
+        Best = record.Best is { } best ? new PageBest(best.Goal.Name, best.Round.Value, best.Value) : Best;
     }
 
     /// <summary>Returns the names of the metrics recorded in the rounds.</summary>
@@ -92,6 +102,8 @@ internal sealed class RoundHistory
             Skipped = isRegion ? [.. told.Select(round => round is { Asked: 0, Counted: 0 })] : null,
             Asked = isOfOperator ? [.. told.Select(round => round.Asked)] : null,
             Counted = isOfOperator ? [.. told.Select(round => round.Counted)] : null,
+            Carried = isOfOperator ? [.. told.Select(round => round.Carried)] : null,
+            Waits = [.. told.Select(round => Math.Round(round.Wait, 3))],
             Values = measure is not { } shown ? null : [.. told.Select(round => Shown(round.Of(shown, isOfOperator)))],
         };
     }
@@ -108,6 +120,10 @@ internal sealed class RoundHistory
 
     private readonly record struct Round(int Number, double Seconds, int Asked, int Counted, double? Loss, double? Accuracy, ModelMeasure? By, double? Measure, bool IsOfSeed)
     {
+        public int Carried { get; init; }
+
+        public double Wait { get; init; }
+
         public IReadOnlyList<NamedMetric>? Named { get; init; }
 
         public double? Of(string measure, bool isOfOperator) => !isOfOperator && !IsOfSeed ? null
@@ -124,6 +140,7 @@ internal sealed class RoundHistory
             record.Round.Value, (record.ClosedAt - record.StartedAt).TotalSeconds, record.Cohort.Count, record.Accepted.Count, record.Metrics.Loss, record.Metrics.Accuracy, record.Best?.By, record.Metrics.Measure,
             record.Metrics.EvaluatedLoss is not null)
         {
+            Carried = record.Accepted.Count(update => update.Key.Round != record.Round || update.Key.Attempt != record.Attempt),
             Named = record.Metrics.ValidationLoss is not { } loss ? record.Metrics.Named
                 : [.. record.Metrics.Named ?? [], new(MetricGoal.Validation.Name, MetricKind.Mean, loss, 1)],
         };

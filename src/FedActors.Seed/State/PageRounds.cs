@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>Committed rounds as parallel lists with one entry per round.</summary>
 internal sealed record PageRounds
@@ -18,6 +18,12 @@ internal sealed record PageRounds
 
     /// <summary>The number of updates that were aggregated in each round. Sent to operators only.</summary>
     public IReadOnlyList<int>? Counted { get; init; }
+
+    /// <summary>How many of the aggregated updates were late ones from earlier rounds. Sent to operators only.</summary>
+    public IReadOnlyList<int>? Carried { get; init; }
+
+    /// <summary>The seconds between each round and the one before, in which automatic pacing may wait for a straggler.</summary>
+    public required IReadOnlyList<double> Waits { get; init; }
 
     /// <summary>The value of the chart's metric for each round in which it was measured. Null if the run has no metric.</summary>
     public IReadOnlyList<double?>? Values { get; init; }

@@ -1,0 +1,50 @@
+namespace FedActors.Reports.Timeline;
+
+/// <summary>A task in progress. It counts as a download until the site has both the task and its model.</summary>
+/// <param name="model">The model to train; null if it is unknown.</param>
+internal sealed class OpenTask(long from, int round, Sha256Digest? model)
+{
+    private long? _trainingFrom, _uploadFrom;
+    private bool _hasDownload;
+
+    public long From => from;
+
+    public int Round { get; set; } = round;
+
+    /// <summary>The steps of a full task according to the run's settings; 0 if unknown.</summary>
+    public int FullSteps { get; init; }
+
+    public bool IsShortened { get; set; }
+
+    public bool IsLate { get; set; }
+
+    public void Hear(long now, TaskSignal signal)
+    {
+        bool isOther = (signal.Round?.Value ?? Round) != Round || (model is not null && (signal.Blob ?? model) != model);
+        if (isOther || _uploadFrom is not null)
+        {
+            return;
+        }
+
+        switch (signal.Kind)
+        {
+            // A small model arrives with its task. A repeated task is accepted again.
+            case TaskSignalKind.Accepted when !_hasDownload: _trainingFrom ??= now; break;
+            case TaskSignalKind.DownloadBegan: (_trainingFrom, _hasDownload) = (null, true); break;
+            case TaskSignalKind.DownloadEnded: _trainingFrom = now; break;
+            case TaskSignalKind.UploadBegan: _uploadFrom = now; break;
+        }
+    }
+
+    public TimelineSpan Until(long now)
+    {
+        long upload = _uploadFrom ?? now, training = _trainingFrom ?? upload;
+        SiteActivity kind = IsLate ? SiteActivity.Late : IsShortened ? SiteActivity.Shortened : SiteActivity.Training;
+        var span = new TimelineSpan { From = from, To = now, Round = Round };
+        (span.Late, span.Shortened) = (IsLate ? 1 : 0, IsShortened ? 1 : 0);
+        span.Times[(int)SiteActivity.Downloading] = training - from;
+        span.Times[(int)kind] = upload - training;
+        span.Times[(int)SiteActivity.Uploading] = now - upload;
+        return span;
+    }
+}
