@@ -133,6 +133,18 @@ public abstract class RunRecordsContract
         Assert.False(IsKeptAfter(runs[2] with { IsDeleted = true }));
     }
 
+    [Fact]
+    public void A_timeline_is_that_of_the_newest_leader_and_is_deleted_with_its_run()
+    {
+        StoreOfA.Timelines.Save("a", new Epoch(9), "first");
+        StoreOfB.Timelines.Save("a", new Epoch(10), "second");
+        StoreOfA.Timelines.Save("a", new Epoch(9), "stale");
+        Assert.Equal("second", StoreOfA.Timelines.Find("a"));
+
+        StoreOfA.Archive([Add("a") with { State = Failed, IsDeleted = true }], SomeSeeds.A, Lead(SomeSeeds.A), keptMax: 2);
+        Assert.Null(StoreOfB.Timelines.Find("a"));
+    }
+
     private RunRecord Add(string name, Sha256Digest model = default)
     {
         var record = new RunRecord(name, RunKind.Training);

@@ -10,6 +10,7 @@ using FedActors.Reports.Timeline;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
 using FedActors.Storage;
+using FedActors.Storage.Opening;
 using static FedActors.Seed.Tests.Page.ScriptedRounds;
 
 namespace FedActors.Seed.Tests.Page;
