@@ -16,6 +16,9 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
     private volatile bool _isChanged, _hasEnded;
     private Instant _saveDue;
 
+    /// <inheritdoc cref="TimelineRecorder.Bytes"/>
+    public (double Download, double Upload) Bytes { get; init; }
+
     public void Hear(Instant now, RunEvent happened) => Add(now, happened, default);
 
     public void Hear(TaskSignal signal) => Add(clock(), null, signal);
@@ -74,7 +77,7 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
     private TimelineRecorder Load()
     {
         RunTimeline? stored = TimelineCodec.Read(store.Timelines.Find(run));
-        var recorder = new TimelineRecorder(stored) { HasTransfers = true };
+        var recorder = new TimelineRecorder(stored) { HasTransfers = true, Bytes = Bytes };
         foreach (RoundRecord record in RoundsAfter(stored?.LastRound ?? 0).Take(RecalledMax)
             .TakeWhile(record => record.Epoch != epoch || record.StartedAt < _began))
         {

@@ -43,8 +43,12 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
         (var warnings, var code) = (new ParticipationLog(run), new CodeLog(run));
         SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
             : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll) { Saved = warnings.Check };
-        LeaderTimeline? timeline = run.Progress.Timeline =
-            meter is null ? null : new LeaderTimeline(run.Name, run.Store, run.Term.Epoch, run.Term.Seed.Clock);
+        double BytesOf(UpdateCompression compression) => task.Shape.Dimension * compression.BitsPerValue / 8;
+        LeaderTimeline? timeline = run.Progress.Timeline = meter is null ? null
+            : new LeaderTimeline(run.Name, run.Store, run.Term.Epoch, run.Term.Seed.Clock)
+            {
+                Bytes = (BytesOf(options.Run.Download), BytesOf(options.Run.Local.Compression)),
+            };
         await MainRounds.LeadAsync(run, () =>
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);

@@ -46,6 +46,21 @@ public sealed class TimelineTests
             (Outline(chart, "t-uploading"), Outline(chart, "t-deadline"), Outline(chart, "t-commit")));
     }
 
+    [Theory]
+    [InlineData(10, "training 6.0 s, uploading 4.0 s")]
+    [InlineData(7, "training 7.0 s, uploading 3.0 s")]
+    public void Only_an_upload_that_the_leader_hardly_saw_is_timed_by_the_links_speed(double seenAt, string expected)
+    {
+        (TimelineRecorder recorder, ClientId site) = (new() { Bytes = (4000, 4000) }, new(0));
+        recorder.Hear(At(0), new RunEvent.MemberDescribed(site, default, new(1, 1, []) { UploadBytesPerSecond = 1000 }, null));
+        recorder.Hear(At(0), Started(1, sites: 1));
+        recorder.Hear(At(seenAt), new TaskSignal(site, TaskSignalKind.UploadBegan));
+        recorder.Hear(At(10), Ended(1, 0));
+
+        Assert.Equal(
+            $"round 1: {expected}", Chart(new(recorder.Snapshot(), _ => ""), Operator).Descendants("title").Single().Value);
+    }
+
     [Fact]
     public void A_round_that_has_enough_updates_has_met_no_deadline()
     {

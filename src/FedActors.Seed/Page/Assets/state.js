@@ -47,7 +47,7 @@ function merge(response) {
   for (const site of response.sites) {
     const known = before.get(site.client) ?? { tasks: [], judged: [] };
     // A late task is sent again with its full duration when its update arrives.
-    const tasks = [...new Map([...known.tasks, ...site.tasks].map(task => [task[0], task])).values()].slice(-tasksMax);
+    const tasks = [...known.tasks.filter(old => !site.tasks.some(task => task[0] === old[0])), ...site.tasks].slice(-tasksMax);
     sites.set(site.client, { ...site, tasks, judged: merged(known.judged, site.judged) });
   }
   data = response;

@@ -4,13 +4,14 @@ namespace FedActors.Reports.Charts;
 internal static class TimelineStyle
 {
     public const string Css = """
-        .timeline { --name: 116px; --note: 230px; font-size: 13px; line-height: 1.25; }
+        .timeline { --name: 110px; --note: 190px; font-size: 13px; line-height: 1.25; }
         .t-rows { position: relative; }
         .t-row { display: grid; grid-template-columns: var(--name) minmax(0, 1fr) var(--note); align-items: center; }
         .t-row b { font-weight: 400; padding-right: 12px; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
         .t-row small { padding-left: 14px; font-size: 12px; color: var(--soft); }
         .t-row svg { height: 18px; overflow: visible; }
-        .t-site, .t-all { padding: 3px 0; } .t-site b, .t-all b { font-size: 14px; } .t-all b { font-weight: 600; }
+        .t-site, .t-all { min-height: 30px; } .t-site svg { height: 22px; } .t-all { padding: 4px 0; }
+        .t-site b, .t-all b { font-size: 14px; } .t-all b { font-weight: 600; }
         .t-site svg, .t-all svg { background: var(--paper); } .t-all svg { height: 72px; } .t-marks svg { height: 9px; }
         .t-axis b, .t-marks b { color: var(--soft); font-size: 12px; }
         .t-axis text { fill: var(--soft); font-size: 12px; text-anchor: middle; }
@@ -32,7 +33,7 @@ internal static class TimelineStyle
         .timeline .legend :is(.t-deadline, .t-failure) { background: none; border-left: 2px dotted var(--fill); }
         @media (max-width: 760px) {
           .timeline { --name: 76px; --note: 6px; } .t-row b { padding-right: 6px; font-size: 12px; }
-          .t-row small { grid-column: 2 / 4; padding: 0; font-size: 11px; z-index: 1; background: var(--card); }
+          .t-row small { grid-column: 2 / 4; padding: 1px 0 5px; font-size: 11px; z-index: 1; background: var(--card); }
           .t-axis text:nth-child(even) { display: none; }
         }
         """;

@@ -28,7 +28,7 @@ internal static class TimelineText
         (int Count, string Word)[] counts = [(total.Shortened, "shortened"), (total.Late, "late"), (total.Lost, "not counted")];
         return $"{Figures.Count(total.Tasks)} task{(total.Tasks == 1 ? "" : "s")}"
             + string.Concat(counts.Where(each => each.Count > 0).Select(each => $", {Figures.Count(each.Count)} {each.Word}"))
-            + (absent > length / 50 ? $", absent {Duration(absent)}" : "");
+            + (absent > length / 50 ? ", " + $"absent {Duration(absent)}".Replace(' ', '\u00a0') : "");
     }
 
     private static string NameOf(SiteActivity activity) => activity switch

@@ -36,6 +36,24 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
         }
     }
 
+    /// <summary>
+    /// Corrects a transfer of which the leader saw less than half, because a buffer or a control message hid the rest.
+    /// </summary>
+    /// <param name="link">The microseconds that the transfers take at the speeds that the site has measured.</param>
+    public void Deliver(long now, (double Download, double Upload) link)
+    {
+        long upload = _uploadFrom ?? now, training = _trainingFrom ?? upload;
+        if (link.Upload > 2 * (now - upload) && link.Upload < now - training)
+        {
+            _uploadFrom = upload = now - (long)link.Upload;
+        }
+
+        if (link.Download > 2 * (training - from) && link.Download < upload - from)
+        {
+            _trainingFrom = from + (long)link.Download;
+        }
+    }
+
     public TimelineSpan Until(long now)
     {
         long upload = _uploadFrom ?? now, training = _trainingFrom ?? upload;

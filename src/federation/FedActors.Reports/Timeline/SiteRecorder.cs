@@ -9,6 +9,9 @@ internal sealed class SiteRecorder(Func<int> spansMax)
 
     public OpenTask? Open { get; private set; }
 
+    /// <summary>See <see cref="OpenTask.Deliver"/>.</summary>
+    public (double Download, double Upload) Link { get; set; }
+
     public void Restore(TimelineRow row, long until)
     {
         bool isAbsent = row.Absences is [.., { IsMerged: false } last] && last.To == until;
@@ -51,6 +54,7 @@ internal sealed class SiteRecorder(Func<int> spansMax)
         if (Open?.Round == round)
         {
             Open.IsLate = true;
+            Open.Deliver(now, Link);
             End(now, isLost);
         }
         else if (isLost && _tasks is [.., { IsMerged: false } last] && last.Round == round)

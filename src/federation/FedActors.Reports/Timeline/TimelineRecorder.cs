@@ -32,6 +32,9 @@ internal sealed class TimelineRecorder
     /// <summary>Whether a transport sends <see cref="TaskSignal"/>s. Without one, a task is all training.</summary>
     public bool HasTransfers { get; set; }
 
+    /// <summary>The sizes of a model and an update in transit; 0 if the signals are exact.</summary>
+    public (double Download, double Upload) Bytes { get; init; }
+
     /// <summary>Notes that an aggregator starts, which ends the tasks of its predecessor.</summary>
     /// <param name="sitesRejoin">Whether sites are absent until they join this aggregator.</param>
     public void Lead(Instant now, Epoch epoch, bool sitesRejoin = true)
@@ -66,6 +69,10 @@ internal sealed class TimelineRecorder
         switch (happened)
         {
             case RunEvent.MemberJoined joined: Site(joined.Client, absentSince: _from)?.Return(_now); break;
+            case RunEvent.MemberDescribed { Flaw: null, Capabilities: var node } described:
+                Site(described.Client)?.Link = (
+                    1e6 * Bytes.Download / node.DownloadBytesPerSecond ?? 0, 1e6 * Bytes.Upload / node.UploadBytesPerSecond ?? 0);
+                break;
             case RunEvent.MemberHeard heard: Site(heard.Client)?.Return(_now); break;
             case RunEvent.MemberSilent silent: Site(silent.Client)?.Leave(_now); break;
             case RunEvent.MemberLeft left when Site(left.Client) is { } site:
@@ -156,6 +163,11 @@ internal sealed class TimelineRecorder
         if (Site(ended.Client) is not { Open: { } task } site || task.Round != ended.Key.Round.Value)
         {
             return;
+        }
+
+        if (isCounted)
+        {
+            task.Deliver(_now, site.Link);
         }
 
         task.IsLate = isLate;

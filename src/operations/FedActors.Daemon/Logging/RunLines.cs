@@ -20,6 +20,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
     // declined.
     private readonly HashSet<TaskKey> _declined = [];
     private readonly HashSet<string> _metricProblems = [];
+    private RunEvent? _previous;
     private string? _storeTrouble;
     private (RoundNumber Round, string Reason) _failure;
     private Instant? _lastRoundLine;
@@ -28,8 +29,11 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
 
     public void Observe(Instant now, RunEvent happened)
     {
+        (RunEvent? previous, _previous) = (_previous, happened);
         switch (happened)
         {
+            // The aggregator reports its wait again whenever it is sent the quorum, changed or not.
+            case RunEvent.WaitingForMembers when happened == previous: break;
             case RunEvent.MemberJoined joined:
                 _members = joined.Members;
                 Say(LogLevel.Information, "joined", $"{nameOf(joined.Client)} joined; {Members()}", ("site", nameOf(joined.Client)), ("members", joined.Members));
