@@ -64,15 +64,19 @@ public sealed class DemoPartsTests : IDisposable
         string root = _directory["out"], mine = _directory["out/images/test/3/mine.png"];
         using (var first = new DemoFolder(root))
         {
-            Array.ForEach([first.Model, first.ImageOf("north", 1, 1), _directory["out/node-a.log"]], Write);
+            Array.ForEach(
+                [first.Model, first.ImageOf("north", 1, 1), first.ImageOf("north", 9, 1), _directory["out/node-a.log"]], Write);
             Assert.StartsWith("another demo", Assert.Throws<UsageException>(() => new DemoFolder(root)).Message);
         }
 
         Write(mine);
         Assert.Contains("contains images", Assert.Throws<UsageException>(() => new DemoFolder(root)).Message);
         File.Delete(mine);
-        new DemoFolder(root).Dispose();
-        Assert.Equal([_directory["out/.demo"]], Directory.GetFileSystemEntries(root));
+        using var second = new DemoFolder(root);
+        second.DrawImages(TestContext.Current.CancellationToken);
+        Assert.Equal([_directory["out/.demo"]], Directory.GetFiles(root));
+        Assert.NotEmpty(File.ReadAllBytes(second.ImageOf("north", 1, 1)));
+        Assert.False(File.Exists(second.ImageOf("north", 9, 1)));
     }
 
     [Fact]

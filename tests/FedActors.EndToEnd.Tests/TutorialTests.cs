@@ -24,8 +24,8 @@ public sealed class TutorialTests : IDisposable
         foreach (string file in (string[])["north", "south", "east", "new"])
         {
             IEnumerable<string> rows = Enumerable.Range(0, 300).Select(row => 20 + (row % 60))
-                .Select(age => $"{age},{(age + random.Next(-12, 13) < 50 ? "no" : "yes")}");
-            File.WriteAllLines(Path.Combine(_clone.Root, $"{file}.csv"), ["age,outcome", .. rows]);
+                .Select(age => $"{age},{random.Next(50, 110)},{(age + random.Next(-12, 13) < 50 ? "no" : "yes")}");
+            File.WriteAllLines(Path.Combine(_clone.Root, $"{file}.csv"), ["age,weight,outcome", .. rows]);
         }
 
         // The reader stops `up` with Ctrl-C, and has the default port to themselves. DemoTests checks the demo's lines.

@@ -18,12 +18,13 @@ internal sealed class DemoCluster : IDisposable
     private readonly DemoDisplay _display;
     private readonly CancellationToken _stop;
     private bool _mayEnd;
+    private volatile string? _endDetail;
 
     public DemoCluster(string model, DemoFolder folder, DemoDisplay display, CancellationToken stop)
     {
         (_model, _folder, _display, _stop) = (model, folder, display, stop);
         _federation = new(DemoFederation.Run, folder.Root, run: "", [.. DemoSite.All.Select(site => site.Name)]);
-        _processes = new(_federation.Local, (_, _) => { }) { Abort = stop, StopMax = TimeSpan.Zero, Format = null };
+        _processes = new(_federation.Local, Hear) { Abort = stop, StopMax = TimeSpan.Zero, Format = null };
         Connection = ClusterConnection.Open(_federation.Local.OperatorKit);
     }
 
@@ -40,11 +41,12 @@ internal sealed class DemoCluster : IDisposable
 
     public void Kill(string process) => _processes.Kill(process);
 
-    public void StopRun()
+    /// <returns>The reason for the end, as the seed node logs it.</returns>
+    public string StopRun()
     {
         _mayEnd = true;
         Await("the run to stop", seed => seed.WishAsync(DemoFederation.Run, RunWish.Stop, _stop));
-        Await("the run to end", () => Run, run => run is { Phase: "ended" });
+        return Await("the run to end", () => _endDetail, detail => detail is not null && Run is { Phase: "ended" })!;
     }
 
     /// <summary>Repeats a request until the seed node gives an answer that shows the event.</summary>
@@ -98,6 +100,15 @@ internal sealed class DemoCluster : IDisposable
         _processes.Dispose();
         Connection.Dispose();
         _federation.Dispose();
+    }
+
+    private void Hear(string process, JsonElement entry)
+    {
+        if (process == Seed && entry.TryGetProperty("event", out JsonElement name) && name.ValueEquals("run-ended")
+            && entry.TryGetProperty("detail", out JsonElement detail))
+        {
+            _endDetail ??= detail.GetString();
+        }
     }
 
     /// <returns>Whether the seed node leads the run.</returns>

@@ -14,7 +14,7 @@ internal static class DemoFederation
     [
         $"name={Run}",
         $"description={HoconText.Quoted(Description)}",
-        "run={ rounds = 10000, cohort = all, members-min = 4, uploads-min = 3, deadline = auto, deadline-min = 300 ms }",
+        "run={ rounds = 10000, cohort = all, members-min = 4, uploads-min = 3, deadline = auto, deadline-min = 250 ms }",
         "training.automatic=true",
         model == Cnn ? "model={ kind = cnn, layers = [conv 8 3x3, pool 2, dense 64] }" : "model={ kind = mlp, hidden = [64] }",
         $"data={{ source = declared, centres = {DemoSite.All.Count} }}",

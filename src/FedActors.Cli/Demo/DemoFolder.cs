@@ -13,7 +13,7 @@ internal sealed class DemoFolder : IDisposable
 
     private readonly FileStream _held;
 
-    /// <summary>Deletes the files of an earlier demo.</summary>
+    /// <summary>Deletes the logs, the model and the report of an earlier demo.</summary>
     /// <exception cref="UsageException">The directory contains anything else, or another demo is using it.</exception>
     public DemoFolder(string root)
     {
@@ -28,7 +28,10 @@ internal sealed class DemoFolder : IDisposable
 
         _held = Lock();
         Array.ForEach(Array.FindAll(entries, File.Exists), File.Delete);
-        Array.ForEach(Array.FindAll(entries, Directory.Exists), directory => Directory.Delete(directory, recursive: true));
+        if (Directory.Exists(Report))
+        {
+            Directory.Delete(Report, recursive: true);
+        }
     }
 
     public static IReadOnlyList<string> Classes { get; } = [.. Enumerable.Range(0, 10).Select(digit => $"{digit}")];
@@ -54,6 +57,9 @@ internal sealed class DemoFolder : IDisposable
     /// <summary>Draws the images of all sites and the test images. They are the same in every demo.</summary>
     public void DrawImages(CancellationToken stop)
     {
+        // Equal files of an earlier demo stay, because some disks need seconds to delete thousands of files.
+        Directory.CreateDirectory(Images);
+        HashSet<string> earlier = [.. ImageFiles()];
         var random = new SeededRandom(1, 0, 0, RandomPurpose.DataGeneration);
         IEnumerable<(string Owner, int Digit, int Count)> folders =
         [
@@ -68,9 +74,15 @@ internal sealed class DemoFolder : IDisposable
                 stop.ThrowIfCancellationRequested();
                 byte[] image = PngWriter.EncodeGray8(
                     DrawnDigits.Draw(digit, random), DrawnDigits.Side, DrawnDigits.Side, new PngWriteOptions());
-                File.WriteAllBytes(ImageOf(owner, digit, number), image);
+                string file = ImageOf(owner, digit, number);
+                if (!earlier.Remove(file) || !File.ReadAllBytes(file).SequenceEqual(image))
+                {
+                    File.WriteAllBytes(file, image);
+                }
             }
         }
+
+        earlier.ToList().ForEach(File.Delete);
     }
 
     public ExampleSet Read(string owner) =>
@@ -83,8 +95,9 @@ internal sealed class DemoFolder : IDisposable
         ? entry == Model || Path.GetExtension(entry) == ".log"
             || (entry.StartsWith(Model, StringComparison.Ordinal) && Path.GetExtension(entry) is ".part" or ".tmp")
         : File.Exists(LockFile) && (entry == Report ? ReportWriter.ObstacleAt(entry) is null
-            : entry == Images && Directory.EnumerateFiles(entry, "*", new EnumerationOptions { RecurseSubdirectories = true })
-                .All(file => Path.GetFileName(file).StartsWith(ImagePrefix, StringComparison.Ordinal)));
+            : entry == Images && ImageFiles().All(file => Path.GetFileName(file).StartsWith(ImagePrefix, StringComparison.Ordinal)));
+
+    private string[] ImageFiles() => Directory.GetFiles(Images, "*", new EnumerationOptions { RecurseSubdirectories = true });
 
     private FileStream Lock()
     {

@@ -5,7 +5,7 @@ namespace FedActors.Cli.Demo;
 /// <summary>Scores the federation's models and each site's own model on the same test images, which no site has.</summary>
 internal sealed class DemoModels : IDisposable
 {
-    // The bound on a site's training alone. It is several times what the site processes for the federation.
+    // The bound on a site's training alone. It is several times what a site processes for the federation.
     private const int AloneExamplesMax = 30_000;
 
     private readonly FederationOptions _run;
@@ -52,7 +52,10 @@ internal sealed class DemoModels : IDisposable
 /// <summary>A model's probability of each digit for each test image.</summary>
 internal sealed record DemoScores(ExampleSet Images, IReadOnlyList<double[]> Probabilities)
 {
-    public ModelMetrics Overall => On(Enumerable.Range(0, Images.ClassCount));
+    public ModelMetrics Overall => On(Enumerable.Range(0, Images.ClassCount)) with
+    {
+        Loss = Probabilities.Select((digits, image) => -Math.Log(Math.Max(digits[Images.Labels[image]], 1e-15))).Average(),
+    };
 
     public ModelMetrics On(IEnumerable<int> digits)
     {

@@ -9,7 +9,7 @@ namespace FedActors.Cli.Demo;
 /// </summary>
 internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFolder folder, DemoDisplay display)
 {
-    private const int RoundsBeforeJoin = 10, RoundsAfterJoin = 12, RoundsAfterDropout = 4, RoundsAfterRestart = 8;
+    private const int RoundsBeforeJoin = 8, RoundsAfterJoin = 14, RoundsAfterDropout = 4, RoundsAfterRestart = 7;
 
     private readonly List<DemoEvent> _events = [];
     private readonly List<DemoSite> _present = [.. All.Except([Newcomer])];
@@ -18,6 +18,7 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
     public DemoResult Play(Action onServing, CancellationToken stop)
     {
         cluster.StartSeed();
+        display.ShowProgress("drawing the images");
         folder.DrawImages(stop);
         _present.ForEach(cluster.Start);
         cluster.Await("the seed node to start", () => cluster.Run);
@@ -28,7 +29,7 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
         DemoScores beforeJoin = Join();
         DropOut();
         int resumedAfter = KillLeader();
-        cluster.StopRun();
+        string endDetail = cluster.StopRun();
         ModelPlace model = FetchModel();
 
         // The nodes would now train their own models too, and compete for the processor.
@@ -38,13 +39,13 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
         return new DemoResult(beforeJoin, models.ScoreFederation(), alone)
         {
             Events = _events, Rounds = cluster.Round, RoundsAfterRestart = cluster.Round - resumedAfter,
-            EndDetail = cluster.Run!.Detail ?? "", ModelDigest = model.Digest,
+            EndDetail = endDetail, ModelDigest = model.Digest,
         };
     }
 
     private void Begin()
     {
-        Train(1, "the nodes to start");
+        Train(1, "the first round");
         Record("began", null, $"{Names(_present)} train. Their images stay with them.");
         Train(RoundsBeforeJoin, "the model to learn their digits");
         static double? Share(CentresSummary sites) =>
@@ -63,8 +64,8 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
         {
             FetchModel();
             DemoScores scores = models.ScoreFederation();
-            Record("scored", null, $"The model reads {Figures.Percent(scores.Overall.Accuracy)} of all digits, and "
-                + $"{Figures.Percent(scores.On(Newcomer.Digits).Accuracy)} of {digits}.");
+            Record("scored", null, $"Accuracy is {Figures.Percent(scores.Overall.Accuracy)} on all digits, and "
+                + $"{Figures.Percent(scores.On(Newcomer.Digits).Accuracy)} on {digits}.");
             return scores;
         }
 

@@ -28,10 +28,10 @@ internal static class DrawnDigits
         float Within(double limit) => (float)(limit * ((2 * random.NextDouble()) - 1));
         Matrix3x2 hand = Matrix3x2.CreateTranslation(-3, -4.5f)
             * Matrix3x2.CreateScale(1.2f + Within(0.2), 1.25f + Within(0.12)) * Matrix3x2.CreateSkew(Within(0.25), Within(0.12))
-            * Matrix3x2.CreateTranslation((Side / 2f) + Within(1), (Side / 2f) + Within(0.8));
+            * Matrix3x2.CreateTranslation((Side / 2f) + Within(1.3), (Side / 2f) + Within(0.8));
         string[] points = Strokes[digit].Split(' ');
         Dictionary<string, Vector2> moved = points.Distinct().ToDictionary(
-            point => point, point => Vector2.Transform(new(point[0] - '0' + Within(0.5), point[1] - '0' + Within(0.5)), hand));
+            point => point, point => Vector2.Transform(new(point[0] - '0' + Within(0.7), point[1] - '0' + Within(0.7)), hand));
         Vector2[] path = Rounded([.. points.Select(point => moved[point])]);
         float reach = 1.3f + Within(0.25);
         var pixels = new byte[Side * Side];
