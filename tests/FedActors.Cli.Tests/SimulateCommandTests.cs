@@ -40,13 +40,23 @@ public sealed class SimulateCommandTests : IDisposable
     [InlineData("fleet", 12, ">east<.*?<small>[^<]*shortened", ">island<.*?<small>[^<]*absent", "downloading", "uploading")]
     [InlineData("aggregator-crash", 10, "A new leader took over")]
     [InlineData("regions", 2, ">region 0<")]
-    [InlineData("private", 2, "^<p class='soft'>This run has no timeline")]
     public void The_timeline_of_a_report_shows_what_the_scenario_scripts(string scenario, int rounds, params string[] patterns)
     {
         Json(scenario, "--rounds", $"{rounds}", "--report", "report");
         string timeline =
             File.ReadAllText(_directory["report/index.html"]).Split("<h2>Timeline</h2>\n")[1].Split("</section>")[0];
         Assert.All(patterns, pattern => Assert.Matches(pattern, timeline));
+    }
+
+    [Fact]
+    public void A_report_does_not_draw_a_secret_sample()
+    {
+        File.WriteAllText(_directory["secret.conf"], """
+            run { rounds = 2, cohort = 5 }, data { source = blobs, centres = 10 }
+            privacy { mechanism = central, population = trial, noise-multiplier = 3, epsilon = 8, delta = 1e-3 }
+            """);
+        Json(CliProcess.Run(_directory.Path, "simulate", "secret.conf", "--json", "--report", "report"));
+        Assert.Contains("This run has no timeline", File.ReadAllText(_directory["report/index.html"]), StringComparison.Ordinal);
     }
 
     [Fact]

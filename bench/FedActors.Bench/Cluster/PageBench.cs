@@ -79,7 +79,7 @@ internal static class PageBench
         for (int i = 1; i <= reports; i++)
         {
             double share = (double)i / reports;
-            await client.ReportAsync("bench", new CentreReport(rounds * i / reports, 0.5 + (0.4 * Math.Sqrt(share)) - (site.Index * 0.002), 1.5 - share + (site.Index * 0.003)));
+            await client.ReportAsync("bench", new CentreReport(rounds * i / reports, 0.5 + (0.4 * Math.Sqrt(share)) - (site.Index * 0.2 / kits.Count), 1.5 - share + (site.Index * 0.003)));
         }
     }).GetAwaiter().GetResult();
 

@@ -71,10 +71,11 @@ internal sealed class TimelineShapes(long from, long to)
     private static string Steps(double[] shares, int baseline, int sites)
     {
         var outline = new StringBuilder($"M0 {baseline}");
-        double level = 0, steps = sites > 1 ? 5 * Height : Height / 2;
+        double level = 0, steps = sites > 1 ? 5 * Height : Height;
         foreach ((int column, double share) in shares.Append(0).Index())
         {
-            double next = Math.Round(Math.Min(1, share) * steps) * Height / steps;
+            // Rare work must not look like none.
+            double next = Math.Clamp(Math.Round(share * steps), share > 0 ? 1 : 0, steps) * Height / steps;
             outline.Append(next == level ? "" : $"H{column * ColumnWidth}V{Math.Abs(baseline - next):0.#}");
             level = next;
         }

@@ -8,7 +8,7 @@ internal static class TimelineStyle
         .t-rows { position: relative; }
         .t-row { display: grid; grid-template-columns: var(--name) minmax(0, 1fr) var(--note); align-items: center; }
         .t-row b { font-weight: 400; padding-right: 12px; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-        .t-row small { padding-left: 14px; font-size: 12px; color: var(--soft); }
+        .t-row small { padding-left: 14px; font-size: 12px; line-height: 1.05; color: var(--soft); }
         .t-row svg { height: 18px; overflow: visible; }
         .t-site, .t-all { min-height: 30px; } .t-site svg { height: 22px; } .t-all { padding: 4px 0; }
         .t-site b, .t-all b { font-size: 14px; } .t-all b { font-weight: 600; }

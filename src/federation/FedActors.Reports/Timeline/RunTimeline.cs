@@ -25,6 +25,7 @@ internal sealed record TimelineRow(int Site, TimelineSpan[] Tasks, TimelineSpan[
     /// <summary>Whether the site is still working for a round that has closed.</summary>
     public bool IsLate { get; init; }
 
+    /// <summary>Adds up the row, including a task in progress.</summary>
     public TimelineSpan Total()
     {
         TimelineSpan total = default;
@@ -33,6 +34,7 @@ internal sealed record TimelineRow(int Site, TimelineSpan[] Tasks, TimelineSpan[
             total.Merge(span);
         }
 
+        total.Tasks += Tasks is [.., { Tasks: 0 }] ? 1 : 0;
         return total;
     }
 }
