@@ -61,7 +61,7 @@ class SiteData:
             return (self._take(model, order[at : at + size]) for at in range(0, len(order), size))
         if isinstance(self.data, Iterator):
             if self.data is self._source:
-                raise ValueError("data is a generator, which can be iterated only once. Pass data=lambda centre: generator()")
+                raise ValueError("data is a generator, which can be iterated only once. Pass data=lambda site: generator()")
             if self._is_used:
                 self.data = of_site(self._source, self._centre)
             self._is_used = True

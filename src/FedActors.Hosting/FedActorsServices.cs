@@ -51,7 +51,7 @@ public static class FedActorsServices
     {
         if (services.Any(service => service.ServiceType == typeof(OwnActors)))
         {
-            throw new InvalidOperationException("This host is already a member of a federation. Use a separate host for each "
+            throw new InvalidOperationException("This host already belongs to a federation. Use a separate host for each "
                 + "node or seed node; one process can have several hosts.");
         }
 

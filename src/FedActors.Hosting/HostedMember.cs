@@ -82,7 +82,7 @@ internal sealed class HostedMember(
                 log.Write(entry);
             });
             HostExit exit = terms.Run(lines, _stop, actors.Any ? actors : null);
-            standing.End(_stop.IsRequested ? _stop.Wait().Reason : "the member has ended");
+            standing.End(_stop.IsRequested ? _stop.Wait().Reason : "the FedActors service has ended");
             return exit;
         }
         catch (Exception error)
@@ -95,7 +95,7 @@ internal sealed class HostedMember(
 
     private void End(ProgramLog log, string reason, Exception? error)
     {
-        log.Other.LogCritical(error, "The member has ended: {Reason}", reason);
+        log.Other.LogCritical(error, "The FedActors service has ended: {Reason}", reason);
         standing.End(reason);
     }
 }

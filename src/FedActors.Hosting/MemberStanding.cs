@@ -6,7 +6,7 @@ namespace FedActors.Hosting;
 /// <summary>The health check <c>fedactors</c>, which reports the member's state. Thread-safe.</summary>
 internal sealed class MemberStanding : IHealthCheck
 {
-    private volatile Work _work = new("this member has not taken part in a round yet");
+    private volatile Work _work = new("this host has not taken part in a round yet");
     private volatile string? _seedTrouble = "this seed node is neither leader nor standby yet", _end;
 
     /// <summary>The seed node's address. Null if the member is a node, or if the seed node has not started serving yet.</summary>

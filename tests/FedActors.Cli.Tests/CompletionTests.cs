@@ -43,7 +43,7 @@ public sealed class CompletionTests
 
         string[] specs = Shell("/bin/zsh", ["-f", "-c", script]).Split('\n');
 
-        Assert.Contains("--role=[The member's role (node, seed or operator)]:value:(node operator seed)", specs);
+        Assert.Contains(specs, spec => spec.StartsWith("--role=[The role of the kit's holder", StringComparison.Ordinal));
         Assert.Contains("--ca=[The certificate authority's directory]:value:_files -/", specs);
         Assert.All(specs[..^1], spec => Assert.Matches(@"^(\*?--[a-z-]+=?\[.+\]|[1*]:argument:)", spec));
     }

@@ -23,7 +23,7 @@ public sealed class DisplayTests
         Assert.Contains("scripted  round 3 of 8", screen.Text, StringComparison.Ordinal);
         Assert.Contains("25 %", screen.Text, StringComparison.Ordinal);
         Assert.Contains("accuracy 50.0 %   loss 0.5000", screen.Text, StringComparison.Ordinal);
-        Assert.Contains("members 7   updates 1/3   stragglers 2   dropouts 2   failed attempts 0", screen.Text, StringComparison.Ordinal);
+        Assert.Contains("sites 7   updates 1/3   stragglers 2   dropouts 2   failed attempts 0", screen.Text, StringComparison.Ordinal);
 
         // Seven events took seven seconds and covered two of eight rounds, so the remaining six take three times as long.
         Assert.Contains("real 7.0 s   ETA 21.0 s", screen.Text, StringComparison.Ordinal);
@@ -44,7 +44,7 @@ public sealed class DisplayTests
         }
 
         run.Tell(new RunEvent.WaitingForMembers(2, 5));
-        Assert.Contains("waiting for members: 2 of 5 can take part", Frame(), StringComparison.Ordinal);
+        Assert.Contains("waiting for sites: 2 of 5 can take part", Frame(), StringComparison.Ordinal);
         run.Start(1);
         run.Fail(1, 1, "[red]nobody[/] \u001b[2J came.");
         Assert.Contains("round 1, attempt 1 failed: [red]nobody[/] ?[2J came.", Frame(), StringComparison.Ordinal);
@@ -86,7 +86,7 @@ public sealed class DisplayTests
         Assert.Equal(
             [
                 "scripted: 4 rounds. A made-up run.",
-                "waiting for members: 2 of 5 can take part",
+                "waiting for sites: 2 of 5 can take part",
                 "round 1, attempt 1 failed: 1 of 4 selected sites delivered.",
                 "round 1 of 4  accuracy 25.0 %  loss 0.5000  counted 2/4  late 1  vanished 1  members 5  virtual 6.0 s  real 7.0 s  ETA 21.0 s",
             ],

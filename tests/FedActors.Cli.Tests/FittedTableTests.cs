@@ -15,7 +15,7 @@ public sealed class FittedTableTests
         Assert.All(lines, line => Assert.InRange(line.Length, 0, width));
         Assert.Contains("round", lines[0], StringComparison.Ordinal);
         Assert.Contains("accuracy", lines[0], StringComparison.Ordinal);
-        Assert.Equal(isWhole, lines[0].Contains("members", StringComparison.Ordinal));
+        Assert.Equal(isWhole, lines[0].Contains("sites", StringComparison.Ordinal));
 
         // A header, a separator and two rows. A wrapped value would add lines.
         Assert.Equal(4, lines.Length);

@@ -20,6 +20,17 @@ public sealed partial class ManualCommandTests
         Assert.All(commands, command => Assert.Empty(CommandLine.Build().Parse([.. CommandLineParser.SplitCommandLine(command)]).Errors));
     }
 
+    [Theory]
+    [InlineData("centres --json", "sites")]
+    [InlineData("check run.conf --centre 1", "check")]
+    public void Released_spellings_still_parse(string line, string command)
+    {
+        var parsed = CommandLine.Build().Parse(line);
+
+        Assert.Empty(parsed.Errors);
+        Assert.Equal(command, parsed.CommandResult.Command.Name);
+    }
+
     [GeneratedRegex(@"(?m)^ *(?:\./)?fedactors ([a-z][^#&|>\n]*)")]
     private static partial Regex CommandPattern();
 }

@@ -20,7 +20,7 @@ public sealed class StatusCommandTests
             "seed node seed-1 leads at https://seed-1:7443, epoch 3; up 5.0 s, fedactors 1",
             "run trial: waiting, 7 of 10 rounds committed",
             "waiting for nodes: 1 of 2 can take part",
-            "1 node connected; the run has 2 members",
+            "1 node connected; the run has 2 sites",
             "standing by: seed-2, seed-3",
             "store: postgresql, reachable",
         ],
@@ -34,7 +34,7 @@ public sealed class StatusCommandTests
             "run done: ended, 3 of 3 rounds committed; concurrent",
             "run quick: paused, 1 of 3 rounds committed; concurrent",
             "  an operator has paused the run",
-            "1 node connected; run trial has 2 members",
+            "1 node connected; run trial has 2 sites",
         ],
         StatusCommand.Lines(WithConcurrent(Leading.Run!), Now)[1..7]);
 

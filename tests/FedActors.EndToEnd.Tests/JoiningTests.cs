@@ -111,7 +111,22 @@ public sealed class JoiningTests : IDisposable
                 .Prepend("age,weight,disease"));
         }
 
-        Run("office", Step(1));
+        void Shows(int number, string output) =>
+            Tutorial.CheckStep(page.Replace("seed.example.org", "127.0.0.1"), number - 1, output);
+        string Follow(string machine, int number, params string[] more)
+        {
+            (int code, string output, string errors) =
+                OperatorCommand.In(Directory.CreateDirectory(At(machine)).FullName, [.. Step(number), .. more]);
+            Assert.True(code == 0, errors);
+            if (more is [])
+            {
+                Shows(number, errors + output);
+            }
+
+            return output;
+        }
+
+        Follow("office", 1);
         Directory.CreateDirectory(At("server"));
         Directory.Move(At("office/hospitals/kits/seed-1"), At("server/seed-1"));
         ReadUntil(Begin("server", Step(2)), $"{_port}");
@@ -128,14 +143,16 @@ public sealed class JoiningTests : IDisposable
         Process[] Sites(params string[] more) =>
             [Begin("north", [.. Step(4, lines[0]), .. more]), Begin("south", [.. Step(5, lines[1]), .. more])];
         Process[] nodes = Sites();
-        string grant = Assert.Single(nodes.Select(node => ReadUntil(node, "has 2 sites").Split('\'')[1]).Distinct());
-        Assert.Contains("rita has already joined", End(invite), StringComparison.Ordinal);
+        List<string> north = [];
+        ReadUntil(nodes[0], "Starting the node", read: north);
+        Shows(4, string.Join('\n', north));
+        string grant = ReadUntil(nodes[1], "has 2 sites").Split('\'')[1], invited = End(invite);
+        Shows(3, invited + invite.StandardOutput.ReadToEnd());
+        Assert.Contains("rita has already joined", invited, StringComparison.Ordinal);
         void TrainAndPredict(params string[] more)
         {
-            (int code, string output, string errors) = OperatorCommand.In(At("laptop"), [.. Step(7), .. more]);
-            Assert.True(code == 0, errors);
-            Assert.Contains("2 sites", output, StringComparison.Ordinal);
-            Run("laptop", Step(8));
+            Assert.Contains("2 sites", Follow("laptop", 7, more), StringComparison.Ordinal);
+            Follow("laptop", 8);
             string[] predictions = File.ReadAllLines(At("laptop/predictions.csv"));
             Assert.Equal(("no", "yes"), (predictions[1].Split(',')[0], predictions[60].Split(',')[0]));
         }
@@ -200,11 +217,12 @@ public sealed class JoiningTests : IDisposable
         Directory.Delete(_root, recursive: true);
     }
 
-    private static string ReadUntil(Process command, string text, bool isLast = true)
+    private static string ReadUntil(Process command, string text, bool isLast = true, List<string>? read = null)
     {
         using var timeout = new Timer(_ => command.Kill(), null, TimeSpan.FromMinutes(2), Timeout.InfiniteTimeSpan);
         while (command.StandardOutput.ReadLine() is { } line)
         {
+            read?.Add(line);
             if (line.Contains(text, StringComparison.Ordinal))
             {
                 // A full pipe would block the process.

@@ -39,7 +39,7 @@ public sealed class TutorialTests : IDisposable
     public async Task The_hospital_study_is_masked_and_has_the_stated_figures()
     {
         string page = Page("hospital-study");
-        await RunAsync(Tutorial.Commands(page));
+        await FollowAsync(page);
 
         string report = Read("runs/hospitals/heart/results/heart/report/index.html");
         Assert.Contains("only totals", report, StringComparison.Ordinal);
@@ -52,14 +52,14 @@ public sealed class TutorialTests : IDisposable
     [Fact]
     public async Task The_banks_model_equals_the_pooled_one_and_explains_a_decision()
     {
-        Assert.Contains("The models are identical.", await RunAsync(Tutorial.Commands(Page("bank-model"))), StringComparison.Ordinal);
+        Assert.Contains("The models are identical.", await FollowAsync(Page("bank-model")), StringComparison.Ordinal);
         Assert.Matches(@"(?s)reasons\(yes\).*\n1,yes,[^\n]*late_payments = 4 \(\+.*\n2,no,", Read("runs/banks/decisions.csv"));
     }
 
     [Fact]
     public async Task Banks_that_demand_privacy_count_train_and_see_their_spending()
     {
-        string output = await RunAsync(Tutorial.Commands(Page("private-results")));
+        string output = await FollowAsync(Page("private-results"));
 
         Assert.Matches(@"(?s)about \d{4} people.*Boosted trees for defaulted.*Data set default: epsilon 0.9\d of 1.2", output);
         Assert.Contains("reasons(yes)", Read("runs/private/decisions.csv"), StringComparison.Ordinal);
@@ -69,7 +69,7 @@ public sealed class TutorialTests : IDisposable
     public async Task The_pytorch_loop_learns_in_one_process_and_on_a_cluster()
     {
         IEnumerable<string> steps = Steps("flower-pytorch").Where(step => !step.StartsWith(FlowerStep, StringComparison.Ordinal));
-        string output = await RunAsync(Tutorial.Commands(string.Concat(steps)), Python.With("torch"));
+        string output = await FollowAsync(string.Concat(steps), Python.With("torch"));
 
         Assert.Matches(@"(?m)^accuracy 9\d\.\d %", output);
         Assert.Matches(@"round 10 of 10 .*counted 4/4", Read("runs/flower/points/logs/seed-1.log"));
@@ -79,7 +79,7 @@ public sealed class TutorialTests : IDisposable
     public async Task Unequal_nodes_are_launched_steered_simulated_and_compared()
     {
         Assert.Contains(
-            "run.deadline-min = 2 s", await RunAsync(Tutorial.Commands(Page("unequal-nodes"))), StringComparison.Ordinal);
+            "run.deadline-min = 2 s", await FollowAsync(Page("unequal-nodes")), StringComparison.Ordinal);
         Assert.Contains("<svg", Read("runs/unequal/policies/index.html"), StringComparison.Ordinal);
     }
 
@@ -88,25 +88,20 @@ public sealed class TutorialTests : IDisposable
     {
         string[] steps = Steps("flower-pytorch")[..3];
         Assert.StartsWith(FlowerStep, steps[^1], StringComparison.Ordinal);
-        Assert.Contains("40 updates counted", await RunAsync(Tutorial.Commands(string.Concat(steps)), Python.With("flwr")), StringComparison.Ordinal);
+        Assert.Contains("40 updates counted", await FollowAsync(string.Concat(steps), Python.With("flwr")), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_manual_of_analyses_shows_the_output_of_its_sample()
     {
-        string page = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "ANALYSES.md"));
-        string output = await RunAsync($"./fedactors run '{Cluster.Root}/samples/Visits/study.conf'");
-
-        MatchCollection blocks = Regex.Matches(page, "(?s)(?<=```text\n).*?(?=```)");
-        Assert.NotEmpty(blocks);
-        Assert.All(
-            blocks.SelectMany(block => block.Value.Split('\n')), line => Assert.Contains(line, output, StringComparison.Ordinal));
+        _clone.Copy("samples/Visits/study.conf", "samples/Visits/visits.csv");
+        await FollowAsync(Page("../ANALYSES"));
     }
 
     [Fact]
     public async Task In_the_consortium_only_the_project_and_the_auditor_see_a_run()
     {
-        Assert.Contains("Linear regression of blood_pressure", await RunAsync(Tutorial.Commands(Page("consortium"))),
+        Assert.Contains("Linear regression of blood_pressure", await FollowAsync(Page("consortium")),
             StringComparison.Ordinal);
         Assert.DoesNotContain("ageing", Read("runs/consortium/group/bruno.txt"), StringComparison.Ordinal);
         Assert.Matches("anna.*ageing|ageing.*anna", Read("runs/consortium/group/audit.txt"));
@@ -117,6 +112,14 @@ public sealed class TutorialTests : IDisposable
     private static string[] Steps(string name) => Regex.Split(Page(name), "(?m)^(?=## )");
 
     private string Read(string file) => File.ReadAllText(Path.Combine(_clone.Root, file));
+
+    /// <summary>Runs a page's commands, and checks the outputs that it shows.</summary>
+    private async Task<string> FollowAsync(string page, string? python = null)
+    {
+        string output = await RunAsync($"PATH=$PWD:$PATH\n{Tutorial.Script(page)}", python);
+        Tutorial.Check(page, output);
+        return output;
+    }
 
     private Task<string> RunAsync(string commands, string? python = null)
     {

@@ -86,9 +86,10 @@ public sealed class InstallationTests : IDisposable
     /// <summary>Part of the test above, because packing and installing a second time would be slow.</summary>
     private async Task FollowTheAkkaTutorialAsync(string packages)
     {
-        string output =
-            await FollowAsync(Tutorial.Commands(File.ReadAllText($"{Checkout.Root}/docs/tutorials/akka-dotnet.md")), packages);
+        string page = File.ReadAllText($"{Checkout.Root}/docs/tutorials/akka-dotnet.md");
+        string output = await FollowAsync(Tutorial.Script(page), packages);
 
+        Tutorial.Check(page, output);
         Assert.Equal(2, output.Split('\n').Count(line => line.EndsWith(" has 12 free beds", StringComparison.Ordinal)));
         Assert.Contains("round 5 committed ", output, StringComparison.Ordinal);
     }

@@ -111,7 +111,7 @@ public sealed class ProgramTests
     {
         await using var federation = new Federation();
         await federation.WebAsync("anna", 0, new Constant(), "", ("FedActors:Node:ExitWhenRunStarts", "true"));
-        await federation.SaysAsync("The member has ended: FedActors:Node:ExitWhenRunStarts");
+        await federation.SaysAsync("The FedActors service has ended: FedActors:Node:ExitWhenRunStarts");
         Assert.Contains("exit-when-run-ends", Assert.Single(federation.Warned), StringComparison.Ordinal);
     }
 

@@ -19,7 +19,7 @@ internal static class CheckCommand
                 + "analyses or the model, training settings and deadline.");
         Option<string?> dataSet = Options.Text("--data-set", "NAME", "The entry of node.data-sets to check when FILE.conf is a "
             + "node.conf.");
-        Option<int?> centre = new("--centre")
+        Option<int?> centre = new("--site", "--centre")
         {
             Description = "The zero-based index of the data partition to check. Default: node.centre, or the largest "
                 + "partition.", HelpName = "N",

@@ -45,7 +45,7 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
     {
         if (Options.Site is { Centre: var own } && given is not null && given != own)
         {
-            throw new UsageException($"--centre is {given}, but this node holds part {own} of the data. Remove --centre, or "
+            throw new UsageException($"--site is {given}, but this node holds part {own} of the data. Remove --site, or "
                 + "change node.centre with --set.");
         }
 

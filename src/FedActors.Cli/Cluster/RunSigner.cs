@@ -7,7 +7,7 @@ namespace FedActors.Cli.Cluster;
 internal sealed class RunSigner(SiteKit kit, string? usual)
 {
     /// <summary>
-    /// The file in an administrator's kit from which the default project is registered when it is first needed.
+    /// The file in an operator's kit from which the default project is registered when it is first needed.
     /// </summary>
     public const string DefaultFile = "project.conf";
 
@@ -47,7 +47,7 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
 
         ErrorLine.Warn([run.Project is null && project.IsOptional ? $"{problem}, so the run has no project."
             : throw new MalformedInputException(
-                "project", $"{problem}. Change the run, or ask an administrator to widen the project.")]);
+                "project", $"{problem}. Change the run, or ask an operator to widen the project.")]);
         return plain;
     }
 

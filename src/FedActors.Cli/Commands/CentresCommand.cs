@@ -1,11 +1,12 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors centres</c>: shows each site's scores and participation in a cluster's run.</summary>
+/// <summary><c>fedactors sites</c>: shows each site's scores and participation in a cluster's run.</summary>
 internal static class CentresCommand
 {
-    public static Command Build() => new DocumentedCommand("centres", "Show how often each site took part in a run, and the "
+    public static Command Build() => new DocumentedCommand("sites", "Show how often each site took part in a run, and the "
         + "model's scores as reported by the sites.",
-        "fedactors centres --kit kits/olga", "fedactors centres --kit kits/olga --json") { Options.Run }.Asks((connection, parsed) =>
+        "fedactors sites --kit kits/olga", "fedactors sites --kit kits/olga --json") { Options.Run }
+        .WithAlias("centres").Asks((connection, parsed) =>
     {
         string name = connection.RunOf(parsed);
         CentresSummary centres = connection.Ask(client => client.CentresAsync(name));

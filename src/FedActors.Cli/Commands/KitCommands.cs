@@ -28,9 +28,9 @@ internal static class KitCommands
 
     public static Command BuildIssue()
     {
-        Option<string> role = Options.Required("--role", "ROLE", $"The member's role: {Roles}.");
+        Option<string> role = Options.Required("--role", "ROLE", $"The role of the kit's holder: {Roles}.");
         role.CompletionSources.Add("node", "seed", "operator", "researcher", "auditor");
-        Option<string> name = Options.Required("--name", "NAME", "The member's name: a-z, 0-9 and hyphen, at most 63 characters.");
+        Option<string> name = Options.Required("--name", "NAME", "The kit's name: a-z, 0-9 and hyphen, at most 63 characters.");
         Option<string> to = Options.Required("--to", "DIR", "The kit directory: either a new directory, or the one in which "
             + "the signing request was created.");
         Option<string[]> hosts = Options.Several("--host", "HOST", "A host name or address at which nodes reach the seed "
@@ -101,13 +101,13 @@ internal static class KitCommands
 
     public static Command BuildRenew()
     {
-        Option<string> name = Options.Required("--name", "NAME", "The member's name.");
+        Option<string> name = Options.Required("--name", "NAME", "The kit's name.");
         Option<string> to = Options.Required("--to", "DIR", "The kit to renew in place, or a new directory for the renewed "
             + "files, which you then copy into the kit.");
         Option<string?> csr = Options.Text("--csr", "FILE", "A signing request for a new key that the site has generated. "
             + "Default: keep the current key.");
         Option<bool> newKey = Options.Flag("--new-key", "Generate a new key here and put it into the kit.");
-        return new DocumentedCommand("renew", "Renew a member's certificate, keeping its name and number. A running process "
+        return new DocumentedCommand("renew", "Renew a kit's certificate, keeping its name and number. A running process "
             + "loads the new certificate without a restart.",
             "fedactors provision renew --ca ca --name hospital-a --to kits/hospital-a")
         {
@@ -131,11 +131,11 @@ internal static class KitCommands
 
     public static Command BuildRevoke()
     {
-        Option<string> name = Options.Required("--name", "NAME", "The member whose certificates are revoked, or the serial "
+        Option<string> name = Options.Required("--name", "NAME", "The kit whose certificates are revoked, or the serial "
             + "number of one certificate.");
         Option<string?> reason = Options.Text("--reason", "TEXT", "The reason, which is recorded in the certificate "
             + "authority's index.");
-        return new DocumentedCommand("revoke", "Revoke a member's certificates and write a new revocation list for the seed "
+        return new DocumentedCommand("revoke", "Revoke a kit's certificates and write a new revocation list for the seed "
             + "nodes.", "fedactors provision revoke --ca ca --name hospital-a")
         {
             ProvisionCommand.Authority, name, reason, Options.Json,
@@ -213,7 +213,7 @@ internal static class KitCommands
     }
 
     private static string Outlook(IssuedKit kit) => kit.RenewedUntil is { } end
-        ? $"The kit renews itself until {end:yyyy-MM-dd}. To extend that for all members, run `fedactors provision publish`."
+        ? $"The kit renews itself until {end:yyyy-MM-dd}. To extend that for all kits, run `fedactors provision publish`."
         : "The kit carries no renewals. To extend it, run `fedactors provision renew`.";
 
     /// <summary>Writes the kit. If that fails, the error names the issued certificate so that it can be revoked.</summary>

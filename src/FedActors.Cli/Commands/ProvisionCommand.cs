@@ -12,7 +12,7 @@ internal static class ProvisionCommand
 
     public static Command Build(Command publish) => new DocumentedCommand("provision",
         "Manage a federation's certificate authority and its "
-        + "members' kits, for deployment on several machines.",
+        + "kits, for deployment on several machines.",
         "fedactors provision init ca --federation hospitals",
         "fedactors provision issue --ca ca --role node --name hospital-a --seed https://seed-1.example.org:7443 --to kits/hospital-a")
     {
@@ -85,8 +85,8 @@ internal static class ProvisionCommand
 
     private static DocumentedCommand BuildRetireRoot()
     {
-        Option<bool> force = Options.Flag("--force", "Retire the old root even if it signed certificates that members still "
-            + "use; those members are locked out. Use this option if the old root's key was stolen.");
+        Option<bool> force = Options.Flag("--force", "Retire the old root even if it signed certificates that kits still "
+            + "use; those kits are locked out. Use this option if the old root's key was stolen.");
         return new DocumentedCommand("retire-root", "Finish a root rotation: stop trusting the old root and delete its "
             + "key.", "fedactors provision retire-root --ca ca")
         {
@@ -96,7 +96,7 @@ internal static class ProvisionCommand
             CertificateAuthority authority = Open(parsed);
             IssuedRoot root = authority.RetireRoot(parsed.GetValue(force));
             Answer(parsed, authority, $"Root {root.Number} is no longer trusted; its key has been deleted.",
-                $"{CopyRoots(authority)}. Until then, members still trust the old root.",
+                $"{CopyRoots(authority)}. Until then, kits still trust the old root.",
                 "`fedactors provision publish` delivers both files without copying.");
         });
     }

@@ -227,7 +227,7 @@ internal static class StatusCommand
         }
 
         string members = status.Run is { Phase: not "ended" } && status.Members is { } count
-            ? $"; {(status.Concurrent.Any() ? $"run {status.Run.RunId}" : "the run")} has {Figures.Count(count, "member")}" : "";
+            ? $"; {(status.Concurrent.Any() ? $"run {status.Run.RunId}" : "the run")} has {Figures.Count(count, "site")}" : "";
         lines.Add($"{Figures.Count(status.Sessions, "node")} connected{members}");
         if (ClusterText.Summary(status) is { } summary)
         {

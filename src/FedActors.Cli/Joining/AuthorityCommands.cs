@@ -12,9 +12,9 @@ internal static class AuthorityCommands
 
     public static Command BuildRevoke()
     {
-        var name = new Argument<string>("NAME") { Description = "The member, or the name in an open invitation." };
+        var name = new Argument<string>("NAME") { Description = "The kit's name, or the name in an open invitation." };
         Option<string?> reason = Options.Text("--reason", "TEXT", "The reason, which is recorded in the authority's index.");
-        var command = new DocumentedCommand("revoke", "Exclude a member at all seed nodes and sites, or withdraw an invitation.",
+        var command = new DocumentedCommand("revoke", "Revoke a kit at all seed nodes and sites, or withdraw an invitation.",
             "fedactors revoke berlin") { name, reason };
         return Connected(command, (parsed, authority, _, registrar) =>
         {
@@ -72,7 +72,7 @@ internal static class AuthorityCommands
                 Renewal[]? renewals = sent.Renewals.GetValueOrDefault(KeyDigest.Of(Convert.FromBase64String(last.PublicKey)));
                 Console.Out.WriteLine(renewals is null
                     ? $"{last.Name} is not renewed: its certificate has expired, lasts under 30 days or has a revoked key. "
-                        + "To keep this member, use `fedactors provision renew`."
+                        + "To keep this kit, use `fedactors provision renew`."
                     : $"{last.Name} is renewed until {renewals.LastOrDefault()?.NotAfter ?? last.NotAfter:yyyy-MM-dd}.");
             }
         });

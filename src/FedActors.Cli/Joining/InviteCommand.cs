@@ -11,11 +11,11 @@ internal static class InviteCommand
     {
         var names = new Argument<string[]>("NAME[:ROLE]")
         {
-            Description = "Each new member's name (a-z, 0-9 and hyphen) and, if it differs from --role, their role.",
+            Description = "The name of each new site or person (a-z, 0-9 and hyphen) and, if it differs from --role, their role.",
             Arity = ArgumentArity.OneOrMore,
         };
         Option<string?> role = Options.Text("--role", "ROLE",
-            "node (a site; the default), researcher, auditor or administrator.");
+            "node (a site; the default), researcher, auditor or operator.");
         role.CompletionSources.Add("node", "researcher", "auditor", "administrator");
         Option<double?> hours = Options.Positive("--hours", $"How long the invitations are valid. Default: {HoursDefault}.");
         var command = new DocumentedCommand("invite",
@@ -54,7 +54,7 @@ internal static class InviteCommand
         return guests.Any(guest => guest.Role == PeerRole.Seed)
             ? throw new UsageException("a seed node cannot be invited. Use `fedactors provision issue`.")
             : guests.GroupBy(guest => guest.Name).FirstOrDefault(same => same.Count() > 1) is { } repeated
-            ? throw new UsageException($"{repeated.Key} is listed twice. Give each member a different name.") : guests;
+            ? throw new UsageException($"{repeated.Key} is listed twice. Give each kit a different name.") : guests;
     }
 
     /// <summary>Validates all guests before the first is invited, and skips those whom an interrupted command admitted.</summary>

@@ -87,7 +87,7 @@ internal static class JoinCommand
         Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, ErrorLine.WarnOnce)
             .GetAwaiter().GetResult();
         Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
-            () => $"the administrator, whose `fedactors invite {invitation.Name}` must be running");
+            () => $"the operator, whose `fedactors invite {invitation.Name}` must be running");
         File.AppendAllText(file, settings);
         DurableFile.Write(Path.Combine(kit, SavedFile), settings);
         DurableFile.Write(Path.Combine(kit, OriginFile), invitation.Id);

@@ -83,7 +83,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
     private void Progress(string policy, PolicyRun run) => Say(run is { Curve: [], Failure: null, Wasted: < 1 }
         ? throw new UsageException(
             $"{path} measures no accuracy, which a comparison needs. Give it a classifier and data with test rows.")
-        : $"seed {run.Seed}  accuracy {Figures.Percent(run.Accuracy),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
+        : $"random seed {run.Seed}  accuracy {Figures.Percent(run.Accuracy),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
 
     private void Print(PolicyReport report)
     {

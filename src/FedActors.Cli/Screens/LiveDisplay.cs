@@ -44,7 +44,7 @@ internal sealed class LiveDisplay
             case RunEvent.RoundFailed failed: _note = $"round {failed.Round.Value}, attempt {failed.Attempt} failed: {failed.Reason}"; break;
             case RunEvent.JournalTrouble trouble: _note = $"round {trouble.Round.Value}: the store rejected the commit: "
                 + $"{trouble.Reason} Retrying."; break;
-            case RunEvent.WaitingForMembers waiting: _note = $"waiting for members: {waiting.Members} of {waiting.Needed} can take part"; break;
+            case RunEvent.WaitingForMembers waiting: _note = $"waiting for sites: {waiting.Members} of {waiting.Needed} can take part"; break;
         }
 
         if (_clock.GetElapsedTime(_copied) >= Copy)
@@ -68,7 +68,7 @@ internal sealed class LiveDisplay
             new Markup($"[bold]{Markup.Escape(Screen.Printable(_job.Name))}[/]  round [bold]{now.Round}[/] of {_job.Rounds}{attempt}"),
             new Markup($"[green]{new string('━', filled)}[/][grey]{new string('─', BarColumns - filled)}[/] {100L * committed / Math.Max(1, _job.Rounds)} %"),
             new Markup($"accuracy [bold]{Figures.Percent(now.Last?.Accuracy)}[/]   loss [bold]{Figures.Loss(now.Last?.Loss)}[/]   [blue]{Curve(now.Curve)}[/]"),
-            new Markup($"members {now.Members}   updates {now.Counted}/{now.Wanted}   stragglers [yellow]{now.Stragglers}[/]   dropouts [red]{now.Dropouts}[/]   failed attempts {now.Failed}"),
+            new Markup($"sites {now.Members}   updates {now.Counted}/{now.Wanted}   stragglers [yellow]{now.Stragglers}[/]   dropouts [red]{now.Dropouts}[/]   failed attempts {now.Failed}"),
             new Markup($"{virtualTime}real [bold]{Figures.Seconds(wall)}[/]   ETA {left}   [grey]Ctrl-C stops[/]"),
         ];
         if (now.Last?.ValidationLoss is { } validated)

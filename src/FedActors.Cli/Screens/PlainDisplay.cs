@@ -51,7 +51,7 @@ internal sealed class PlainDisplay
                 break;
             case RunEvent.WaitingForMembers waiting when !_saidWaiting:
                 _saidWaiting = true;
-                Write($"waiting for members: {waiting.Members} of {waiting.Needed} can take part");
+                Write($"waiting for sites: {waiting.Members} of {waiting.Needed} can take part");
                 break;
         }
     }

@@ -80,7 +80,7 @@ internal static class RunEnding
 
         string own = job.IsVirtualTime ? $"{Figures.Seconds(summary.VirtualSeconds)} virtual in {Figures.Seconds(summary.WallSeconds)} real" : Figures.Seconds(summary.WallSeconds);
         string events = summary.Events > 0 ? $", {summary.Events} events" : "";
-        Say($"{own}, {Figures.Count(summary.Threads, "thread")}{events}, seed {summary.Seed}");
+        Say($"{own}, {Figures.Count(summary.Threads, "thread")}{events}, random seed {summary.Seed}");
         Say(summary.Best is not { } best ? $"model {summary.ModelDigest}"
             : $"model {best.ModelDigest}, from round {best.Round}, the best by {best.By} ({best.Value:0.####}); the last model "
                 + $"is {summary.ModelDigest}");
@@ -155,7 +155,7 @@ internal static class RunEnding
 
     internal static FittedTable RoundsTable(bool isVirtualTime, IReadOnlyList<ReportedRound> rows)
     {
-        List<(string, int)> columns = [("round", 0), ("accuracy", 0), ("loss", 1), ("asked", 6), ("counted", 2), ("late", 3), ("vanished", 4), ("members", 8), ("real", 7)];
+        List<(string, int)> columns = [("round", 0), ("accuracy", 0), ("loss", 1), ("asked", 6), ("counted", 2), ("late", 3), ("vanished", 4), ("sites", 8), ("real", 7)];
         bool isPrivate = rows.Any(row => row.Epsilon is not null);
         if (isPrivate)
         {

@@ -8,7 +8,7 @@ internal static class AuditCommand
         Options.Text("--csv", "FILE", "Export all fields as CSV to this file. Use '-' for standard output.");
 
     public static Command Build() => new DocumentedCommand(
-        "audit", "Export who asked what, who approved and what left. An administrator's or auditor's kit gives the seed nodes' "
+        "audit", "Export who asked what, who approved and what left. An operator's or auditor's kit gives the seed nodes' "
             + "log, and a node's kit gives that site's.",
         "fedactors audit --kit kits/olga", "fedactors audit --project heart --kit kits/anna --csv heart.csv")
     {

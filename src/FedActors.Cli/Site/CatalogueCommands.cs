@@ -41,7 +41,7 @@ internal static class CatalogueCommands
             }
 
             Print(parsed, entry, Lines(entry).Append(parsed.GetValue(preview) ? "Nothing was sent. To publish, omit --preview."
-                : "Published to all researchers, auditors and administrators. `fedactors site unpublish` withdraws it."));
+                : "Published to all researchers, auditors and operators. `fedactors site unpublish` withdraws it."));
         });
     }
 

@@ -26,7 +26,7 @@ internal static class ProjectCommand
             using ClusterConnection cluster = ClusterConnection.Open(parsed);
             if (!cluster.Identity.May(Operation.Administer))
             {
-                throw new UsageException($"only an administrator can add a project, but this kit belongs to {cluster.Identity}.");
+                throw new UsageException($"only an operator can add a project, but this kit belongs to {cluster.Identity}.");
             }
 
             AuthorityIndex? index = parsed.GetValue(authority) is { } directory ? AuthorityIndex.Read(directory) : null;

@@ -3,7 +3,7 @@ using FedActors.Core.Projects;
 
 namespace FedActors.Node.Admission;
 
-/// <summary>The steps of a <see cref="RunReview"/> for a run whose request a member of its project has signed.</summary>
+/// <summary>The steps of a <see cref="RunReview"/> for a run whose request a researcher of its project has signed.</summary>
 internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDescription run, SignedRequest request)
 {
     public Project Terms { get; } = request.Terms;
@@ -30,7 +30,7 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
 
         if (SignedRequest.Verify(text) is not { } request || request.Federation != site.Federation || !request.Permits(run))
         {
-            refusal = Refuse("the run is not what a member of its project has signed");
+            refusal = Refuse("the run is not what a researcher of its project has signed");
             return null;
         }
 

@@ -69,6 +69,6 @@ internal static partial class Outbound
         Exception().Match(reason) is { Success: true } found
             ? $"{found.Groups["what"].Value}; the node's own log has the reason." : reason;
 
-    [GeneratedRegex(@"^(?<what>Training of \S+ in round [0-9]+ broke|the client failed): ")]
+    [GeneratedRegex(@"^(?<what>Training of \S+ in round [0-9]+ broke|the node failed): ")]
     private static partial Regex Exception();
 }

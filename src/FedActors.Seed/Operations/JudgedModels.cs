@@ -46,7 +46,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         }
         catch (Exception error)
         {
-            // The store may be unreachable or already closed. The same metrics remain available through `fedactors centres`.
+            // The store may be unreachable or already closed. The same metrics remain available through `fedactors sites`.
             log.Event(LogLevel.Debug, "model",
                 $"run {run}: cannot read the sites' evaluations of the last model: {error.Message}", ("run", run),
                 ("reason", error.Message));

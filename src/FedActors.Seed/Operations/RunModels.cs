@@ -21,7 +21,7 @@ internal sealed class RunModels(RunCatalog runs)
             problem = new Problem(
                 409, Reasons.BadSettings,
                 $"Run {run} has no model to fetch: it holds raw totals, which may include counts below the disclosure "
-                + "threshold. `fedactors data statistics` and `fedactors centres` show the values that may be disclosed.",
+                + "threshold. `fedactors data statistics` and `fedactors sites` show the values that may be disclosed.",
                 Retryable: false);
             return null;
         }

@@ -40,7 +40,7 @@ internal sealed class RunStarter(
         if (!caller.MayStartIn(run.Project))
         {
             problem = new Problem(
-                403, Reasons.WrongRole, $"{by} is in no project named {run.Project}. Check the name, or ask an administrator.",
+                403, Reasons.WrongRole, $"{by} is in no project named {run.Project}. Check the name, or ask an operator.",
                 Retryable: false);
             return null;
         }

@@ -169,7 +169,7 @@ internal sealed class SeedView : ISeedView, IRunResults
 
         if (!StoredProjects.TrySave(Catalog.Store, project))
         {
-            return Problems.BadSettings($"Another administrator has just changed project {project.Name}; check it first.");
+            return Problems.BadSettings($"Another operator has just changed project {project.Name}; check it first.");
         }
 
         Auditing.Save(project, by);

@@ -97,7 +97,7 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
         if (run is { Study: null, Validation: null })
         {
             return Problems.BadSettings($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches "
-                + "the model, and `fedactors centres` shows its metrics. `fedactors results --wait` waits for its test scores.");
+                + "the model, and `fedactors sites` shows its metrics. `fedactors results --wait` waits for its test scores.");
         }
 
         string advice = status is { Next: { } next } ? $". What to do: {next}" : "";

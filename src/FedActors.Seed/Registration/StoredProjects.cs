@@ -30,7 +30,7 @@ internal static class StoredProjects
         string? problem = run.SignedRequest is not { } text
             ? "a run of a project needs its owner's signature. Start it with `fedactors start`, or remove this setting"
             : SignedRequest.Verify(text) is not { } request || !request.Permits(asked) || request.Terms.Name != run.Project
-            ? "the run is not what a member of its project has signed. Use the same release of FedActors as the seed nodes"
+            ? "the run is not what a researcher of its project has signed. Use the same release of FedActors as the seed nodes"
             : Find(store, run.Project)?.Covers(request.Terms) != true
                 ? "the request is not for a current project. Start the run again"
             : request.Terms.Excess(asked, run.Methods, now);

@@ -132,7 +132,7 @@ internal abstract record Alarm
 
         public override string Cause => Finding;
 
-        public override string Concerns => "A member whose certificate has expired is refused until it is renewed";
+        public override string Concerns => "A kit whose certificate has expired is refused until it is renewed";
 
         public override string Next => "run that command where the certificate authority is; no restart is needed";
     }

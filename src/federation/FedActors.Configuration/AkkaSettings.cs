@@ -15,7 +15,7 @@ internal static class AkkaSettings
             + "messages in the program instead, with akka.WithMessages (docs/CLUSTER.md)."),
         (["actor.provider", "remote.enabled-transports", "remote.fed", "remote.dot-netty"],
             "cluster members communicate only over the connection between a node and its seed node. Remove this setting."),
-        (["cluster.roles"], "a member's role comes from its certificate. Remove this setting."),
+        (["cluster.roles"], "a cluster member's role comes from its certificate. Remove this setting."),
         (["cluster.seed-nodes", "cluster.downing-provider-class", "cluster.split-brain-resolver", "cluster.run-coordinated-shutdown-when-down", "cluster.failure-detector.implementation-class"],
             "the seed nodes manage cluster membership, using the lease in their store. Remove this setting."),
     ];

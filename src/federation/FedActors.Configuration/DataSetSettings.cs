@@ -51,7 +51,7 @@ internal static class DataSetSettings
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
         .Set("require-project", Flag, o => o.RequiresProject,
-            "Whether the site declines every run that a member of an approved project has not signed. Like approval, this setting "
+            "Whether the site declines every run not signed by a researcher of an approved project. Like approval, this setting "
             + "does not enable the policy. See docs/PROJECTS.md.")
         .Set("colluders", Whole(), o => o.Colluders,
             "How many other sites may collude with the seed node without weakening person-privacy. Each of k masked sites adds "

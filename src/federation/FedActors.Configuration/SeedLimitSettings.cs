@@ -11,7 +11,7 @@ internal static class SeedLimitSettings
             "The maximum number of connected nodes. Further nodes are refused with an overload error and a retry delay.")
         .Set("members", Whole(0, 1000), o => o.MembersMax,
             "The maximum number of nodes that join the Akka.NET cluster. Further nodes take part in rounds as non-member nodes "
-            + "(guests). 0 admits no node as a member.")
+            + "(guests). 0 admits no node as a cluster member.")
         .Set("runs-max", Whole(1, 1000), o => o.RunsMax,
             "The maximum number of concurrent runs, counting the active run from the queue and all runs started with "
             + "`fedactors start --now`. Further runs are refused.")

@@ -158,7 +158,7 @@ internal static class SeedSettings
             "The address at which nodes and other seed nodes reach this one. null uses the certificate's first host name "
             + "and the listen port. A wss address, here or in seeds, makes the listen port accept tunnels from an HTTPS ingress.")
         .Set("store", Store, o => o.Store,
-            "The store for rounds, the lease, members and models. sqlite:DIRECTORY supports one seed node. "
+            "The store for rounds, the lease, sites and models. sqlite:DIRECTORY supports one seed node. "
             + "postgres://USER@HOST:PORT/DATABASE supports several, with failover. Put the password in "
             + "${?FEDACTORS_STORE_PASSWORD} or libpq's ~/.pgpass, not in this file. A remote database must present a "
             + "certificate for its host name, issued by a root in $PGSSLROOTCERT or ~/.postgresql/root.crt "

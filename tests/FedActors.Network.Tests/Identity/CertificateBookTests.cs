@@ -91,8 +91,8 @@ public sealed class CertificateBookTests : IDisposable
     {
         byte[] a = Trust("hospital-a").Certificate, b = Trust("hospital-b").Certificate;
         _book.Note(3, a, out _);
-        AssertRefused(4, a, "hospital-a (client 7) already has slot 3");
-        AssertRefused(3, b, "slot 3 belongs to client 7");
+        AssertRefused(4, a, "hospital-a (site 7) already has slot 3");
+        AssertRefused(3, b, "slot 3 belongs to site 7");
         _federation.Renew("hospital-a", wantsNewKey: true);
         AssertRefused(4, Trust("hospital-a").Certificate, "already has slot 3");
         Assert.Equal(new ClientId(7), _book.Note(3, a, out string? refusal));

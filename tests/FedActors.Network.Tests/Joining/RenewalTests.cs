@@ -84,7 +84,7 @@ public sealed class RenewalTests
         Assert.NotNull(berlin.Apply(
             new(own with { Roots = own.Roots + foreign.Roots, Revocations = own.Revocations + foreign.Revocations })));
         all.Clock.Now += TimeSpan.FromDays(21);
-        Assert.Contains("another member", berlin.Apply(new(own, first.Renewals[all.UpdaterOf("paris").KeyId][0].Certificate)),
+        Assert.Contains("another name", berlin.Apply(new(own, first.Renewals[all.UpdaterOf("paris").KeyId][0].Certificate)),
             StringComparison.Ordinal);
         Assert.Contains("only valid from", berlin.Apply(new(own, first.Renewals[berlin.KeyId][^1].Certificate)),
             StringComparison.Ordinal);

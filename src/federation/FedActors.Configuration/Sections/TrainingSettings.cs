@@ -74,7 +74,7 @@ internal static class TrainingSettings
 
     private static readonly SettingSection<LocalTraining> Local = new SettingSection<LocalTraining>()
         .Set("epochs", Whole(1, 1_000_000), o => o.Epochs,
-            "The number of passes over a site's examples per round. More epochs save rounds but increase client drift. The "
+            "The number of passes over a site's examples per round. More epochs save rounds but let the sites drift apart. The "
             + "default for tables is 5, unless the run uses differential privacy.")
             .CountsAlways().In(Loop)
         .Set("batch-size", BatchSize, o => o.BatchSize,

@@ -20,7 +20,7 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
     public IReadOnlyList<MembershipRow> Membership() =>
     [
         MembershipOf($"run of {AttackImages.CountEach / PicturesEach} sites, not protected", null),
-        MembershipOf(FormattableString.Invariant($"run with client privacy, noise multiplier {NoiseMultiplier}"), NoiseMultiplier),
+        MembershipOf(FormattableString.Invariant($"run with client-level privacy, noise multiplier {NoiseMultiplier}"), NoiseMultiplier),
     ];
 
     /// <summary>
@@ -29,7 +29,7 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
     /// </summary>
     public IReadOnlyList<InversionRow> Inversion() =>
     [
-        InversionOf($"mlp, two models of a run, {AttackImages.Few} sites", null), InversionOf("mlp, the same with client privacy, noise multiplier 1", 1),
+        InversionOf($"mlp, two models of a run, {AttackImages.Few} sites", null), InversionOf("mlp, the same with client-level privacy, noise multiplier 1", 1),
     ];
 
     private MembershipRow MembershipOf(string setting, double? noise) =>

@@ -99,7 +99,7 @@ internal sealed class RunRecorder
         int members = _run.Leader?.Machine.Roster.Count ?? 0, needed = Math.Max(_run.Options.MembersMin, _run.Options.UploadsMin);
         string cause = _run.DesiredState == RunWish.Pause ? "the run is still paused"
             : _run.WaitsFor is { } holder ? $"waiting for run {holder}, which has the same privacy population"
-            : $"the run has {members} members but needs {needed} to start a round";
+            : $"the run has {members} sites but needs {needed} to start a round";
         return new RunEnd(
             RunEndReason.Failed, committed.Count,
                 model, $"stuck: no round has been committed since {_progressAt / 1e6:0.#} s into the run; {cause}");

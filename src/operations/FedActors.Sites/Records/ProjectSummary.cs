@@ -22,7 +22,7 @@ internal static class ProjectSummary
         ("Methods", Listed(project.Methods, "all that the site's policy allows")),
         ("Protection", string.Join("; ",
             project.RequiresMasks
-                ? "the coordinator sees only totals over the sites" : "the coordinator may see each site's sums",
+                ? "the seed node sees only totals over the sites" : "the seed node may see each site's sums",
             project.RequiresPrivacy ? "every run uses differential privacy" : "no noise is required",
             "the site's own policy and disclosure threshold always apply")),
         ("Comparisons", "Two answers about almost the same people can reveal those in whom they differ. " + project.CloseQuestions switch
@@ -31,7 +31,7 @@ internal static class ProjectSummary
             CloseQuestionRule.Ask => "The steward then decides on the second question (ask)",
             _ => "The site answers both exactly, so these people could single out a person, and logs who asked (record)",
         }),
-        ("Results", "go to these people, the federation's administrators and auditors, and " + (project.IsOptional
+        ("Results", "go to these people, the federation's operators and auditors, and " + (project.IsOptional
             ? "every site that does not object" : project.SharesResults
             ? "all the project's sites" : "the sites that take part")),
         ("Ends", $"after {project.Ends:yyyy-MM-dd} (UTC), or when the site withdraws its approval"),

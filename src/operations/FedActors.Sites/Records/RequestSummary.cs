@@ -11,7 +11,7 @@ internal static class RequestSummary
         RunDescription run = request.Description;
         string asker = run.Signed is { } text && SignedRequest.Verify(text) is { } signed
             ? $"{signed.By}, in the project {signed.Terms.Name}"
-            : run.RequestedBy is { } name ? $"the operator {name}" : "the administrators of the seed nodes";
+            : run.RequestedBy is { } name ? $"the operator {name}" : "the operators of the seed nodes";
         return
         [
             ("Run", run.Purpose is { } purpose ? $"{run.Run}: {purpose}" : run.Run),
@@ -94,7 +94,7 @@ internal static class RequestSummary
     private static string Method(RunMethod method)
     {
         bool hasOwnLoop = method.Model.Kind is ModelKind.Flower or ModelKind.Nvflare;
-        string work = hasOwnLoop ? "training by the site's own client"
+        string work = hasOwnLoop ? "training by the site's own Flower or NVFlare client"
             : method.SendsGradients ? "one gradient"
             : $"{(method.Automatic is null ? "" : "between one gradient step and ")}"
                 + $"{Figures.Count(method.Epochs, "epoch")} of local training";

@@ -47,7 +47,7 @@ public sealed class ClientSupervisor : RunSupervisor
         if (wanted.AfterRound is not null)
         {
             Sender.Tell(new Status.Failure(new ArgumentException(
-                "A client does not keep past events. Omit AfterRound, or subscribe to the AggregatorProxy.")));
+                "A node does not keep past events. Omit AfterRound, or subscribe to the AggregatorProxy.")));
             return;
         }
 

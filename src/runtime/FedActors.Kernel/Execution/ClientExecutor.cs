@@ -53,7 +53,7 @@ public sealed class ClientExecutor(
         if (machine is { Phase: ClientPhase.Training })
         {
             // Report the training as failed, because it may never have started.
-            Take(new ClientInput.TrainingFailed(machine.Work, $"the client failed: {cause.Message}"), host);
+            Take(new ClientInput.TrainingFailed(machine.Work, $"the node failed: {cause.Message}"), host);
         }
 
         Take(new ClientInput.Connected(), host);

@@ -234,7 +234,7 @@ public sealed class Roster
     {
         if ((uint)client.Value >= PopulationMax)
         {
-            throw new ArgumentOutOfRangeException(nameof(client), client.Value, "Client numbers must be from 0 to "
+            throw new ArgumentOutOfRangeException(nameof(client), client.Value, "Site numbers must be from 0 to "
                 + $"{PopulationMax - 1}.");
         }
 

@@ -60,7 +60,7 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         }
 
         throw new ArgumentException(
-            $"A ring of {ringBits} bits is too small for {cohort} clients with elements up to {valueMax:R}, weights up to "
+            $"A ring of {ringBits} bits is too small for {cohort} sites with elements up to {valueMax:R}, weights up to "
             + $"{weightMax} and noise up to {noiseMax}: use 64 bits, a smaller maximum weight, or a smaller clip "
             + "bound.", nameof(ringBits));
     }
@@ -76,9 +76,9 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
                 ? new(SecAggRule.Setting, "The ring encoding has an invalid value (allowed values are in parentheses): "
                     + $"{RingBits} bits (32 or 64), elements up to {ValueMax:R} (positive), weights up to {WeightMax} (1 or "
                     + $"more), scale 2^{Exponent} (2^-{ExponentMax} to 2^{ExponentMax}), noise up to {NoiseMax} (0 or more), "
-                    + $"{cohort} clients (1 or more).")
+                    + $"{cohort} sites (1 or more).")
             : TermSizeMax > TermMax || cohort * (TermSizeMax + NoiseMax + 1) >= end || cohort * (double)WeightMax >= end
-                ? new(SecAggRule.RingTooSmall, $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and "
+                ? new(SecAggRule.RingTooSmall, $"{cohort} sites with elements up to {TermSizeMax + NoiseMax:R} units and "
                     + $"weights up to {WeightMax} could overflow a ring of {RingBits} bits; use more bits, a smaller weight, or "
                     + "a coarser scale.")
             : levels < LevelsMin
@@ -94,7 +94,7 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
     public SecAggException? ValidateField(int cohort) =>
         cohort * (TermSizeMax + NoiseMax + 1) < PaillierPacking.SizeEnd && cohort * (double)WeightMax < PaillierPacking.SizeEnd ? Validate(cohort) : new(
             SecAggRule.RingTooSmall,
-            $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and weights up to {WeightMax} could "
+            $"{cohort} sites with elements up to {TermSizeMax + NoiseMax:R} units and weights up to {WeightMax} could "
             + $"overflow the field of {PaillierPacking.NumberBits} bits in which encrypted sums are shared; use a smaller "
             + "weight, or a coarser scale.");
 

@@ -235,7 +235,7 @@ public sealed record SecAggSetting
         long ciphers = Packing.CiphersFor(Elements), length = PaillierPublicKey.CipherLengthOf(KeyBits), possible = SumLengthMax / length;
         return Encoding.ValidateField(CohortMax) ?? (ciphers <= possible ? null : Refused(
             $"A model of {Dimension} parameters needs {ciphers} ciphertexts for each of {Degree} key holders. That is "
-            + $"{ciphers * Degree * length / 1000} kB per client and round, at several milliseconds per encryption. The limit "
+            + $"{ciphers * Degree * length / 1000} kB per site and round, at several milliseconds per encryption. The limit "
             + $"is {possible} ciphertexts per key, or {(possible * Packing.PerCipher) - Elements + Dimension} parameters; use "
             + "secagg-plus for larger models."));
     }
@@ -244,13 +244,13 @@ public sealed record SecAggSetting
     {
         int least = Math.Max(SignersMin(CohortMax), ColludersMax + 2);
         return Degree < 2 || Degree > CohortMax - 1
-                ? new(SecAggRule.Threshold, $"Each client has {Degree} neighbours in a cohort of {CohortMax}; 2 to "
+                ? new(SecAggRule.Threshold, $"Each site has {Degree} neighbours in a cohort of {CohortMax}; 2 to "
                     + $"{CohortMax - 1} are allowed.")
             : Threshold < 2 || Threshold > Degree
                 ? new(SecAggRule.Threshold, $"The threshold is {Threshold} of {Degree} neighbours; it must be from 2 to "
                     + $"{Degree}, because a single share must not reveal a secret.")
             : ColludersMax < 0 || ((Degree == CohortMax - 1 || !IsMasked) && Threshold <= ColludersMax)
-                ? new(SecAggRule.Threshold, $"The threshold is {Threshold}, but {ColludersMax} clients may collude, so they "
+                ? new(SecAggRule.Threshold, $"The threshold is {Threshold}, but {ColludersMax} sites may collude, so they "
                     + "could reconstruct a secret. Raise the threshold above the number of colluders.")
             : ParticipantsMin > CohortMax || least > CohortMax || SurvivorsMin < ColludersMax + 2
                 ? new(SecAggRule.TooFew, $"A minimum of {SurvivorsMin} survivors (sites that finish the round) is not valid "

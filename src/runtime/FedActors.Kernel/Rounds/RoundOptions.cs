@@ -233,7 +233,7 @@ public record RoundOptions
         Require(RoundsMax >= 1, "rounds", RoundsMax, "1 or more");
         Require(CohortSize >= 1, "cohort size", CohortSize, "1 or more");
         Require(OverSelection is >= 1 and <= 100, "over-selection", OverSelection,
-            "1 to 100 (1.3 selects 13 clients to get 10 updates)");
+            "1 to 100 (1.3 selects 13 sites to get 10 updates)");
         Require(UploadsMin >= 1 && UploadsMin <= CohortSize,
             "uploads-min (quorum)", UploadsMin, $"1 to the cohort size {CohortSize}");
         RequireWait("deadline", Deadline);

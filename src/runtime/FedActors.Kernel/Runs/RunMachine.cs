@@ -562,7 +562,7 @@ public sealed class RunMachine
         {
             Answer(
                 new LateUpdate(ready.Key, client, incarnation, ready.Note), UpdateAnswer.RefusedUnknownTask,
-                "this site is not currently a member; it rejoins with its next heartbeat");
+                "this site is not currently in the run; it rejoins with its next heartbeat");
             Effects.Add(new RoundEffect.DropBody(client, ready.Note.Body));
         }
     }

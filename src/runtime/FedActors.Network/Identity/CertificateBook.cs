@@ -40,7 +40,7 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time, H
         }
 
         refusal = _slots.TryGetValue(client, out int known) && known != slot ? $"{verdict.Identity} already has slot {known}"
-            : _seats.TryGetValue(slot, out Seat? seat) && seat.Client != client ? $"slot {slot} belongs to client {seat.Client.Value}, not to {verdict.Identity}"
+            : _seats.TryGetValue(slot, out Seat? seat) && seat.Client != client ? $"slot {slot} belongs to site {seat.Client.Value}, not to {verdict.Identity}"
             : !shown.IsOnCurve ? $"the key of {verdict.Identity} is not an elliptic curve key and cannot sign in secure "
                 + "aggregation"
             : seat is null && awaited?.Remove(verdict.Identity.Name) == false ? $"{verdict.Identity} is not a site of the run"

@@ -143,7 +143,7 @@ internal sealed class ExaminedCertificate
 
         if (certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(extension => extension.CertificateAuthority))
         {
-            return (null, "it is a CA certificate, not a member certificate");
+            return (null, "it is a CA certificate, not a kit's certificate");
         }
 
         using var chain = new X509Chain

@@ -66,9 +66,9 @@ internal static class KitTexts
         return $"""
             FedActors: {word} {entry.Name}{number} of the federation {kit.Federation}
 
-            This kit holds that member's identity. Use it on one machine only: if two processes use it, the newer replaces the older.
+            This kit holds that identity. Use it on one machine only: if two processes use it, the newer replaces the older.
 
-            {SiteKit.CertificateFile,-12} The certificate that identifies this member. Not secret.
+            {SiteKit.CertificateFile,-12} The certificate that identifies the kit's holder. Not secret.
             {SiteKit.KeyFile,-12} {key}
             {TrustAnchors.RootsFile,-12} The trusted root certificates. Not secret, but accept a new one only from your operator.
             {TrustAnchors.RevocationsFile,-12} The certificates that the operator has revoked. {(entry.Role == PeerRole.Seed ? "Copy the new file here after every revocation" : "Copy the new file here if a seed node's certificate is revoked")}; no restart is needed.

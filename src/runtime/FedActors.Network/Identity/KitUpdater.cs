@@ -190,7 +190,7 @@ internal sealed class KitUpdater
             || KeyDigest.Of(next) != KeyId)
         {
             throw new MalformedInputException("the renewal",
-                verdict.IsTrusted ? "it is for another member or key." : verdict.Sentence);
+                verdict.IsTrusted ? "it is for another name or key." : verdict.Sentence);
         }
 
         Write(SiteKit.CertificateFile, PemOf(next));

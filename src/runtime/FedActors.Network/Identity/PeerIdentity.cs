@@ -29,7 +29,7 @@ internal sealed record PeerIdentity(string Federation, PeerRole Role, string Nam
     }
 
     /// <summary>Formats the role and name, for example "node hospital-a (client 3)".</summary>
-    public override string ToString() => $"{PeerUrn.Word(Role)} {Name}{(Client is { } client ? $" (client {client.Value})" : "")}";
+    public override string ToString() => $"{PeerUrn.Word(Role)} {Name}{(Client is { } client ? $" (site {client.Value})" : "")}";
 
     private static bool HasCommonName(X509Certificate2 certificate, string name)
     {

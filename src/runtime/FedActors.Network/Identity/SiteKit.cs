@@ -101,7 +101,7 @@ internal sealed class SiteKit
         if (RootEnd > now && RootEnd - now < RootWarning)
         {
             warnings.Add($"The root certificate of '{Identity.Federation}' expires at {RootEnd:u}, and every certificate with "
-                + "it. The administrator must run `fedactors provision rotate` and `fedactors provision publish`.");
+                + "it. The operator must run `fedactors provision rotate` and `fedactors provision publish`.");
         }
 
         return warnings;
@@ -110,7 +110,7 @@ internal sealed class SiteKit
     /// <summary>Returns a warning if the signed renewals end soon, unless they end with the root.</summary>
     public string? RenewalWarning(DateTimeOffset now) =>
         RenewedUntil is { } end && end - now < IssueOrder.DefaultLifetime && end < RootEnd
-            ? $"The renewals of {Identity} end at {end:u}. The administrator must run `fedactors provision publish`." : null;
+            ? $"The renewals of {Identity} end at {end:u}. The operator must run `fedactors provision publish`." : null;
 
     /// <summary>Replaces the certificate, roots or lists. If the kit is read-only, only this process uses the text.</summary>
     /// <returns>The reason why the file cannot be written, or null.</returns>

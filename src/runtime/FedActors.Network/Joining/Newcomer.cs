@@ -44,7 +44,7 @@ internal sealed class Newcomer(Invitation invitation, string directory, RelayCli
         if (!verdict.IsTrusted || verdict.Identity!.Name != invitation.Name || !PrivateKeys.IsKeyOf(key, certificate.PublicKey))
         {
             throw new MalformedInputException("the relayed certificate",
-                verdict.IsTrusted ? "it is for another member or key. Tell the administrator." : verdict.Sentence);
+                verdict.IsTrusted ? "it is for another name or key. Tell the operator." : verdict.Sentence);
         }
 
         var entry = new IssuedCertificate

@@ -149,7 +149,7 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
         {
             // The details can name other members.
             warn(error.Message);
-            return state with { Refusal = "The authority cannot certify this key. The administrator was shown the reason." };
+            return state with { Refusal = "The authority cannot certify this key. The operator was shown the reason." };
         }
     }
 

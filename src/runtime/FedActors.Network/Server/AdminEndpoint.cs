@@ -130,7 +130,7 @@ internal sealed class AdminEndpoint(ISeedView view)
         return subject is null || who.May(operation, subject) ? problem
             : !who.May(Operation.Read) ? RefusalOfSite(who.Name, operation, subject)
             : !who.May(Operation.Read, subject) ? NoSuchRun(run)
-            : Forbidden(Reasons.WrongRole, $"Run {run} belongs to {subject.Owner}. Ask them or an administrator to change it.");
+            : Forbidden(Reasons.WrongRole, $"Run {run} belongs to {subject.Owner}. Ask them or an operator to change it.");
     }
 
     private static Problem RefusalOfSite(string site, Operation operation, Subject run) =>

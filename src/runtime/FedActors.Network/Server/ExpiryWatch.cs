@@ -45,9 +45,9 @@ internal sealed class ExpiryWatch(SiteKit kit)
         {
             IEnumerable<string> named = ending.Take(NamesShown)
                 .Select(member => $"{member.Who.Name} {(member.End < now ? "expired" : "expires")} at {member.End:u}");
-            yield return $"The certificates of these members are not being renewed: {string.Join(", ", named)}"
+            yield return $"The certificates of these kits are not being renewed: {string.Join(", ", named)}"
                 + $"{(ending.Length > NamesShown ? $", and {ending.Length - NamesShown} more" : "")}. Run "
-                + "`fedactors provision publish`, which names the members that need `fedactors provision renew`.";
+                + "`fedactors provision publish`, which names the kits that need `fedactors provision renew`.";
         }
     }
 

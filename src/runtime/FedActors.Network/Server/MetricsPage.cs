@@ -121,7 +121,7 @@ internal readonly record struct StateFigure(string Name, string Help, double? Va
             + "it has none.", status.Certificates?.RenewedUntil?.ToUnixTimeSeconds()),
         new("root_expiry_timestamp_seconds", "When the root certificate expires, as Unix time.",
             status.Certificates?.RootValidUntil.ToUnixTimeSeconds()),
-        new("member_certificate_expiry_timestamp_seconds", "The earliest expiry among the members that called this seed node "
+        new("member_certificate_expiry_timestamp_seconds", "The earliest expiry among the kits that called this seed node "
             + "in the last hour, as Unix time.", status.Certificates?.MembersValidUntil?.ToUnixTimeSeconds()),
         new("revocation_list", "The number of the revocation list in force.", status.Certificates?.RevocationList),
     ];

@@ -73,9 +73,9 @@ internal sealed class TrustRelay(
         null => throw new WireException(Reasons.InvitationUnknown,
             "This invitation was altered or never issued. Copy the whole line again."),
         { Certificate: not null } => stored.Request == request ? stored : throw new WireException(Reasons.InvitationUsed,
-            "This invitation has already been used. If you did not use it, tell the administrator at once."),
+            "This invitation has already been used. If you did not use it, tell the operator at once."),
         _ when time.GetUtcNow() >= stored.Expires => throw new WireException(Reasons.InvitationExpired,
-            $"This invitation expired or was withdrawn at {stored.Expires:u}. Ask the administrator for a new one."),
+            $"This invitation expired or was withdrawn at {stored.Expires:u}. Ask the operator for a new one."),
         { Refusal: { } reason } when stored.Request == request => throw new WireException(Reasons.InvitationRefused, reason),
         _ => new InvitationState(stored.Expires, request),
     };

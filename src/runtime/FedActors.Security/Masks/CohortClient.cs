@@ -226,7 +226,7 @@ public abstract class CohortClient : IDisposable
             SecAggRule.Duplicate.Require(signed.Add(one.Slot), $"Slot {one.Slot} signed twice; each survivor counts once.");
             SecAggRule.BadSignature.Require(
                 _verifier.Verify(one.Slot, text, one.Signature),
-                $"Slot {one.Slot} did not sign the list of {_survivors.Count} survivors that slot {Slot} signed: the server "
+                $"Slot {one.Slot} did not sign the list of {_survivors.Count} survivors that slot {Slot} signed: the seed node "
                 + $"sent different lists to different sites.");
         }
 

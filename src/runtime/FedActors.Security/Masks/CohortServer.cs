@@ -73,7 +73,7 @@ internal abstract class CohortServer
     {
         KeyAdvertisement[] advertised = [.. Participants.Values.Select(one => one.Keys)];
         Close(
-            SecAggStage.Advertising, advertised.Length, Setting.ParticipantsMin, "clients advertised keys",
+            SecAggStage.Advertising, advertised.Length, Setting.ParticipantsMin, "sites advertised keys",
             () => Setting.RequireSumKeys(advertised));
         Cohort = new CohortContext(Context, CohortContext.CohortOf(Context, advertised));
         Meet([.. Participants.Keys]);
@@ -86,7 +86,7 @@ internal abstract class CohortServer
         Participant participant = RequireSender(shares.Slot, SecAggStage.Sharing, shares.Context);
         SecAggRule.ForeignMessage.Require(
             shares.Cohort == Cohort.Cohort, $"Slot {shares.Slot} shared its secrets using a list of keys that differs from the "
-                + $"server's list.");
+                + $"seed node's list.");
         IReadOnlyList<int> neighbours = ReceiversOf(shares.Slot);
         SecAggRule.UnknownSlot.Require(
             shares.Shares.Select(share => share.Slot).SequenceEqual(neighbours),

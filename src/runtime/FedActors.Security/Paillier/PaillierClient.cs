@@ -102,7 +102,7 @@ internal sealed class PaillierClient : CohortClient
             SecAggRule.BadShare.Require(
                 _key.Decrypt(sum) is { } packed && packing.Unpack(packed, cipher, numbers) == tag,
                 $"The value that slot {Slot} was asked to decrypt is not the sum over the {Survivors.Count} survivors on the "
-                + $"signed list: the server or a site violated the protocol.");
+                + $"signed list: the seed node or a site violated the protocol.");
         }
 
         return Answer([], [], SumField.ToArray(numbers));
