@@ -88,7 +88,7 @@ public sealed class TutorialTests : IDisposable
     {
         string[] steps = Steps("flower-pytorch")[..3];
         Assert.StartsWith(FlowerStep, steps[^1], StringComparison.Ordinal);
-        Assert.Contains("40 updates counted", await FollowAsync(string.Concat(steps), Python.With("flwr")), StringComparison.Ordinal);
+        Assert.Contains("40 updates counted", await RunAsync(Tutorial.Commands(string.Concat(steps)), Python.With("flwr")), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
 
     public void LogStart(PeerIdentity node, NodeTask task, IReadOnlyList<string> seeds) => log.Event(
         LogLevel.Information, "started",
-        $"node {node.Name} ({node.Client}) of '{node.Federation}': "
+        $"node {node.Name} (site {node.Client?.Value}) of '{node.Federation}': "
         + $"{(task.Processes?.ExamplesMax is null ? "" : "at most ")}{task.Trainer.Examples} examples, {task.Shape.Dimension} "
         + $"parameters; seed nodes {string.Join(", ", seeds)}",
         ("node", node.Name), ("client", node.Client?.Value),
