@@ -39,24 +39,24 @@ internal static class PageBench
         string kit = cluster.Operator();
         using var operators = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
         Transfer(report, operators, seed);
-        FirstPicture(report, kit, seed, Sites, atMost: 0.5);
+        FirstPicture(report, kit, seed, Sites, RoundsOf(report), atMost: 0.5);
         OpenPages(report, operators, seed, TimeSpan.FromSeconds(report.IsQuick ? 6 : 20));
     }
 
-    /// <summary>Measures the dashboard of 1,000 sites. Each has more tasks and scores than the dashboard draws singly.</summary>
+    /// <summary>Measures the dashboard of 1,000 sites. In a full run, their tasks and scores exceed what is kept.</summary>
     public static void RunLarge(BenchReport report)
     {
-        int sites = report.IsQuick ? 200 : 1000;
+        (int sites, int rounds, int cohort, int reports) = report.IsQuick ? (1000, 1000, 10, 2) : (1000, 1000, 100, 13);
         using var cluster = new BenchCluster();
         IReadOnlyList<string> kits = cluster.Kits(sites);
-        var plan = new SeedPlan { Cohort = sites / 10, MembersMin = sites, Settings = ["run.receipts = off"] };
+        var plan = new SeedPlan { Cohort = cohort, MembersMin = sites, Settings = ["run.receipts = off"] };
         using SeedProcess seed = SeedProcess.Start("seed-1", cluster.Configure(plan));
         using (var fast = new Fleet(kits, seed, TimeSpan.Zero))
         {
-            fast.Nodes.AwaitPast(RoundsOf(report), Patience);
+            fast.Nodes.AwaitPast(rounds, Patience);
         }
 
-        Judge(kits, seed, RoundsOf(report), reports: 13);
+        Judge(kits, seed, rounds, reports);
         using var slow = new Fleet(kits, seed, TimeSpan.FromSeconds(1));
         string kit = cluster.Operator();
         using var operators = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
@@ -64,7 +64,7 @@ internal static class PageBench
         long began = Stopwatch.GetTimestamp();
         int bytes = Ask(client, AdminPaths.PageData).Length;
         report.Ours("the seed node's first answer to a dashboard", Stopwatch.GetElapsedTime(began).TotalSeconds, "s", atMost: 1);
-        FirstPicture(report, kit, seed, sites, atMost: 1);
+        FirstPicture(report, kit, seed, sites, rounds, atMost: 1);
         bytes = Math.Max(bytes, Ask(client, $"{AdminPaths.PageData}?last=50").Length);
         report.Ours($"largest refresh of {sites:#,0} sites, with the whole history", bytes / 1e3, "kB", atMost: 1000);
     }
@@ -79,7 +79,9 @@ internal static class PageBench
         for (int i = 1; i <= reports; i++)
         {
             double share = (double)i / reports;
-            await client.ReportAsync("bench", new CentreReport(rounds * i / reports, 0.5 + (0.4 * Math.Sqrt(share)) - (site.Index * 0.2 / kits.Count), 1.5 - share + (site.Index * 0.003)));
+            await client.ReportAsync("bench", new CentreReport(
+                rounds * i / reports, 0.5 + (0.4 * Math.Sqrt(share)) - (site.Index * 0.2 / kits.Count),
+                1.5 - share + (site.Index * 0.003)));
         }
     }).GetAwaiter().GetResult();
 
@@ -107,9 +109,9 @@ internal static class PageBench
     /// <summary>
     /// Measures the first render as an operator sees it: through <c>fedactors page</c>, in a browser that is already running.
     /// </summary>
-    private static void FirstPicture(BenchReport report, string kit, SeedProcess seed, int sites, double atMost)
+    private static void FirstPicture(BenchReport report, string kit, SeedProcess seed, int sites, int rounds, double atMost)
     {
-        string what = $"first render of {sites:#,0} sites and {RoundsOf(report):#,0} rounds in Chromium";
+        string what = $"first render of {sites:#,0} sites and {rounds:#,0} rounds in Chromium";
         using Browser? browser = Browser.Start();
         if (browser is null)
         {
@@ -117,9 +119,10 @@ internal static class PageBench
             return;
         }
 
-        double[] seconds = [.. Enumerable.Range(0, Looks).Select(_ => FirstVisit(browser, kit, seed))];
-        report.Ours(what, seconds.Order().ElementAt(Looks / 2), "s", atMost: atMost, note: string.Create(
-            CultureInfo.InvariantCulture, $"median of {Looks} new links, longest {seconds.Max():0.00} s, first load "
+        int looks = report.IsQuick ? 3 : Looks;
+        double[] seconds = [.. Enumerable.Range(0, looks).Select(_ => FirstVisit(browser, kit, seed))];
+        report.Ours(what, seconds.Order().ElementAt(looks / 2), "s", atMost: atMost, note: string.Create(
+            CultureInfo.InvariantCulture, $"median of {looks} new links, longest {seconds.Max():0.00} s, first load "
                 + $"{seconds[0]:0.00} s; load average {Machine.LoadNow():0.0}"));
     }
 

@@ -12,7 +12,7 @@ internal static class TimelineText
     [
         .. Enum.GetValues<SiteActivity>().Select(activity => (TimelineShapes.StyleOf(activity), NameOf(activity))),
         ("t-lost", Lost), ("t-commit", "commit"), ("t-deadline", "deadline"), ("t-failure", "failed attempt"),
-        ("t-leader", "new leader"),
+        ("t-gap", "failover"), ("t-leader", "new leader"),
     ];
 
     public static string Duration(long microseconds) => Figures.Seconds(microseconds / 1e6);
@@ -21,14 +21,14 @@ internal static class TimelineText
         ", ", Enum.GetValues<SiteActivity>().Where(activity => span[activity] > 0)
             .Select(activity => $"{NameOf(activity)} {Duration(span[activity])}")) + (span.Lost > 0 ? $"; {Lost}" : "");
 
-    /// <summary>Summarises a row. An absence below a fiftieth of the run, such as a reconnection, is not worth a word.</summary>
+    /// <summary>Summarises a row. An absence below a twentieth of the run, such as a reconnection, is omitted.</summary>
     public static string Summarise(TimelineSpan total, long length)
     {
         long absent = total[SiteActivity.Absent];
         (int Count, string Word)[] counts = [(total.Shortened, "shortened"), (total.Late, "late"), (total.Lost, "not counted")];
         return $"{Figures.Count(total.Tasks)} task{(total.Tasks == 1 ? "" : "s")}"
             + string.Concat(counts.Where(each => each.Count > 0).Select(each => $", {Figures.Count(each.Count)} {each.Word}"))
-            + (absent > length / 50 ? ", " + $"absent {Duration(absent)}".Replace(' ', '\u00a0') : "");
+            + (absent > length / 20 ? ", " + $"absent {Duration(absent)}".Replace(' ', '\u00a0') : "");
     }
 
     private static string NameOf(SiteActivity activity) => activity switch

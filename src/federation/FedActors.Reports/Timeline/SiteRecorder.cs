@@ -35,6 +35,12 @@ internal sealed class SiteRecorder(Func<int> spansMax)
     public void Begin(OpenTask task)
     {
         Return(task.From);
+        if (Open is { IsLate: true })
+        {
+            // A late update that arrives between rounds frees its site before it is counted.
+            Open.Deliver(task.From, Link);
+        }
+
         End(task.From);
         Open = task;
     }
