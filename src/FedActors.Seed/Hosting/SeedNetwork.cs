@@ -34,7 +34,7 @@ internal sealed class SeedNetwork : IDisposable
                 IsWithheld = view.Blobs.HoldsRawTotals, IsWithheldFromNodes = view.Blobs.IsWithheldFrom,
                 IsDeleted = view.Blobs.IsDeleted, IsVisible = view.Blobs.IsVisibleTo,
             },
-            Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
+            Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache"), CodeBytesMax = CodeArchive.BytesMax },
             Routes = app =>
             {
                 new PageEndpoint(new Page.PageSource(view, kit, time)).Map(app);

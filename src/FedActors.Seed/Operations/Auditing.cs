@@ -5,11 +5,15 @@ namespace FedActors.Seed.Operations;
 /// <summary>Adds people's requests to the audit log.</summary>
 internal sealed class Auditing(RunCatalog runs, ILogger log)
 {
+    /// <summary>Returns a clause that names a run's code, or nothing.</summary>
+    public static string CodeOf(FederationOptions run) =>
+        Sha256Digest.ReadName(run.Model.Code?.Identity ?? "") is { } digest ? $" with code {digest}" : "";
+
     public void Start(FederationOptions run, string by)
     {
         string purpose = run.Description.Length > 0 ? $": {run.Description}" : "";
         string settings = ChangedSettings.AsText(run with { SignedRequest = null, Run = run.Run with { StartedBy = null } });
-        Write(SeedAudit.Entry(SiteLogEvent.Request, "run", null, by, $"start{purpose}") with
+        Write(SeedAudit.Entry(SiteLogEvent.Request, "run", null, by, $"start{CodeOf(run)}{purpose}") with
         {
             Run = run.Name, Project = run.Project, DataSet = run.Data.Request.Set, Digest = $"{run.Configuration}",
             Values = JsonElement.Parse($"{{\"settings\":\"{JsonEncodedText.Encode(settings)}\"}}"),

@@ -42,7 +42,7 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
     public bool IsDeleted(Sha256Digest blob) => !state.Runs.Any(run => run.Asks(blob)) && !runs.Store.HasBlob(blob);
 
     private static bool IsInitial(RegisteredRun? run, Sha256Digest blob) =>
-        run?.InitialModel == blob || run?.WholeModel == blob || run?.StartingWeights == blob;
+        run?.InitialModel == blob || run?.WholeModel == blob || run?.StartingWeights == blob || run?.CodeArchive == blob;
 
     private bool IsKeptBy(string run, Sha256Digest blob) =>
         runs.Store.Records.BlobsOf(run).Contains(blob) || runs.Store.BlobsOf(run, modelsKept).Contains(blob);

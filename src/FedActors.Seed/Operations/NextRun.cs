@@ -16,7 +16,10 @@ internal static class NextRun
         SignedRequest = null,
         Run = present.Run with { StartedBy = null },
         Data = present.Data with { AgreedSchema = null },
-        Model = present.Model with { Whole = null, Code = null },
+        Model = present.Model with
+        {
+            Whole = null, Archive = null, Code = present.Model.Code?.Archive is null ? null : present.Model.Code,
+        },
         Export = new ExportOptions(),
     });
 

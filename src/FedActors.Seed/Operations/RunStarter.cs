@@ -3,7 +3,7 @@ namespace FedActors.Seed.Operations;
 /// <summary>Registers the queued and concurrent runs that operators start, within the limit on active runs.</summary>
 /// <param name="runsMax">The number of runs that may compute at once.</param>
 internal sealed class RunStarter(
-    SeedState state, RunCatalog runs, SiteDirectory sites, FirstModels models, MethodCatalogue methods, int runsMax, ILogger log)
+    SeedState state, RunCatalog runs, SiteDirectory sites, RunUploads uploads, MethodCatalogue methods, int runsMax, ILogger log)
 {
     // Serialises the starts that compete for the last place.
     private readonly Lock _gate = new();
@@ -25,7 +25,7 @@ internal sealed class RunStarter(
             run = StartedRuns.Check(
                 runs.Store.Blobs, settings, by, log,
                 study => new StudyStart(runs, roster).Complete(study with { Methods = methods }),
-                caller.SeesAll ? null : digest => isRestart || models.MayStartFrom(digest, caller.Identity));
+                caller.SeesAll ? null : digest => isRestart || uploads.MayStartFrom(digest, caller.Identity));
             if (caller.MayStartIn(run.Project))
             {
                 StoredProjects.Require(runs.Store, run, TimeProvider.System.GetUtcNow());
@@ -64,8 +64,8 @@ internal sealed class RunStarter(
         string when = isConcurrent
             ? "it is now running concurrently with the other runs"
             : "it will begin when the runs ahead of it have ended or are waiting";
-        log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.Name}; {when}", ("run", run.Name),
-            ("by", by));
+        log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.Name}{Auditing.CodeOf(run)}; {when}",
+            ("run", run.Name), ("by", by));
         return runs.RowOf(run.Name) with
         {
             Sites = run.Run.Sites is [] ? null : run.Run.Sites,

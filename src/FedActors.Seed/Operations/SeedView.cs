@@ -15,7 +15,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     private readonly MemberList _members;
     private readonly RunModels _models;
     private readonly RunStarter _starter;
-    private readonly FirstModels _firstModels;
+    private readonly RunUploads _uploads;
     private PeerIdentity? _caller;
 
     public SeedView(SeedOptions options, SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time)
@@ -30,8 +30,8 @@ internal sealed class SeedView : ISeedView, IRunResults
         Sites = new SiteDirectory(new SitePresence(time), kit.Anchors, options.Sites);
         _members = new MemberList(state, Catalog, participation, Sites.Presence);
         Expiries = new ExpiryWatch(kit);
-        _firstModels = new FirstModels(Catalog, Blobs);
-        _starter = new RunStarter(state, Catalog, Sites, _firstModels, options.Federation.Methods, options.Limits.RunsMax, log);
+        _uploads = new RunUploads(Catalog, Blobs);
+        _starter = new RunStarter(state, Catalog, Sites, _uploads, options.Federation.Methods, options.Limits.RunsMax, log);
         OwnRun = options.HasRun ? options.Federation : null;
         Sites.Presence.Connected = () => Leader?.PollNow();
     }
@@ -114,6 +114,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         return Caller.Filter(status with { Certificates = Expiries.Status(_time.GetUtcNow()) }) with
         {
             Cluster = cluster,
+            Protocol = ProtocolVersion.Current,
             RegionOf = Above?.Address,
             StandingBy = status.Standing == "leading" ? Watchers?.Invoke() : null,
             KnownSites = State.IsLoaded && Sites.Roster() is var roster ? roster.Known.Count - roster.Revoked.Count : null,
@@ -219,7 +220,17 @@ internal sealed class SeedView : ISeedView, IRunResults
     public RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false) =>
         Control.Start(settings, by, isConcurrent, out problem);
 
-    public Problem? Keep(Sha256Digest digest, Stream file, string by) => _firstModels.Keep(digest, file, by);
+    public Problem? Keep(Sha256Digest digest, Stream file, string by) => _uploads.Keep(digest, file, by);
+
+    public Problem? KeepCode(Sha256Digest digest, Stream file, string by) => _uploads.KeepCode(digest, file, by);
+
+    public JsonDocument? Shape(Sha256Digest request, string? project)
+    {
+        // The seed node's own run has neither owner nor project, and was open to all sites.
+        bool seesOwnRun = Caller.SeesAll && (project is null || StoredProjects.Find(Catalog.Store, project) is { Sites: null });
+        return !Caller.MayStartIn(project) ? null : AgreedShapes.Find(Catalog.Store, request, Caller.Identity.Name, project)
+            ?? (seesOwnRun ? AgreedShapes.Find(Catalog.Store, request, owner: null, project: null) : null);
+    }
 
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem) => Control.SetWish(run, wish, by, out problem);
 

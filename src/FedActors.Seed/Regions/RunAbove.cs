@@ -59,6 +59,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     /// <summary>All known parent seed nodes, configured ones first.</summary>
     public IReadOnlyList<string> Seeds => _seeds;
 
+    public SeedClient Client => new(_transport, _seeds);
+
     /// <summary>Processes an event of the link to the parent run.</summary>
     public void Hear(LinkEvent happened)
     {
@@ -199,7 +201,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         {
             try
             {
-                ModelPlace place = await new SeedClient(_transport, _seeds).ModelAsync(last.Run.Name, cancellation: cancellation);
+                ModelPlace place = await Client.ModelAsync(last.Run.Name, cancellation: cancellation);
                 return (place.LastRound ?? place.Round) > last.Rounds;
             }
             catch (ProblemException error) when (!error.Problem.Retryable)

@@ -27,6 +27,19 @@ internal static class StartedRuns
         options = options with { Run = options.Run with { StartedBy = by }, Model = options.Model.WithCode(options.Model.Code) };
 
         // Reject invalid settings now instead of when the run reaches the front of the queue.
+        if (options.Model.Code is { Archive: not null } code
+            && (code.ArchiveDigest is not { } archive || mayStartFrom?.Invoke(archive) == false || blobs.Find(archive) is null))
+        {
+            throw new MalformedInputException(
+                "model.named-code", "none of your runs or uploads has this code. Submit the run with `fedactors start`.");
+        }
+
+        if (options is { Study: null, Model.IsShapeOnly: true })
+        {
+            return options.SitesAgreeOnColumns ? options
+                : throw new MalformedInputException("model.shape-only", "the sites of this run do not agree on columns.");
+        }
+
         if (options.Study is null)
         {
             ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));

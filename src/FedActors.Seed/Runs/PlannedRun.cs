@@ -15,6 +15,7 @@ internal sealed record PlannedRun(FederationOptions Options)
     public RunPlan ToPlan(Steering quorum, bool hasRounds) => new(
         OnlyStep is not null ? [Options.Study is null ? RunStep.Train : RunStep.Compute]
         : Options.Study is not null ? RunPlan.OfAnalysis
+        : Options.Model.IsShapeOnly ? [RunStep.Describe]
         : RunPlan.OfTraining(Options.SitesAgreeOnColumns, Options.Validation is not null, ScoresRun.Follows(Options)))
     {
         Sites = Options.Study is null ? [] : Options.Run.Sites,

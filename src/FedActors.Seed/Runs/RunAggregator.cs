@@ -130,6 +130,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             FollowUps = options.FollowUps,
             MembersMin = rounds.MembersMin,
             Description = lane.Tables.DescriptionDigestFor,
+            RequiresCode = federation.Model.Code is { IsRequired: true },
             Shape = task.Shape,
             Compression = rounds.Local.Compression,
             IsMasked = rounds.Encryption is not null,

@@ -46,7 +46,8 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
             {
                 RunScope run = await (isToEnd ? LeadAsync(new PlannedRun(last!.Run), new TrainStep(above, last.Brief))
                     : brief.Description is { Study: not null } described ? LeadAsync(new StudyAbove(above, described))
-                    : LeadAsync(PlanOf(brief), new TrainStep(above, RegionCentres.ForCentres(brief, _options.Federation))));
+                    : LeadAsync(
+                        await PlanAsync(brief), new TrainStep(above, RegionCentres.ForCentres(brief, _options.Federation))));
                 if (_options.ExitWhenRunEnds)
                 {
                     return run;
@@ -85,11 +86,14 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
         return run;
     }
 
-    private PlannedRun PlanOf(RunBrief brief) => Planned(() =>
+    private async Task<PlannedRun> PlanAsync(RunBrief brief)
     {
-        FederationOptions options = AdaptedClients.AsBegun(above.OptionsOf(brief), _store.Runs.Find(brief.Run)?.Configuration);
-        return new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) };
-    });
+        var code = new CodeAbove(above.Client, _store, Path.Combine(_options.State, "downloads"), ReportWait);
+        FederationOptions options =
+            await code.CompleteAsync(Planned(() => new(above.OptionsOf(brief))).Options, brief.Description?.Method, term.Over);
+        options = AdaptedClients.AsBegun(options, _store.Runs.Find(brief.Run)?.Configuration);
+        return Planned(() => new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) });
+    }
 
     private static PlannedRun Planned(Func<PlannedRun> plan)
     {

@@ -20,6 +20,14 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             return;
         }
 
+        if (own.Model is { Archive: { } file, Code.ArchiveDigest: { } code } && !_store.HasBlob(code)
+            && _store.Records.Find(own.Name) is not { IsDeleted: true })
+        {
+            _store.KeepUpload(code, blob => blob.Write(CodeArchive.Open(file, code).Bytes.Span));
+            SeedAudit.Write(_store, SeedAudit.Entry(SiteLogEvent.Request, "run", null, _seed.Self.Name, $"start with code {code}")
+                with { Run = own.Name });
+        }
+
         if (_store.Runs.Find(own.Name) is not { } known)
         {
             _store.Records.TryAdd(StartedRuns.Registration(own), StartedRuns.RecordOf(own, _seed.Sites.Roster(), _seed.Clock()));

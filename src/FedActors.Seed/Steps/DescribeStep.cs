@@ -33,6 +33,29 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         }
 
         run.Columns = draft is null ? ByPosition(run, sites) : ColumnsOf(run, sites, draft);
+        Conclude(run, draft is null ? null : InputShape.Of(draft.Schema));
+    }
+
+    /// <summary>Records the shape, and ends a run that asked only for that or whose model was made for another.</summary>
+    private static void Conclude(RunScope run, InputShape? shape)
+    {
+        ModelOptions model = run.Options.Model;
+        if (shape is not null)
+        {
+            AgreedShapes.Save(run.Store, run.Plan.Options, shape);
+        }
+
+        if (model.IsShapeOnly)
+        {
+            run.End = shape is not null ? new RunEnd(RunEndReason.TargetReached, 0, default, $"the sites have {shape}")
+                : throw new MalformedInputException("the network's inputs", "no site describes a table or images. If the code "
+                    + $"loads its own data, add --set data.source=none; otherwise add {InputShape.HowToState}.");
+        }
+        else if (shape is not null && model.MadeFor is { } assumed && assumed != $"{shape}")
+        {
+            throw new MalformedInputException("the initial model", $"it was made for {assumed}, but the sites now have {shape}. "
+                + "Start a new run without data.declared; its model will fit.");
+        }
     }
 
     /// <summary>Switches to the given options. A run without tables has different defaults.</summary>

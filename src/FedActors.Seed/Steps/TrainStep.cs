@@ -35,6 +35,13 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             run.Log.Event(LogLevel.Information, "approximate", notice);
         }
 
+        if (Sha256Digest.ReadName(options.Model.Code?.Identity ?? "") is { } digest)
+        {
+            run.Log.Event(
+                LogLevel.Information, "run-code", $"run {run.Name} trains with code {digest}", ("run", run.Name),
+                ("code", $"{digest}"));
+        }
+
         if (options.Run.Automatic is { } automatic)
         {
             run.Log.Event(LogLevel.Information, "validation", $"{automatic}", ("run", run.Name));

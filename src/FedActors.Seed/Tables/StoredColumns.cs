@@ -4,7 +4,9 @@ internal static class StoredColumns
 {
     /// <summary>Returns a run's schema, whether configured or agreed.</summary>
     public static RunColumns SchemaOf(RegisteredRun run) =>
-        OptionsOf(run) is { } options ? new RunColumns(options.Data.SchemaInForce, ModelTerms.Of(options.Model) with { Loss = FederatedTaskFactory.CardOf(options).Architecture?.Loss }) : new RunColumns(null, null);
+        OptionsOf(run) is { } options && FederatedTaskFactory.CardOf(options) is var card
+            ? new(card.Schema, ModelTerms.Of(options.Model) with { Loss = card.Architecture?.Loss }) { Code = card.Code }
+            : new(null, null);
 
     /// <summary>
     /// Returns the column statistics that may be published, taking into account the statistics of earlier runs. Null if the

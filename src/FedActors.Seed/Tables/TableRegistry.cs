@@ -62,9 +62,14 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public IReadOnlyDictionary<ClientId, JudgedModel> Judged => _gate.Read<IReadOnlyDictionary<ClientId, JudgedModel>>(() => new SortedDictionary<ClientId, JudgedModel>(_judged));
 
     /// <summary>Returns the digest that a node of the given protocol version computes from the description.</summary>
-    public Sha256Digest? DescriptionDigestFor(int version) =>
-        version < ProtocolVersion.Code && _gate.Read(() => _described?.Description) is { } whole
-            ? (whole with { Method = whole.Method with { Code = null, Automatic = null } }).Digest() : DescriptionDigest;
+    public Sha256Digest? DescriptionDigestFor(int version) => _gate.Read(() => _described?.Description) switch
+    {
+        { } whole when version < ProtocolVersion.Code =>
+            (whole with { Method = whole.Method with { Code = null, Automatic = null } }).Digest(),
+        { Method.Code: { } code } whole when version < ProtocolVersion.CarriedCode =>
+            (whole with { Method = whole.Method with { Code = code with { Archive = null, IsRequired = false } } }).Digest(),
+        _ => DescriptionDigest,
+    };
 
     /// <summary>Whether the node polls for the run's steps. Other nodes train according to their own configuration.</summary>
     public bool IsAsking(ClientId node) => _gate.Read(() => _askers.Contains(node));
@@ -78,6 +83,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             _gate.Read(() => BriefFor(node.Name)) is { Stage: not RunStage.Ended } brief ? brief.Description : null;
         (string what, int needed) = run switch
         {
+            { Method.Code.IsRequired: true } => ("updates with code that a run brings", ProtocolVersion.CarriedCode),
             { Data.TimeColumn: not null } => ("scores on the latest rows", ProtocolVersion.TimeSplit),
             { Study: not null } => ("analyses", ProtocolVersion.Queries),
             { Validation: not null } => ("cross-validated scores", ProtocolVersion.Queries),

@@ -8,6 +8,9 @@ internal sealed record OperatorOptions(string Kit, IReadOnlyList<string> Seeds, 
 {
     /// <summary>The project of runs that name none; null if the kit has no default project.</summary>
     public string? Project { get; init; }
+
+    /// <summary>The default of <c>trainer.python</c> for making initial models; null if the kit names none.</summary>
+    public string? Python { get; init; }
 }
 
 /// <summary>
@@ -29,7 +32,8 @@ internal static class OperatorReader
         var options = new OperatorOptions(HostSettings.Place.Read(section, "kit", "."), HostSettings.Addresses.Read(section, "seeds", []), isSeed ? "environment" : HostSettings.Proxy.Read(section, "proxy", "environment"));
         if (name == OperatorSection)
         {
-            options = options with { Project = section.HasValue("project") ? section.RequiredString("project") : null };
+            string? Stated(string key) => section.HasValue(key) ? section.RequiredString(key) : null;
+            options = options with { Project = Stated("project"), Python = Stated("python") };
 
             // If the file belongs to a seed node or node, that process validates the remaining settings.
             root.RejectUnknown();

@@ -183,7 +183,7 @@ internal sealed class ModelRetention(FederationStore store)
     /// new leader must read them.
     /// </summary>
     private static IEnumerable<Sha256Digest> NamedBy(RegisteredRun run) =>
-        new[] { run.InitialModel, run.StartingWeights, run.WholeModel }.OfType<Sha256Digest>();
+        new[] { run.InitialModel, run.StartingWeights, run.WholeModel, run.CodeArchive }.OfType<Sha256Digest>();
 
     /// <summary>Returns a run's last committed records, oldest first.</summary>
     private RoundRecord[] LastRecords(string runId, int count) => store.LastEntry(runId) is not { } last ? []

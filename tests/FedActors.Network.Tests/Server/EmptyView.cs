@@ -120,6 +120,10 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public Problem? Keep(Sha256Digest digest, Stream file, string by) => null;
 
+    public Problem? KeepCode(Sha256Digest digest, Stream file, string by) => null;
+
+    public JsonDocument? Shape(Sha256Digest request, string? project) => null;
+
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
     {
         problem = HasEnded ? new Problem(409, Reasons.RunEnded, "the run was stopped.", Retryable: false) : null;

@@ -49,6 +49,16 @@ internal sealed record ModelOptions
 
     public CodeDemand CodeDemand { get; init; }
 
+    public IReadOnlyList<string> Files { get; init; } = [];
+
+    public string? Archive { get; init; }
+
+    /// <summary>The <see cref="InputShape"/> for which the initial model was made, as text; null if it is unknown.</summary>
+    public string? MadeFor { get; init; }
+
+    /// <summary>Whether the run ends when its sites have agreed on an <see cref="InputShape"/>.</summary>
+    public bool IsShapeOnly { get; init; }
+
     /// <summary>The code that the sites must train with; null if each may use its own. See <see cref="WithCode"/>.</summary>
     public RunCode? Code { get; init; }
 
@@ -107,7 +117,7 @@ internal sealed record ModelOptions
     public ModelOptions WithCode(RunCode? known) => this with
     {
         Code = CodeDemand == CodeDemand.Any || RunCode.NamedBy(this) is not { } named ? null
-            : named with { Digest = known?.Name == named.Name ? known.Digest : null },
+            : known?.Name == named.Name ? known with { Class = named.Class } : named,
     };
 }
 
@@ -153,6 +163,12 @@ internal sealed record TrainerOptions
     public int Threads { get; init; } = 1;
 
     public int WeightScale { get; init; } = 1;
+
+    /// <summary>The file with what a Flower server or an NVFlare job asks of its clients. This is not a setting.</summary>
+    public string? ServerRecord { get; init; }
+
+    /// <summary>Whether the adapter writes <see cref="ServerRecord"/> instead of reading it.</summary>
+    public bool RecordsServer { get; init; }
 
     public IReadOnlyList<string> WaivedProtections { get; init; } = [];
 

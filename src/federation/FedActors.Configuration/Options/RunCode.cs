@@ -14,6 +14,21 @@ internal sealed record RunCode(string Name)
     /// <summary>The network's class in an assembly; null if none is named.</summary>
     public string? Class { get; init; }
 
+    /// <summary>The digest of the archive that the run brings for sites that lack this code; null if it brings none.</summary>
+    public string? Archive { get; init; }
+
+    /// <summary>Whether nodes that cannot receive the archive are refused. Otherwise they train with their own code.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRequired { get; init; }
+
+    /// <summary>Null if there is no archive, or if its digest is malformed.</summary>
+    [JsonIgnore]
+    public Sha256Digest? ArchiveDigest => Archive is null ? null : Sha256Digest.ReadName(Archive);
+
+    /// <summary>The digest for logs, the audit and the model file.</summary>
+    [JsonIgnore]
+    public string? Identity => Archive ?? Digest;
+
     /// <summary>The start of the digest, with the class. Nodes report their code in this form.</summary>
     [JsonIgnore]
     public string Label => string.Join(' ', new[] { Digest?[..Math.Min(Digest.Length, ShortLength)], ClassName }.OfType<string>());
@@ -42,4 +57,4 @@ internal sealed record RunCode(string Name)
 }
 
 /// <summary>What a run demands of the sites' scripts and assemblies.</summary>
-internal enum CodeDemand { Same, Any }
+internal enum CodeDemand { Same, Any, Installed }

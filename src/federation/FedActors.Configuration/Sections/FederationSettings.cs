@@ -64,7 +64,7 @@ internal static class FederationSettings
         .Section("trainer", TrainerSettings.Section, o => o.Trainer,
             "The external process that trains the model if FedActors does not train it directly, for example with model.kind = "
             + "python, cnn, module or torchscript.")
-            .CountsNever().In(Trainers)
+            .CountsNever().In(Trainers | (SettingScope.Of(SettingPlace.Start) & ModelSettings.NamesCode))
         .Section("run", RunSettings.Section, o => o.Run, "How rounds are scheduled, and when the run ends.")
         .Section("strategy", StrategySettings.Section, o => o.Strategy, "How updates are combined into the next model.")
         .Section("training", TrainingSettings.Section, o => o, (_, v) => v, "How each site trains locally.")

@@ -48,6 +48,8 @@ internal static class ModelSettings
     public static SettingScope ScriptOrModule { get; } =
         When("model.kind = python, module, flower or nvflare", o => o.Model.IsOfSiteCode);
 
+    public static SettingScope NamesCode { get; } = When("model.script or model.assembly", o => o.Model.CodeFile is not null);
+
     private static readonly SettingScope ForScripts = RunOrRegion with
     {
         Advice = use => use.Place == SettingPlace.Node ? "A site's own values belong in trainer.settings and trainer.arguments." : null,
@@ -70,14 +72,15 @@ internal static class ModelSettings
     private static readonly SettingScope OfCluster = SettingScope.Of(SettingPlace.Seed | SettingPlace.Start);
 
     private static readonly SettingType<RunCode?> NamedCode = new(
-        "section with name, digest and class, or null",
+        "section, or null",
         (section, name, usual) => section.HasValue(name) && section.Section(name) is var code
             ? new RunCode(code.RequiredString("name"))
             {
                 Digest = TextOrNull.Read(code, "digest", null), Class = TextOrNull.Read(code, "class", null),
+                Archive = TextOrNull.Read(code, "archive", null), IsRequired = Flag.Read(code, "required", false),
             }
             : usual,
-        code => code is null ? null : new JsonObject { ["name"] = code.Name, ["digest"] = code.Digest, ["class"] = code.Class },
+        code => code is null ? null : JsonOf(code),
         code => code?.ToString() ?? "null");
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
@@ -90,8 +93,8 @@ internal static class ModelSettings
         .With(TreeSettings.Section, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (for kind = python or nvflare), the Flower app's pyproject.toml (kind = flower), or "
-            + "the network saved by PyTorch (kind = torchscript). On a cluster, each node names its own copy. If the run "
-            + "names the file too, a site with other code declines the run (see model.code).")
+            + "the network saved by PyTorch (kind = torchscript). \"fedactors start\" sends it to the sites with its local "
+            + "modules (see model.code). In a node's file, it names code that the site has installed.")
             .CountsNever()
             .In((Trainers | OfCluster) & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", FreeSection, o => o.Settings,
@@ -105,12 +108,27 @@ internal static class ModelSettings
             .In(ForScripts & Model(ModelKind.Python, ModelKind.Nvflare))
         .Set("assembly", OwnFile, o => o.Assembly,
             "The .dll that contains your TorchSharp module, for kind = module. Its code runs with the privileges of this "
-            + "program. On a cluster, it is compared like model.script.")
+            + "program. On a cluster, it is sent like model.script.")
             .CountsNever().In((Trainers | OfCluster) & Model(ModelKind.Module))
         .Set("code", OneOf<CodeDemand>(), o => o.CodeDemand,
             "Which code the sites may train with. same: only the model.script or model.assembly that the run names, with the "
-            + "same local modules. any: each site's own, for sites that train one network by different means.")
-            .CountsNever().OmittedIfUsual().In(OfCluster & When("model.script or model.assembly", o => o.Model.CodeFile is not null))
+            + "same local modules; \"fedactors start\" sends them for sites that lack them. installed: likewise, but nothing "
+            + "is sent, and such sites decline. any: each site's own, for sites that train one network by different means.")
+            .CountsNever().OmittedIfUsual().In(OfCluster & NamesCode)
+        .Set("files", Texts, o => o.Files,
+            "Further files to send with the code, by their paths from its folder, such as [config.json, plugins]. A folder "
+            + "gives its .py, .yaml, .yml and .toml files, without environments, links and hidden files.")
+            .CountsNever().OmittedIfUsual()
+            .In(OfCluster & NamesCode & When("model.code", o => o.Model.CodeDemand, CodeDemand.Same))
+        .Set("archive", OwnFile, o => o.Archive,
+            "Written by \"fedactors init\": the packed code that the seed node's own run sends to the sites.")
+            .CountsNever().OmittedIfUsual().In(SettingScope.Of(SettingPlace.Seed) & NamesCode)
+        .Set("made-for", TextOrNull, o => o.MadeFor,
+            "Written by \"fedactors start\": the inputs and outputs for which it has made the initial model.")
+            .CountsNever().OmittedIfUsual().In(Stored)
+        .Set("shape-only", Flag, o => o.IsShapeOnly,
+            "Written by \"fedactors start\": the run trains nothing, and ends when its sites have agreed on their columns.")
+            .CountsNever().OmittedIfUsual().In(Stored)
         .Set("named-code", NamedCode, o => o.Code,
             "Written by \"fedactors start\" and by seed nodes: the name and digest of the code that the sites must have.")
             .CountsNever().OmittedIfUsual().In(Stored)
@@ -120,10 +138,10 @@ internal static class ModelSettings
             + "nvflare, the Python class or function that creates the initial model, such as \"model.Net\" or "
             + "\"model.Net(classes=3)\".")
             .CountsNever().In((SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
-                | (OfCluster & When("model.assembly", o => o.Model is { Kind: ModelKind.Module, Assembly: not null })))
+                | (OfCluster & NamesCode & Model(ModelKind.Module, ModelKind.Nvflare)))
         .Set("checkpoint", OwnFile, o => o.Checkpoint,
             "The initial model for kind = nvflare, as a .pt, .npy, .npz or .safetensors file.").CountsNever()
-            .In((SiteCode & Model(ModelKind.Nvflare)).Strictly)
+            .In(((SiteCode | (SettingScope.Of(SettingPlace.Start) & NamesCode)) & Model(ModelKind.Nvflare)).Strictly)
         .Set("hidden", Wholes(1, 1_000_000), o => o.Hidden,
             "The number of units in each hidden layer of an mlp. The default is the network with two hidden layers (2NN) from "
             + "the FedAvg paper.")
@@ -162,6 +180,17 @@ internal static class ModelSettings
             + "with training.parameters, a node reads the frozen tensors from a local copy if it has one, and otherwise "
             + "downloads them. With kind = trees, training adds trees to those in the file.")
             .In(Drawing);
+
+    private static JsonObject JsonOf(RunCode code)
+    {
+        var json = new JsonObject { ["name"] = code.Name, ["digest"] = code.Digest, ["class"] = code.Class };
+        if (code.Archive is not null)
+        {
+            (json["archive"], json["required"]) = (code.Archive, code.IsRequired);
+        }
+
+        return json;
+    }
 
     private static string? FlawOf(IReadOnlyList<string> layers)
     {

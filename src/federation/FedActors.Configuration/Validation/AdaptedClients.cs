@@ -40,6 +40,7 @@ internal static class AdaptedClients
         ["kind"] = SettingType.Kebab(options.Model.Kind),
         ["class"] = options.Model.Class,
         ["checkpoint"] = options.Model.Checkpoint,
+        [options.Trainer.RecordsServer ? "record_to" : "record"] = options.Trainer.ServerRecord,
         ["weight_scale"] = options.Trainer.WeightScale,
         ["protection"] = (options.Protection ?? ProtectionOffer.Of(options.Run)).ToJson(),
         ["waived"] = new JsonArray([.. options.Trainer.WaivedProtections.Select(name => (JsonNode)name)]),

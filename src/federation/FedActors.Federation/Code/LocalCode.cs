@@ -50,6 +50,15 @@ internal sealed record LocalCode(RunCode Code, IReadOnlyList<(string Name, Sha25
     /// <param name="warn">Called if the file is not on this machine.</param>
     public static FederationOptions NameIn(FederationOptions run, Action<string> warn)
     {
+        if (run.Model.Archive is { } packed)
+        {
+            CodeArchive code = File.Exists(packed) ? CodeArchive.Open(packed, digest: null)
+                : throw new MalformedInputException("model.archive", $"{packed} does not exist. Copy the whole kit.");
+            string digest = $"{code.Digest}";
+            var sent = new RunCode(code.Entry.File) { Digest = digest, Archive = digest, IsRequired = true };
+            return run with { Model = run.Model.WithCode(sent) };
+        }
+
         ModelOptions model = run.Model.WithCode(run.Model.CodeDemand == CodeDemand.Any ? null : Of(run.Model)?.Code);
         if (model.Code is { Digest: null, Name: var name })
         {

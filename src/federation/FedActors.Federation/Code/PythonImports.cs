@@ -11,6 +11,7 @@ internal sealed partial class PythonImports(params string[] roots)
 {
     private const string Package = "__init__.py", ByteOrderMark = "\xEF\xBB\xBF";
 
+    private const int ScannedMax = 1 << 16;
     private readonly List<string> _files = [];
 
     public static IEnumerable<string> OfScript(string script)
@@ -32,6 +33,22 @@ internal sealed partial class PythonImports(params string[] roots)
 
         return imports.Follow();
     }
+
+    /// <param name="module">A dotted name, which may end with the name of something inside the module.</param>
+    public static IEnumerable<string> OfModule(string folder, string module)
+    {
+        var imports = new PythonImports(folder);
+        imports.Import(module, [], folder);
+        return imports.Follow();
+    }
+
+    /// <summary>
+    /// Returns the top-level modules that unindented statements import before the script can have changed where Python looks.
+    /// </summary>
+    public static IEnumerable<string> Unconditional(string source) =>
+        // The source may be anybody's, and the expression is quadratic for some invalid texts.
+        Unindented().Matches(CallCommentOrString().Replace(source.Length <= ScannedMax ? source : "", " ").Split("sys.path")[0])
+            .SelectMany(statement => statement.Groups["module"].Captures).Select(module => module.Value).Distinct();
 
     /// <summary>
     /// Returns a source file with one character for each byte. Line ends and a byte-order mark are normalised, because Python
@@ -138,4 +155,8 @@ internal sealed partial class PythonImports(params string[] roots)
 
     [GeneratedRegex(@"(\bfrom\b(?<from>[\w. \t]+?))?\bimport\b[ \t]*(\((?<names>[\w\s,]*)\)|(?<names>[\w.,* \t]+))")]
     private static partial Regex Statement();
+
+    [GeneratedRegex(@"^(from +(?<module>\w+)|import +(?<module>\w+)(?>[\w. ]*)(, *(?<module>\w+)(?>[\w. ]*))*)",
+        RegexOptions.Multiline)]
+    private static partial Regex Unindented();
 }

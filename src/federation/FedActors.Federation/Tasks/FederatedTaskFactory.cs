@@ -222,6 +222,7 @@ internal static class FederatedTaskFactory
         return new ModelCard
         {
             RunId = options.Run.RunId,
+            Code = options.Model.Code?.Identity,
             Architecture = options.Model.Kind == ModelKind.None || options.Model.IsKnownToSites ? null
                 : options.Model.IsBuiltInNetwork ? new ModelArchitecture
                 {

@@ -73,6 +73,7 @@ internal sealed record NodeTask(
 
         federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };
         LocalCode? code = LocalCode.Of(federation.Model);
+        federation = ServerRecord.With(federation, options.Kit, code);
         FederatedTask task = FederatedTaskFactory.Create(federation, null, new TrainingSecrets(_ => SystemRandomness.Instance, options.Rules.TellsLosses));
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))

@@ -7,11 +7,15 @@ namespace FedActors.Learning.Models;
 /// </summary>
 internal sealed record ModelCard
 {
+    private const string CodeNote = "code";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
 
     public string? RunId { get; init; }
 
     public int? Round { get; init; }
+
+    /// <summary>The digest of the code that trained the model; null if the run named none.</summary>
+    public string? Code { get; init; }
 
     /// <summary>The model's architecture; null if the file does not record it.</summary>
     public ModelArchitecture? Architecture { get; init; }
@@ -27,6 +31,7 @@ internal sealed record ModelCard
         [
             (RunNote, RunId),
             (RoundNote, Round?.ToString()),
+            (CodeNote, Code),
             (ArchitectureNote, Architecture?.ToJson()),
             (SchemaNote, Schema is null ? null : SchemaJson.Write(Schema)),
         ];
@@ -39,6 +44,7 @@ internal sealed record ModelCard
     public static ModelCard Read(IReadOnlyDictionary<string, string> notes, string source) => new()
     {
         RunId = notes.GetValueOrDefault(RunNote),
+        Code = notes.GetValueOrDefault(CodeNote),
         Round = int.TryParse(notes.GetValueOrDefault(RoundNote), out int round) ? round : null,
         Architecture = notes.TryGetValue(ArchitectureNote, out string? architecture) ? ModelArchitecture.Read(architecture, source) : null,
         Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,

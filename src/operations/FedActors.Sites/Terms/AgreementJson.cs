@@ -6,6 +6,7 @@ namespace FedActors.Sites.Terms;
     Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>),
         typeof(Kebab<ReceiptDemand>), typeof(Kebab<PrivacyUnit>), typeof(Kebab<PrivacyMechanism>), typeof(Kebab<ExampleMechanism>), typeof(Kebab<SiteMetrics>),
         typeof(Kebab<Acceptance>), typeof(Kebab<DeclineCause>), typeof(Kebab<RunOutcome>)])]
+[JsonSerializable(typeof(InputShape))]
 [JsonSerializable(typeof(SiteTable))]
 [JsonSerializable(typeof(SiteDecision))]
 [JsonSerializable(typeof(JudgedModel))]

@@ -3,4 +3,8 @@ namespace FedActors.Sites.Terms;
 /// <summary>A run's table schema and model.</summary>
 /// <param name="Schema">The schema; null if columns are matched by position.</param>
 /// <param name="Model">The run's model section; null if the run was created by another release.</param>
-internal sealed record RunColumns(Schema? Schema, ModelTerms? Model);
+internal sealed record RunColumns(Schema? Schema, ModelTerms? Model)
+{
+    /// <summary>The digest of the run's code; null if it names none.</summary>
+    public string? Code { get; init; }
+}

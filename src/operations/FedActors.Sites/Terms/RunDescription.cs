@@ -76,6 +76,10 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     public bool Admits(IReadOnlyList<string> sites) =>
         sites.Count >= Protection.UploadsMin && Sites?.SequenceEqual(sites) != false;
 
+    /// <summary>Identifies what the run asks of the sites' data. Equal questions give equal columns and classes.</summary>
+    public Sha256Digest DataDigest() => Sha256Digest.Of(Encoding.UTF8.GetBytes(
+        JsonSerializer.Serialize(Data, AgreementJson.Default.DataRequest) + (Schema is null ? "" : SchemaJson.Write(Schema))));
+
     public ProtectionOffer Offer() => Method.IsEvaluation ? ProtectionOffer.NoUpdates
         : new(Protection.Cohort, Method.Rounds, Protection.ClipNorm, Protection.Privacy,
             Protection.IsMasked ? Protection.Masks : null);

@@ -21,10 +21,13 @@ public sealed record RegisteredRun(
     /// </summary>
     internal Sha256Digest? StartingWeights => ModelIn("from", "sha256:");
 
+    /// <summary>The digest of the archive with the code that the run brings; null if it brings none.</summary>
+    internal Sha256Digest? CodeArchive => ModelIn("archive", "", section: "named-code");
+
     /// <summary>Whether both runs have the same settings and the same initial model.</summary>
     public bool IsSetLike(RegisteredRun other) => (Configuration, Settings, InitialModel) == (other.Configuration, other.Settings, other.InitialModel);
 
-    private Sha256Digest? ModelIn(string setting, string mark)
+    private Sha256Digest? ModelIn(string setting, string mark, string? section = null)
     {
         if (!Settings.Contains($"\"{setting}\":\"{mark}", StringComparison.Ordinal))
         {
@@ -32,7 +35,9 @@ public sealed record RegisteredRun(
         }
 
         using JsonDocument settings = JsonDocument.Parse(Settings);
-        return settings.RootElement.TryGetProperty("model", out JsonElement model) && model.TryGetProperty(setting, out JsonElement value)
+        return settings.RootElement.TryGetProperty("model", out JsonElement model)
+            && (section is null || (model.TryGetProperty(section, out model) && model.ValueKind == JsonValueKind.Object))
+            && model.TryGetProperty(setting, out JsonElement value)
             && value.GetString() is { } text && text.StartsWith(mark, StringComparison.Ordinal)
             ? Sha256Digest.ReadName(text[mark.Length..]) : null;
     }

@@ -25,6 +25,12 @@ internal static class AdminPaths
 
     /// <summary>The route for uploading a run's initial weights by digest, as a safetensors file without metadata.</summary>
     public const string FirstModels = "/v1/first-models";
+
+    /// <summary>The upload of a run's code. Nodes download it as a blob.</summary>
+    public const string Code = "/v1/code";
+
+    /// <summary>The inputs and outputs on which the sites last agreed for a request.</summary>
+    public const string Shapes = "/v1/shapes";
     public const string Page = "/";
 
     /// <summary>The route for the dashboard's data. The data format is stable only within one release.</summary>

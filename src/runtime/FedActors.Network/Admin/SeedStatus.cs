@@ -27,6 +27,10 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? KnownSites { get; init; }
 
+    /// <summary>The newest protocol version of the seed node; null before version 9.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Protocol { get; init; }
+
     /// <summary>The known sites whose certificates are revoked; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Revoked { get; init; }

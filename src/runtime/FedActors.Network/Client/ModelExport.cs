@@ -9,6 +9,9 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
 {
     private static readonly TransferOptions Patience = new();
 
+    /// <summary>If set, a larger blob or a wrong digest ends the download, instead of causing another attempt.</summary>
+    public long? BytesMax { get; init; }
+
     public async Task<long> RunAsync(IReadOnlyList<Uri> seeds, CancellationToken cancellation)
     {
         // The name includes the digest, so that a partial file of another model is never resumed.
@@ -28,6 +31,13 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
                 long length = await RequireDigestAsync(part, cancellation);
                 DurableFile.Move(part, path);
                 return length;
+            }
+            catch (WireException error) when (BytesMax is not null
+                && (error.Reason == Reasons.TooLarge || (error.Reason == Reasons.DigestMismatch && before == 0)))
+            {
+                File.Delete(part);
+                throw new MalformedInputException($"blob {digest.Short}", error.Reason == Reasons.TooLarge
+                    ? error.Message : "the seed node has sent content with another digest.");
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {
@@ -60,7 +70,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
     private async Task FetchAsync(Uri seed, string part, CancellationToken cancellation)
     {
         using var clock = new TransferClock(Patience.IdleTimeout, cancellation);
-        using var sink = new PartSink(part);
+        using var sink = new PartSink(part) { BytesMax = BytesMax };
         try
         {
             using HttpResponseMessage response = await BlobTransfer.AskAsync(transport, seed, digest, sink, clock.Token);
@@ -115,9 +125,14 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
 
         public long Position => _file.Length;
 
-        public void Begin(long length) => _file.SetLength(0);
+        public long? BytesMax { get; init; }
 
-        public void Add(ReadOnlySpan<byte> bytes) => _file.Write(bytes);
+        public void Begin(long length) => _file.SetLength(length > BytesMax ? throw TooLarge() : 0);
+
+        public void Add(ReadOnlySpan<byte> bytes) =>
+            _file.Write(_file.Position + bytes.Length > BytesMax ? throw TooLarge() : bytes);
+
+        private WireException TooLarge() => new(Reasons.TooLarge, $"it is larger than the limit of {BytesMax} bytes.");
 
         public void Dispose()
         {

@@ -159,6 +159,23 @@ internal sealed class SeedClient
             seed, HttpMethod.Put, $"{AdminPaths.FirstModels}/{digest}", () => new ModelContent(model), AdminJson.Default.KeptModel, cancellation),
             cancellation);
 
+    /// <summary>Uploads the archive with a run's code.</summary>
+    public Task<KeptModel> KeepCodeAsync(Sha256Digest digest, ReadOnlyMemory<byte> archive) => AskEachAsync(
+        Seeds,
+        seed => AskOneAsync(
+            seed, HttpMethod.Put, $"{AdminPaths.Code}/{digest}", () => new ReadOnlyMemoryContent(archive),
+            AdminJson.Default.KeptModel, default),
+        default);
+
+    /// <summary>Returns the shape on which the sites agreed in the caller's last run with this request for data.</summary>
+    public Task<T> ShapeAsync<T>(Sha256Digest request, string? project, JsonTypeInfo<T> type) => AskAsync(
+        $"{AdminPaths.Shapes}/{request}{(project is null ? "" : $"?project={Uri.EscapeDataString(project)}")}", type, default);
+
+    /// <summary>Downloads a blob like <see cref="ExportAsync"/>, from seed nodes that may send anything.</summary>
+    /// <exception cref="MalformedInputException">The blob is too large, or has another digest.</exception>
+    public Task DownloadAsync(Sha256Digest digest, string path, long bytesMax, CancellationToken cancellation) =>
+        new ModelExport(_transport, digest, path) { BytesMax = bytesMax }.RunAsync(Seeds, cancellation);
+
     public Task<WishOrder> WishAsync(string run, RunWish wish, CancellationToken cancellation = default) =>
         WishAsync(run, new WishOrder(wish.ToString().ToLowerInvariant()), cancellation);
 

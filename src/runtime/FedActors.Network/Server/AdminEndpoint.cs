@@ -26,6 +26,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     /// <summary>The directory that holds uploaded initial models until they are written to the store.</summary>
     public string Uploads { get; init; } = Path.GetTempPath();
 
+    public long CodeBytesMax { get; init; }
+
     internal Task<Problem?> Status(HttpContext context) => Peer.Of(context).Identity.May(Operation.Audit)
         ? Tell(context, Dialable(view.Status(), context), AdminJson.Default.SeedStatus)
         : Ask(context, () => Dialable(For(context).Status(), context), AdminJson.Default.SeedStatus);
@@ -217,20 +219,32 @@ internal sealed class AdminEndpoint(ISeedView view)
             : Malformed(report?.Validate() ?? "A report must be an object such as {\"round\": 12, \"accuracy\": 0.75}.");
     }
 
-    internal async Task<Problem?> FirstModel(HttpContext context)
+    internal Task<Problem?> Shape(HttpContext context) => Ask(
+        context,
+        () => Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is { } request
+            ? For(context).Shape(request, context.Request.Query["project"]) : null,
+        AdminJson.Default.JsonDocument);
+
+    internal Task<Problem?> FirstModel(HttpContext context) =>
+        Upload(context, AdminPaths.FirstModels, FirstModelBytesMax, view.Keep);
+
+    internal Task<Problem?> Code(HttpContext context) => Upload(context, AdminPaths.Code, CodeBytesMax, view.KeepCode);
+
+    private async Task<Problem?> Upload(
+        HttpContext context, string path, long bytesMax, Func<Sha256Digest, Stream, string, Problem?> keep)
     {
         if (Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is not { } digest)
         {
-            return new Problem(404, Reasons.NotFound, $"The path of an initial model must be {AdminPaths.FirstModels}/ followed by "
+            return new Problem(404, Reasons.NotFound, $"The path of this upload must be {path}/ followed by "
                 + "its digest as 64 lower-case hexadecimal digits.", Retryable: false);
         }
 
-        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = FirstModelBytesMax;
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = bytesMax;
         Directory.CreateDirectory(Uploads);
         await using FileStream file = File.Create(Path.Combine(Uploads, $"{Guid.NewGuid():n}.part"), 1 << 17, FileOptions.DeleteOnClose);
         await context.Request.Body.CopyToAsync(file, context.RequestAborted);
         (KeptModel? kept, Problem? problem) = await _store.Ask<KeptModel>(
-            () => (new KeptModel($"{digest}"), view.Keep(digest, file, NameOf(context))), context.RequestAborted,
+            () => (new KeptModel($"{digest}"), keep(digest, file, NameOf(context))), context.RequestAborted,
             TimeSpan.FromSeconds(file.Length / StoredBytesPerSecondMin));
         return problem ?? await Tell(context, kept!, AdminJson.Default.KeptModel);
     }

@@ -88,6 +88,12 @@ internal interface ISeedView
     /// <returns>The reason why the weights could not be stored; null on success.</returns>
     Problem? Keep(Sha256Digest digest, Stream file, string by);
 
+    /// <summary>Stores the archive with a run's code. Returns the reason for a refusal, or null.</summary>
+    Problem? KeepCode(Sha256Digest digest, Stream file, string by);
+
+    /// <summary>Returns the shape that the caller's last run with this request found, or null if there was none.</summary>
+    JsonDocument? Shape(Sha256Digest request, string? project);
+
     /// <summary>Records a run's desired state. Returns false if there is no such run.</summary>
     /// <param name="by">The operator's name, for the log.</param>
     /// <param name="problem">The reason why the run cannot enter the desired state; otherwise null.</param>

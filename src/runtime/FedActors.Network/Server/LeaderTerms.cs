@@ -39,6 +39,9 @@ internal sealed record LeaderTerms
     /// <summary>Carries the follow-up queries; null if the aggregator sends none.</summary>
     public FollowUpLinks? FollowUps { get; init; }
 
+    /// <summary>Whether nodes must be able to receive the run's code, even those that never ask for its description.</summary>
+    public bool RequiresCode { get; init; }
+
     /// <summary>The minimum protocol version that supports the run's tasks.</summary>
     public int VersionMin => AsksQueries ? ProtocolVersion.Queries
         : NamesStrategy ? ProtocolVersion.Strategies : IsEncrypted ? ProtocolVersion.Encrypting : IsMasked ? ProtocolVersion.Masking : 1;

@@ -78,6 +78,8 @@ internal static class SeedRoutes
         Post<RunOrder, RunRow>(AdminPaths.StartNow, Operation.Start, context => admin.Start(context, isConcurrent: true));
         Add("PUT", $"{AdminPaths.FirstModels}/{{**digest}}", Operation.Start, admin.FirstModel,
             new(Json<KeptModel>(), RouteBody.Bytes));
+        Add("PUT", $"{AdminPaths.Code}/{{digest}}", Operation.Start, admin.Code, new(Json<KeptModel>(), RouteBody.Bytes));
+        Get<JsonDocument>($"{AdminPaths.Shapes}/{{digest}}", Operation.Start, admin.Shape, "project");
         Get<ModelPlace>($"{Run}model", Operation.FetchModel, admin.Model, "round", "counted");
         Get<JsonDocument>($"{Run}schema", Operation.FetchModel, admin.Schema);
         Get<RunStatus>($"{Run}status", Operation.Read, admin.RunStatus, "wait");

@@ -167,6 +167,11 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             return notYet;
         }
 
+        if (terms.RequiresCode && hub.Tables?.RefusalOfOlder(session.Identity, version) is { } older)
+        {
+            return older;
+        }
+
         if (version < terms.VersionMin)
         {
             return ProtocolVersion.Unsupported(open.Versions, terms.VersionMin);

@@ -4,7 +4,7 @@ namespace FedActors.Network.Wire;
 internal static class ProtocolVersion
 {
     /// <summary>The newest supported version.</summary>
-    public const int Current = 8;
+    public const int Current = 9;
 
     /// <summary>
     /// The first version in which nodes mask their updates. Older nodes would ignore the request and send them unmasked.
@@ -40,13 +40,16 @@ internal static class ProtocolVersion
     /// <summary>The first version in which nodes can hold out their latest rows.</summary>
     public const int TimeSplit = 8;
 
+    /// <summary>The first version in which a run can bring its code.</summary>
+    public const int CarriedCode = 9;
+
     /// <summary>
     /// The WebSocket sub-protocol for sessions. It changes only if the format of the <c>open</c> message changes incompatibly.
     /// </summary>
     public const string SubProtocol = "fedactors.v1";
 
     /// <summary>All supported versions.</summary>
-    public static IReadOnlyList<int> Supported { get; } = [1, 2, 3, 4, 5, 6, 7, Current];
+    public static IReadOnlyList<int> Supported { get; } = [1, 2, 3, 4, 5, 6, 7, 8, Current];
 
     /// <summary>Returns the highest version that both sides support, or null if there is none.</summary>
     public static int? Negotiate(IReadOnlyList<int> offered)

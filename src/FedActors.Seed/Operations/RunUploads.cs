@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Stores the weights from which runs start, and decides who may name them by their digest.</summary>
-internal sealed class FirstModels(RunCatalog runs, BlobAccess blobs)
+/// <summary>Stores the weights and the code from which runs start, and decides who may name them by their digest.</summary>
+internal sealed class RunUploads(RunCatalog runs, BlobAccess blobs)
 {
     private const string Kind = "upload";
 
@@ -18,9 +18,21 @@ internal sealed class FirstModels(RunCatalog runs, BlobAccess blobs)
                 return Problems.BadSettings($"The model uploaded by {by} does not have the digest {digest.Short}.");
             }
 
-            file.Position = 0;
-            runs.Store.KeepUpload(digest, file.CopyTo);
-            runs.Store.Documents.TryReplace(Kind, $"{digest} {by}", expected: null, "{}");
+            Store(digest, file, by);
+            return null;
+        }
+        catch (MalformedInputException error)
+        {
+            return Problems.BadSettings(error.Message);
+        }
+    }
+
+    /// <summary>Only the archive's structure is read. A seed node neither extracts nor loads its files.</summary>
+    public Problem? KeepCode(Sha256Digest digest, Stream file, string by)
+    {
+        try
+        {
+            Store(CodeArchive.Read(file, digest).Digest, file, by);
             return null;
         }
         catch (MalformedInputException error)
@@ -33,4 +45,11 @@ internal sealed class FirstModels(RunCatalog runs, BlobAccess blobs)
     public bool MayStartFrom(Sha256Digest digest, PeerIdentity person) =>
         runs.Store.Documents.Find(Kind, $"{digest} {person.Name}") is not null
         || (blobs.IsVisibleTo(digest, person) && !blobs.HoldsRawTotals(digest));
+
+    private void Store(Sha256Digest digest, Stream file, string by)
+    {
+        file.Position = 0;
+        runs.Store.KeepUpload(digest, file.CopyTo);
+        runs.Store.Documents.TryReplace(Kind, $"{digest} {by}", expected: null, "{}");
+    }
 }

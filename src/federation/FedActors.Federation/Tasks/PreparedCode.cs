@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Federation.Tasks;
+
+/// <summary>Runs a researcher's own code on their machine, up to its first task, to obtain what seed nodes and sites need.</summary>
+/// <param name="packed">The packed code; null if it is not sent.</param>
+internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
+{
+    private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("fedactors-code-");
+
+    /// <summary>The code to send. For a Flower app or an NVFlare script, <see cref="Run"/> adds the server's record.</summary>
+    public CodeArchive? Archive { get; private set; } = packed;
+
+    /// <summary>The file that <see cref="Run"/> writes.</summary>
+    public string InitialModel => Path.Combine(_scratch.FullName, "first.safetensors");
+
+    /// <summary>Whether the model can depend on the shape of the rows that nodes supply. In doubt, it can.</summary>
+    public bool NeedsShape(FederationOptions run) => run is { Model.IsAdapted: false, Data.Source: not DataSource.None }
+        && (Archive is not { Entry.Kind: ModelKind.Python } || Archive.Files.Any(
+            file => file.Name.EndsWith(".py", StringComparison.Ordinal) && (file.Text is not { } text || ReadsShape().IsMatch(text))));
+
+    /// <param name="shape">Null if the code does not need it.</param>
+    /// <param name="heard">Receives what the code prints.</param>
+    /// <returns>The number of trained parameters.</returns>
+    /// <exception cref="MalformedInputException">The code fails, or asks for a protection that the run lacks.</exception>
+    public int Run(FederationOptions run, InputShape? shape, Action<string> heard)
+    {
+        string copy = Path.Combine(_scratch.FullName, "code"), record = Path.Combine(_scratch.FullName, ServerRecord.FileName);
+        ModelOptions model = run.Model with { From = null };
+        // Running the packed copy shows now whether a file is missing. Code with its own data needs the rest of its folder.
+        if (Archive is not null && run is { Model.IsAdapted: false, Data.Source: not DataSource.None })
+        {
+            Archive.ExtractTo(copy);
+            model = Archive.Over(model, copy);
+        }
+
+        int parameters = Write(
+            run with { Model = model, Trainer = run.Trainer with { ServerRecord = record, RecordsServer = true } }, shape, heard);
+        if (Archive is not null && model.IsAdapted)
+        {
+            Archive = CodeArchive.Of(Archive.Entry, Archive.Files
+                .Where(file => file.Name is not (CodeEntry.FileName or ServerRecord.FileName))
+                .Append(new(ServerRecord.FileName, File.ReadAllBytes(record))));
+        }
+
+        return parameters;
+    }
+
+    /// <summary>Returns a message with the user's own folder instead of that of the packed copy.</summary>
+    public string InOwnFolder(string message, ModelOptions model) =>
+        message.Replace(Path.Combine(_scratch.FullName, "code"), CodePacker.FolderOf(model), StringComparison.Ordinal);
+
+    public void Dispose() => _scratch.Delete(recursive: true);
+
+    private int Write(FederationOptions run, InputShape? shape, Action<string> heard)
+    {
+        using TrainerProcesses processes = ProcessTask.Start(run, new TrainerMessage.Start
+        {
+            Seed = ProcessTask.FirstSeedOf(run), Centres = 1, IsAlone = true, Features = shape?.Features ?? 0,
+            Picture = shape?.Picture?.ToArray(), Classes = shape?.Classes ?? 0, Targets = shape?.Targets ?? 0,
+        });
+        processes.Output.Heard = heard;
+        (ModelVector first, _, ModelRest? rest) = ProcessModel.Of(processes, run.Model);
+        (rest ?? new ModelRest(() => [])).Join(TensorFile.Of(first), new ModelCard().ToNotes(), everyName: false)
+            .Save(InitialModel);
+        return first.Dimension;
+    }
+
+    [GeneratedRegex(@"fedactors\s*\.\s*(features|classes|targets|picture|_)|from\s+fedactors|fedactors\s+as\b|[(=]\s*fedactors\b(?!\.)"
+        + "|sklearn|Lazy|stdin")]
+    private static partial Regex ReadsShape();
+}
