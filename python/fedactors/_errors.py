@@ -23,3 +23,8 @@ def warn_once(text: str) -> None:
     if text not in _warned:
         _warned.add(text)
         print("fedactors:", text, file=sys.stderr)
+
+
+def warnings(start: str) -> list[str]:
+    """Returns this process's warnings that begin with the given words."""
+    return sorted(text for text in _warned if text.startswith(start))

@@ -34,6 +34,8 @@ internal sealed class ClusterConnection : IDisposable
 
     private KitRenewal? Renewal { get; init; }
 
+    private string? Python { get; init; }
+
     /// <summary>The command-line options that select the cluster and the kit.</summary>
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Config, Seeds];
 
@@ -81,6 +83,7 @@ internal sealed class ClusterConnection : IDisposable
             {
                 Relay = relay with { Waiting = ErrorLine.WarnOnce },
                 Renewal = renewal,
+                Python = settings.Python,
                 Identity = kit.Identity,
                 Signer = new(kit, settings.Project),
                 Site = node is not null && kit.Identity.Role == PeerRole.Node ? SiteRecords.Read(file, changes!) : null,
@@ -166,14 +169,8 @@ internal sealed class ClusterConnection : IDisposable
                 + "Upgrade the seed nodes, or remove --now to queue the run.");
         }
 
-        run = LocalCode.NameIn(run, warning => ErrorLine.Warn([warning]));
+        run = new RunUpload(this, Python).Send(run);
         FederationOptions signed = Signer.Sign(run, this);
-        if (run.Model.From is { Digest: { } first } from)
-        {
-            // Upload the initial model, because seed nodes cannot read this machine's files.
-            Ask(client => client.KeepAsync(first, run.Study is null ? from.Open().Stored : EarlierTrees.BlobOf(from)));
-        }
-
         return RunSubmission.Send(
             signed, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)),
             withoutCode: () => Signer.Sign(run with { Model = run.Model with { Code = null } }, this));

@@ -25,7 +25,8 @@ internal static class ClusterResults
 
     /// <summary>Waits until a run has ended, and prints whom it waits for.</summary>
     /// <exception cref="RunEndedException">The run has ended without finishing.</exception>
-    public static RunStatus AwaitEnd(ClusterConnection connection, string run)
+    /// <param name="advice">A line to add to each report of a wait.</param>
+    public static RunStatus AwaitEnd(ClusterConnection connection, string run, string? advice = null)
     {
         RunStatus ended = Poll(() =>
         {
@@ -35,7 +36,7 @@ internal static class ClusterResults
             Thread.Sleep(status.Lifecycle is null ? OutagePause : TimeSpan.Zero);
             bool isStalled = status.Detail is not null && (status.Lifecycle != "running" || status.IsFailing);
             return (status.Phase == "ended" ? status : null,
-                isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
+                isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}\n{advice}".TrimEnd() : null);
         }, CancellationToken.None);
         return ended is { Outcome: "finished" } or { Outcome: null, IsFailing: false, Wish: not "stop" }
             ? ended : throw new RunEndedException(ended);

@@ -22,9 +22,9 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
             if (run.Project is null && usual is null && kit.Identity.Role == PeerRole.Researcher
                 && Projects(cluster) is [_, ..] own)
             {
-                ErrorLine.Warn(["the run has no project, so no approval of a project covers it. Set project to "
+                ErrorLine.WarnOnce("the run has no project, so no approval of a project covers it. Set project to "
                     + $"{string.Join(", ", own.Select(each => each.Name))} or {Project.None}, or set a default with "
-                    + "operator.project in your kit."]);
+                    + "operator.project in your kit.");
             }
 
             return plain;
@@ -45,9 +45,9 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
             return placed with { Project = name, SignedRequest = request.Sign(kit.Certificate) };
         }
 
-        ErrorLine.Warn([run.Project is null && project.IsOptional ? $"{problem}, so the run has no project."
+        ErrorLine.WarnOnce(run.Project is null && project.IsOptional ? $"{problem}, so the run has no project."
             : throw new MalformedInputException(
-                "project", $"{problem}. Change the run, or ask an administrator to widen the project.")]);
+                "project", $"{problem}. Change the run, or ask an administrator to widen the project."));
         return plain;
     }
 

@@ -21,6 +21,7 @@ internal static class StartCommand
             "start",
             "Start a run on a running cluster. It is queued behind earlier runs unless --now is given.",
             "fedactors start --label outcome --model mlp --wait --to out --kit rita",
+            "fedactors start --label outcome --model train.py --wait --to out --kit rita",
             "fedactors start --analysis describe --set name=overview --wait --kit rita",
             "fedactors start second.conf --kit kits/olga",
             "fedactors start second.conf --set training.learning-rate=0.01 --kit kits/olga",
@@ -45,6 +46,11 @@ internal static class StartCommand
             else
             {
                 Print(parsed, started, isStudy: run.Study is not null, isPrivate: run.PersonPrivacy is not null);
+                if (run.Model.CodeDemand == CodeDemand.Same && File.Exists(LocalCode.PathOf(run.Model)))
+                {
+                    Console.Error.WriteLine(Screen.Printable("A site runs new code only if its steward approves it or trusts "
+                        + $"you. To see whom the run waits for: {CommandText.Of("status", "--run", started.RunId)}"));
+                }
             }
         });
     }

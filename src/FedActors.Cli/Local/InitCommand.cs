@@ -33,6 +33,7 @@ internal static class InitCommand
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model trees",
             "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
             "fedactors init --to photos north=photos-north south=photos-south --model cnn",
+            "fedactors init --to study north=north.csv south=south.csv --label outcome --model train.py",
             "fedactors init --to trial north south east",
             "fedactors init --to hospitals --host seed.example.org north south")
         {

@@ -15,17 +15,25 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
     /// <param name="changes">The values of <c>--set</c>.</param>
     public IEnumerable<string> Create(ParseResult parsed, string[] changes, TimeSpan lifetime)
     {
-        RefuseWhatSitesDecide(parsed, changes);
+        RefuseWhatSitesDecide(parsed, [.. changes.Where(each => RunChoice.NetworkOf(parsed) is null || !IsOfPacking(each))]);
         ILookup<bool, string> isOfSeed = changes.ToLookup(setting => setting.StartsWith("seed-node.", StringComparison.Ordinal));
         string[] settings = FirstRun(parsed, [.. isOfSeed[false]]);
-        FederationOptions? run = settings is [] ? null : SettingWarnings.Read(SettingPlace.Start, RemoteRun.Parse(settings));
+        OwnNetwork? network = RunChoice.NetworkOf(parsed);
+        FederationOptions? run = settings is [] ? null
+            : SettingWarnings.Read(SettingPlace.Start, RemoteRun.Parse([.. network?.Settings(".") ?? [], .. settings]));
         string[] notices = run is null ? [] :
         [
             $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.MembersMin), "site")} to join.",
             .. PermissionNotice.OfRun(run, sites.Count),
         ];
-        InitWriter.AllOrNothing(
-            federation, () => Write(lifetime, [$"seed-node.sites={SiteList}", .. isOfSeed[true], .. settings]));
+        InitWriter.AllOrNothing(federation, () =>
+        {
+            Write(lifetime, [$"seed-node.sites={SiteList}", .. isOfSeed[true], .. settings.Where(each => !IsOfPacking(each))]);
+            if (network is not null)
+            {
+                Pack(network, run!);
+            }
+        });
         return
         [
             $"Created a federation in {federation.Root}, whose seed node will be at {host.Address}.",
@@ -37,6 +45,19 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
             "2. Then invite the sites, and people as NAME:researcher: " + CommandText.Of(
                 ["invite", .. sites.Select(site => site.Name).DefaultIfEmpty("NAME..."), "--ca", federation.Authority]),
         ];
+    }
+
+    private static bool IsOfPacking(string setting) => ((string[])["trainer.", "model.files", "model.checkpoint"])
+        .Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal));
+
+    private void Pack(OwnNetwork network, FederationOptions run)
+    {
+        var code = new InitCode(federation);
+        code.RememberPython(run.Trainer);
+        code.Pack(run, () => throw new UsageException("with --host, init reads no data, so the network's inputs and outputs are "
+            + $"unknown. Pass --model to `fedactors start` when the sites have joined, or add {InputShape.HowToState}."));
+        File.AppendAllText(
+            federation.SeedFile, HoconText.Lines(network.Settings(Path.GetDirectoryName(Path.GetFullPath(network.File))!)));
     }
 
     private void RefuseWhatSitesDecide(ParseResult parsed, string[] changes)
@@ -59,9 +80,9 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
     {
         IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
         ConfigSection stated = RemoteRun.Parse([.. chosen, .. changes]);
-        if (RunChoice.FileOf(parsed) is not null || RunChoice.NetworkOf(parsed) is not null || stated.HasValue("model.from"))
+        if (RunChoice.FileOf(parsed) is not null || stated.HasValue("model.from"))
         {
-            throw new UsageException("with --host, the seed node cannot read this machine's files. Pass a run file, a network "
+            throw new UsageException("with --host, the seed node cannot read this machine's files. Pass a run file "
                 + "or model.from to `fedactors start` when the sites have joined.");
         }
 

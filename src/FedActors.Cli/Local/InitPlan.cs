@@ -58,6 +58,12 @@ internal sealed class InitPlan
 
     public FederationOptions Run { get; private set; }
 
+    /// <summary>
+    /// Whether the first run brings its script, so that the sites stay free for other models. Other code is installed at the
+    /// sites: it reads files beside itself, or earlier releases installed it.
+    /// </summary>
+    public bool SendsCode => Network is { Kind: ModelKind.Python } && UsesSiteData;
+
     /// <summary>Whether the seed node starts the run. If not, the run file is only an example.</summary>
     public bool HasRun { get; init; } = true;
 
@@ -83,7 +89,7 @@ internal sealed class InitPlan
         + "settings. To try different settings, also change the run's name.\n"
         + HoconText.Lines(_defaults)
         + (_runFile is null ? "" : $"include required({HoconText.PathFrom(directory, _runFile)})\n")
-        + HoconText.Lines(_runSettings);
+        + HoconText.Lines([.. Network?.Settings(directory) ?? [], .. _runSettings]);
 
     /// <summary>Returns the lines that describe a site's data and policy in the given kit's node.conf.</summary>
     public string NodeText(InitSite site, string kit) =>
@@ -114,7 +120,7 @@ internal sealed class InitPlan
         HoconText.Lines(defaults)
             + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n"),
         LocalFederation.RunFileName,
-        _runSettings);
+        [.. Network?.Settings(".") ?? [], .. _runSettings]);
 
     private bool NeedsSiteData(ConfigSection stated)
     {
@@ -122,6 +128,13 @@ internal sealed class InitPlan
         bool hasFiles = Sites.Any(site => site.File is not null), isStudy = StudyRun.IsIn(stated);
         bool hasOwnData =
             source is not (null or "declared") || stated.HasValue("data.csv.file") || stated.HasValue("data.csv.files");
+        if (hasFiles && source == "none" && Network is { } network)
+        {
+            throw new UsageException(network.IsAdapted
+                ? $"{network.File} loads its own data. Give only the sites' names, without files."
+                : $"add --label COLUMN to train on the sites' tables. If {network.File} loads its own data, give only names.");
+        }
+
         if (hasOwnData && (hasFiles || isStudy))
         {
             throw new UsageException($"{_runFile ?? "--set"} specifies a data source for the run, but in this federation each "

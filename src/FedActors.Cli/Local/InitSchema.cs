@@ -10,7 +10,9 @@ internal static class InitSchema
     public static Schema? Of(InitPlan plan)
     {
         FederationOptions run = plan.Run;
-        if (!plan.HasImages && !(plan.UsesSiteData && run.Model is { IsKnownToSites: true, IsOfScript: false, From: null }))
+        bool needsShape = plan.UsesSiteData && run.Model is { IsKnownToSites: true, From: null }
+            && (plan.SendsCode || !run.Model.IsOfScript);
+        if (!plan.HasImages && !needsShape)
         {
             return null;
         }

@@ -3,7 +3,7 @@ namespace FedActors.Cli.Local;
 /// <summary>Writes the certificate authority, the kits and the run file of a new local federation.</summary>
 internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int port, TimeSpan lifetime)
 {
-    private const string FirstModel = "first.safetensors";
+    private readonly InitCode _code = new(federation);
 
     /// <summary>
     /// Writes into the federation's directory, which must be new or empty. On failure, everything written is removed.
@@ -31,7 +31,16 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     {
         WriteAll(stop);
         WriteNetwork();
-        WriteFirstModel(schema);
+        _code.RememberPython(FirstSite().Trainer);
+        if (plan.SendsCode)
+        {
+            SendCode(schema);
+        }
+        else
+        {
+            WriteFirstModel(schema);
+        }
+
         federation.Validate();
         InitProject.Write(federation, [.. plan.Sites.Where(site => site.File is not null).Select(site => site.Name)]);
     });
@@ -73,11 +82,29 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             return;
         }
 
-        DurableFile.Write(federation.NetworkFile, network.Text(federation.Root));
-        foreach (InitSite site in plan.Sites)
+        DurableFile.Write(federation.NetworkFile, network.Text(federation.Root) + (network.Kind != ModelKind.Python ? ""
+            : HoconText.Lines(plan.NodeSettings.Where(setting => setting.StartsWith("trainer.", StringComparison.Ordinal)))));
+        foreach (InitSite site in plan.SendsCode || plan.NodesIncludeRun ? [] : plan.Sites)
         {
             File.AppendAllText(federation.NodeFileOf(site.Name),
                 $"\ninclude required({HoconText.PathFrom(federation.KitOf(site.Name), federation.NetworkFile)})\n");
+        }
+    }
+
+    private FederationOptions FirstSite() =>
+        NodeReader.Read(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), [])).Federation;
+
+    private void SendCode(Schema? schema)
+    {
+        if (!plan.HasRun)
+        {
+            return;
+        }
+
+        CodeArchive code = _code.Pack(plan.Run with { Trainer = FirstSite().Trainer }, () => InputShape.Of(schema!));
+        foreach (SiteRecords site in plan.Sites.Select(each => SiteRecords.Read(federation.NodeFileOf(each.Name), [])))
+        {
+            // REVIEW: approve
         }
     }
 
@@ -90,13 +117,11 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             return;
         }
 
-        string file = Path.Combine(federation.KitOf(LocalFederation.SeedName), FirstModel);
-        FederationOptions site =
-            NodeReader.Read(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), [])).Federation;
-        site = site with { Protection = ProtectionOffer.Of(plan.Run.Run) };
+        string file = Path.Combine(federation.KitOf(LocalFederation.SeedName), InitCode.FirstModel);
+        FederationOptions site = FirstSite() with { Protection = ProtectionOffer.Of(plan.Run.Run) };
         try
         {
-            ModelFirstCommand.Write(schema is null ? site : ForRun(site, schema), file);
+            _code.WriteInstalled(schema is null ? site : ForRun(site, schema), file);
         }
         catch (MalformedInputException) when (schema is { Picture: { } shape })
         {

@@ -13,11 +13,13 @@ internal static class RunChoice
     private static readonly Option<string?> Model = Options.Text("--model", "KIND|FILE", "With --label: softmax (logistic "
         + "regression), logistic (the same for two classes), "
         + "linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
-        + "resnet18, softmax or mlp. With either: your own network, as a .dll (TorchSharp) or a .pt file (TorchScript). "
+        + "resnet18, softmax or mlp. With either: your own network, as a .py script, a .dll (TorchSharp) or a .pt file "
+        + "(TorchScript). Alone: a Flower app's folder or an NVFlare script. Your code is sent to the sites. "
         + "Default: softmax, linear with --regression, or cnn for images.");
 
     private static readonly Option<string?> Class = Options.Text("--class", "NAME",
-        "With --model FILE.dll: the network's class, if the assembly has several.");
+        "With --model FILE.dll: the network's class, if the assembly has several. With an NVFlare script: what creates the "
+        + "initial model, such as model.Net.");
 
     private static readonly Option<bool> Regression =
         Options.Flag("--regression", "With --label: predict a number, not a class.");
@@ -48,7 +50,8 @@ internal static class RunChoice
     public static string? FileOf(ParseResult parsed) =>
         parsed.GetValue(RunFile) is { } file ? ConfigurationFile.Require(file) : null;
 
-    public static OwnNetwork? NetworkOf(ParseResult parsed) => OwnNetwork.Of(parsed.GetValue(Model), parsed.GetValue(Class));
+    public static OwnNetwork? NetworkOf(ParseResult parsed) => TableModels.Union(ImageModels).Contains(parsed.GetValue(Model))
+        ? null : OwnNetwork.Of(parsed.GetValue(Model), parsed.GetValue(Class));
 
     /// <summary>Returns the first of these options that the user has given, or null.</summary>
     public static Option? FirstGiven(ParseResult parsed) => Given(parsed, [.. Chosen]).FirstOrDefault();
@@ -67,6 +70,16 @@ internal static class RunChoice
             throw new UsageException($"{first.Name} and {second.Name} both define the run. Specify only one of them.");
         }
 
+        OwnNetwork? own = NetworkOf(parsed);
+        RefuseUnless(
+            parsed, own is { Kind: ModelKind.Module or ModelKind.Nvflare }, "--model FILE.dll or an NVFlare script", Class);
+        if (own is { IsAdapted: true } || (own is { Kind: ModelKind.Python } && !hasImages && parsed.GetValue(Label) is null))
+        {
+            return Given(parsed, Label, Regression, Analysis, Formula, Family, RunFile) is [var idle, ..]
+                ? throw new UsageException($"{idle.Name} does not apply, because {own.File} loads its own data here. Remove it.")
+                : [$"model.kind={SettingType.Kebab(own.Kind)}", "data.source=none"];
+        }
+
         string? analysis = parsed.GetValue(Analysis);
         bool classifiesImages = hasImages && parsed.GetValue(RunFile) is null;
         RefuseUnless(parsed, !hasImages, "tables. A folder without Parquet files is read as images, with a subfolder per class",
@@ -75,7 +88,6 @@ internal static class RunChoice
             "--label COLUMN or image folders. With --run, or for a network that loads its own data, name the model in the run "
             + "file", Model);
         RefuseUnless(parsed, parsed.GetValue(Label) is not null, "--label COLUMN", Regression);
-        RefuseUnless(parsed, NetworkOf(parsed) is { Kind: ModelKind.Module }, "--model FILE.dll", Class);
         RefuseUnless(parsed, analysis is not (null or Describe), "--analysis glm, cox or kaplan-meier", Formula);
         RefuseUnless(parsed, analysis == Glm, "--analysis glm", Family);
         return classifiesImages ? [$"model.kind={KindOf(parsed, ImageModels, "image folders") ?? "cnn"}"]
@@ -87,7 +99,7 @@ internal static class RunChoice
         NetworkOf(parsed) is { } network ? SettingType.Kebab(network.Kind)
         : parsed.GetValue(Model) is var kind && (kind is null || kinds.Contains(kind)) ? kind
         : throw new UsageException($"--model is {kind}; for {data}, expected {string.Join(", ", kinds)}, or the path of your "
-            + "own network (.dll or .pt).");
+            + "own network (.py, .dll, .pt, or a Flower app's folder).");
 
     private static string[] OfModel(ParseResult parsed, string label)
     {

@@ -31,19 +31,14 @@ internal static class StartChoice
         // A researcher cannot see which names other people's runs have taken.
         string name = $"{plan.Kind}-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
         FederationOptions run = SettingWarnings.Read(SettingPlace.Start, RemoteRun.Parse(plan.Complete(name, sites)));
-        if (run.Model is { IsKnownToSites: true, From: null })
-        {
-            throw new UsageException("your own network needs an initial model, because seed nodes run no code and this machine "
-                + "has no data. Name the network in each site's node.conf, write the model at one site with `fedactors model "
-                + "first node.conf --to first.safetensors`, and add --set model.from=first.safetensors.");
-        }
-
         PermissionNotice.OfRun(run, sites).ToList().ForEach(Console.Error.WriteLine);
         if (run.Study is null)
         {
             Console.Error.WriteLine($"The run begins with {Figures.Count(run.Run.MembersMin, "site")}, and each round needs "
                 + $"{run.Run.UploadsMin}."
-                + (run.Data.Request.Label is null ? " Without --label, it expects image folders." : ""));
+                + (run.Data is not { Request.Label: null, Source: DataSource.Declared } ? ""
+                    : " Without --label, it expects image folders."
+                        + (run.Model.IsOfSiteCode ? " If your code loads its own data, add --set data.source=none." : "")));
         }
 
         return run;

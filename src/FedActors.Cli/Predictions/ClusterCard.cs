@@ -19,7 +19,8 @@ internal static class ClusterCard
                 card = card with { Schema = null };
             }
 
-            return known with { Architecture = card.Architecture, Schema = card.Schema };
+            string? code = told.RootElement.TryGetProperty("code", out JsonElement digest) ? $"{digest}" : null;
+            return known with { Architecture = card.Architecture, Schema = card.Schema, Code = code };
         }
         catch (ProblemException)
         {

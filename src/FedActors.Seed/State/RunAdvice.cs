@@ -109,7 +109,8 @@ internal static partial class RunAdvice
                     ? "a private run keeps no partial result, but the same settings under a new name cost no further budget; "
                 : end.Outcome == RunOutcome.Finished || record.Kind == RunKind.Trees ? "`fedactors results` shows the results; "
                 : "";
-            return $"{fetch}`fedactors start FILE.conf` begins the next run{(Further(record) is { } further ? $". {further}" : "")}";
+            return $"{fetch}`fedactors start FILE.conf` begins the next run"
+                + (options is not { Model.IsShapeOnly: true } && Further(record) is { } further ? $". {further}" : "");
         }
 
         string resume = $"`fedactors resume` then continues with round {committed + 1}";

@@ -11,8 +11,9 @@ import flwr
 from flwr.common import ConfigRecord, Context, Message, RecordDict
 
 from ... import _session as session
-from ..._errors import ShareableError
+from ..._errors import ShareableError, warn_once, warnings
 from ..._frameworks import seed_secretly
+from .. import _record
 from .._errors import AdapterError, not_carried_over
 from .._loop import Turn, for_site, serve_client
 from .._protections import Protections
@@ -22,6 +23,7 @@ from .client import evaluates, load_client
 from .messages import Messages, arrays_of, content_of
 from .project import Project, flattened
 from .protection import Protection
+from .replay import ROUNDS_MAX, Replay, describe
 from .server import RUN_ID, Plan, plan_of, tell_differences
 
 # Flower reserves lower node ids for its server.
@@ -40,17 +42,60 @@ class App:
             identity.run_id, identity.task_id, identity.node_id = RUN_ID, 1, 1
         self._protection = Protection(Protections(options))
         self._client = load_client(project)
+        offer = options["protection"] or {}
+        # Apart from the round, these decide what the server sends.
+        self._inputs = {"run_config": repr(self._run_config), "has_noise": offer.get("noise_multiplier") is not None}
+        self._rounds: int = offer.get("rounds", 1)
+        if (record := _record.beside(path, options) or self._installed_record(options)) is not None:
+            self._replay(record)
+        else:
+            self._run_server(project)
+        self._has_tests = evaluates(self._client) and 0 not in self._plan.values("fraction_evaluate")
+        if options.get("record_to"):
+            self._write_record(options["record_to"])
+
+    def _run_server(self, project: Project) -> None:
         with watching_state_dicts() as layouts:
             self._plan = self._plan_of(project.load("serverapp"))
             self._messages = Messages(self._plan)
             first = self._messages.first_arrays()
             self._tensors = Tensors(self._parameters_of_client() if first is None else first, layouts)
         self._protection.check(self._client, [self._plan.strategy, *self._plan.replaced], self._first_config)
+        tell_differences(self._plan)
+
+    def _replay(self, record: dict[str, Any]) -> None:
+        replay = Replay(record)
+        self._plan, self._messages, self._tensors = replay.plan, replay, replay.tensors()
+        self._protection.of_server = record["protections"]
+        self._protection.check(self._client, [], self._first_config)
+        for note in record["notes"]:
+            warn_once(note)
+
+    def _write_record(self, path: str) -> None:
+        fields = describe(self._plan, self._messages, self._tensors, self._rounds, self._has_tests)
+        # A record that is sent belongs to one run. It omits the settings, which may name this machine's files.
+        is_installed = not path.endswith(_record.SENT)
+        scope = {"inputs": self._inputs, "rounds_max": min(self._rounds, ROUNDS_MAX)} if is_installed else {}
+        _record.write(path, self._protection.of_server, **fields, **scope, notes=warnings("not carried over"))
+        self._compare_rounds(self._rounds)
+
+    def _installed_record(self, options: dict[str, Any]) -> dict[str, Any] | None:
+        """Returns the record in the site's kit, if the server would send the same messages in this run."""
+        if not options.get("record"):
+            return None
+        record = _record.read(options["record"])
+        fits = record["inputs"] == self._inputs and self._rounds <= record["rounds_max"]
+        return record if fits or session.start.get("is_trial") else None
+
+    def _compare_rounds(self, rounds: int) -> None:
+        if self._plan.rounds not in (None, rounds):
+            not_carried_over(
+                f"the server app's {self._plan.rounds} rounds",
+                f"The run has run.rounds = {rounds}; if the client reads the number, set it in model.settings too",
+            )
 
     def serve(self) -> None:
-        tell_differences(self._plan)
-        has_tests = evaluates(self._client) and 0 not in self._plan.values("fraction_evaluate")
-        test = self._evaluate if has_tests else None
+        test = self._evaluate if self._has_tests else None
         serve_client(self._tensors, f"Flower {flwr.__version__}", self._train, test, self._weight_scale)
 
     def _plan_of(self, server: Any) -> Plan:
@@ -92,11 +137,7 @@ class App:
         return Result(weight, numbers_of(metrics)), records
 
     def _train(self, turn: Turn) -> Result:
-        if self._plan.rounds not in (None, turn.rounds):
-            not_carried_over(
-                f"the server app's {self._plan.rounds} rounds",
-                f"The run has run.rounds = {turn.rounds}; if the client reads the number, set it in model.settings too",
-            )
+        self._compare_rounds(turn.rounds)
         if self._protection.adds_noise:
             seed_secretly("the Flower client")
         context = self._context(session.state.get("context", RecordDict()))

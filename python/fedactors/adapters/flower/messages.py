@@ -65,14 +65,19 @@ class Messages:
         parameters = self._plan.strategy.initialize_parameters(self._manager)
         return None if parameters is None else {str(at): array for at, array in enumerate(parameters_to_ndarrays(parameters))}
 
-    def request(self, kind: str, round_number: int, arrays: Mapping[str, Any], node: int) -> Any:
-        """Builds the message for `train` or `evaluate`."""
-        rounds, record = self._rounds[kind], record_of(arrays)
+    def until(self, kind: str, round_number: int, arrays: Mapping[str, Any], record: Any = None) -> list[Any]:
+        """Returns the parts of the message of each round up to this one; None for a round without a message."""
+        rounds, record = self._rounds[kind], record or record_of(arrays)
         # A strategy may be stateful, so call it once for every round, including those before a restart.
         while len(rounds) < round_number:
             with _quietly():
                 rounds.append(self._configure(kind, len(rounds) + 1, arrays, record))
-        found = next((each for each in reversed(rounds[:round_number]) if each is not None), None)
+        return rounds[:round_number]
+
+    def request(self, kind: str, round_number: int, arrays: Mapping[str, Any], node: int) -> Any:
+        """Builds the message for `train` or `evaluate`."""
+        record = record_of(arrays)
+        found = next((each for each in reversed(self.until(kind, round_number, arrays, record)) if each is not None), None)
         if found is None:
             raise ShareableError(f"the app's strategy has sent no {kind} message up to round {round_number}")
         message_type, key, others = found

@@ -7,7 +7,7 @@ import math
 from typing import Any, Callable, Sequence
 
 from ..._frameworks import seed_secretly
-from .._demands import Clipping, Masks
+from .._demands import Clipping, Demand, Masks
 from .._protections import Protections
 from .library import find, replace
 from .reachable import reachable
@@ -30,13 +30,16 @@ class Protection:
         self.clip_norm: float | None = None
         #: Whether the client has a mod that adds noise.
         self.adds_noise = False
+        #: What the server asks for: from its record, and after `check` from its objects.
+        self.of_server: list[Demand] = []
 
     def check(self, client: Any, server: Sequence[Any], first_config: Callable[[], Any]) -> None:
         """Raises UnprotectedRun if the run lacks something. `first_config` returns the keys of round 1's configuration."""
         of_client, of_server = reachable([client]), reachable(server)
         used, local = {id(each) for each in of_client}, find(_MODS, "LocalDpMod")
         self.adds_noise = any(issubclass(type(each), local) for each in of_client)
-        demands = demands_of_server(of_server)
+        self.of_server += demands_of_server(of_server)
+        demands = list(self.of_server)
         if not any(isinstance(each, Masks) for each in demands):
             demands += [Masks(name) for name, mod in self._masks.items() if id(mod) in used]
         offer = self._protections.offer

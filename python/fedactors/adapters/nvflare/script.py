@@ -11,6 +11,7 @@ from typing import Any, Callable, Mapping
 from ... import _session as session
 from ..._errors import ShareableError, warn_once
 from ..._frameworks import seed_all, seed_task
+from .. import _record
 from .._errors import AdapterError, missing_module, not_carried_over
 from .._loop import Turn, for_site, serve_client, site_name
 from .._protections import Protections
@@ -55,7 +56,12 @@ def _config(form: str) -> dict[str, Any]:
 
 class Script:
     def __init__(self, path: str, options: dict[str, Any]) -> None:
-        Protections(options).require(demands_of_job(path))
+        # The job's files are not sent with the script, so what they ask for is recorded.
+        record = _record.beside(path, options)
+        demands = demands_of_job(path) if record is None else record["protections"]
+        Protections(options).require(demands)
+        if options.get("record_to"):
+            _record.write(options["record_to"], demands)
         self._exchange = api.exchange = Exchange(path)
         self._weight_scale: int = options["weight_scale"]
         # Reading the site's name now gives every simulated site its own process, for evaluation too.

@@ -208,7 +208,7 @@ internal static class ModelSettings
 
 internal static class TrainerSettings
 {
-    private static readonly string[] Protections = ["noise", "clipping", "secure-aggregation", "filters"];
+    public static readonly string[] Protections = ["noise", "clipping", "secure-aggregation", "filters"];
 
     private static readonly SettingType<IReadOnlyList<string>> Waiver = Texts.Unless(
         names => names.Except(Protections).FirstOrDefault() is { } wrong

@@ -13,6 +13,7 @@ internal sealed partial class PythonImports(params string[] roots)
 
     private const int ScannedMax = 1 << 16;
     private readonly List<string> _files = [];
+    private readonly HashSet<string> _packages = [];
 
     public static IEnumerable<string> OfScript(string script)
     {
@@ -32,6 +33,15 @@ internal sealed partial class PythonImports(params string[] roots)
         }
 
         return imports.Follow();
+    }
+
+    /// <summary>Returns the top-level names that a script or its local modules import.</summary>
+    public static IReadOnlySet<string> PackagesOf(string script)
+    {
+        var imports = new PythonImports(Path.GetDirectoryName(script)!);
+        imports._files.Add(script);
+        imports.Follow();
+        return imports._packages;
     }
 
     /// <param name="module">A dotted name, which may end with the name of something inside the module.</param>
@@ -106,6 +116,7 @@ internal sealed partial class PythonImports(params string[] roots)
     {
         int dots = module.Length - module.TrimStart('.').Length;
         string[] parts = module.Split('.', StringSplitOptions.RemoveEmptyEntries);
+        _packages.Add(module.Split('.')[0]);
 
         // The trainer imports its own fedactors package, even if a copy lies beside the script.
         string? package = dots > 0 ? Path.GetFullPath(Path.Combine([folder, .. Enumerable.Repeat("..", dots - 1)]))

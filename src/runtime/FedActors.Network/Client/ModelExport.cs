@@ -37,7 +37,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
             {
                 File.Delete(part);
                 throw new MalformedInputException($"blob {digest.Short}", error.Reason == Reasons.TooLarge
-                    ? error.Message : "the seed node has sent content with another digest.");
+                    ? error.Detail : "the seed node has sent content with another digest.");
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {

@@ -1,0 +1,75 @@
+namespace FedActors.Cli.Cluster;
+
+/// <summary>What <c>start</c> and <c>init</c> both do with a user's code, and what they print about it.</summary>
+internal static class OwnCode
+{
+    /// <summary>Lists every file that the sites will receive.</summary>
+    public static void List(ModelOptions model, CodeArchive code, TextWriter output)
+    {
+        int width = code.Files.Max(file => file.Name.Length);
+        output.WriteLine($"Packed code {code.Digest}:");
+        foreach (CodeFile file in code.Files)
+        {
+            string note = file.Name == CodeEntry.FileName ? ", generated: how the code is started"
+                : file.Name == ServerRecord.FileName ? ", generated: what its server asks of the sites"
+                : file.Text is null ? ", binary" : "";
+            string size = Figures.Count(file.Content.Length, "byte");
+            output.WriteLine(Screen.Printable($"  {file.Name.PadRight(width)}  {size}{note}"));
+        }
+
+        if (LeftOut(model, code) is { } notice)
+        {
+            output.WriteLine(Screen.Printable(notice));
+        }
+    }
+
+    /// <summary>Runs the code until it has built its model. Returns the run with that model, unless it names its own.</summary>
+    /// <param name="agreed">Returns the shape of the sites' examples. It is called only if nothing else gives that.</param>
+    public static FederationOptions Initialise(
+        PreparedCode code, FederationOptions run, Func<InputShape> agreed, TextWriter output)
+    {
+        if (run.Model.From is not null)
+        {
+            if (run.Model.IsAdapted && code.Archive is not null)
+            {
+                // Each site compares the recorded protections with the run, under its own waivers.
+                TrainerOptions waiving = run.Trainer with { WaivedProtections = TrainerSettings.Protections };
+                code.Run(run with { Trainer = waiving }, shape: null, _ => { });
+            }
+
+            return run;
+        }
+
+        InputShape? shape = !code.NeedsShape(run) ? null
+            : run.Data.Source == DataSource.Declared ? InputShape.StatedBy(run.Data) ?? agreed() : Generated(run);
+        try
+        {
+            int parameters = code.Run(run, shape, line => Console.Error.WriteLine(Screen.Printable(line)));
+            output.WriteLine(
+                $"Made the initial model{(shape is null ? "" : $" for {shape}")}: {Figures.Count(parameters, "parameter")}.");
+        }
+        catch (MalformedInputException error)
+        {
+            string advice = code.Archive is { } packed && LeftOut(run.Model, packed) is { } notice ? $" {notice}"
+                : run.Data.Source == DataSource.None && !run.Model.IsAdapted
+                    ? " If the code needs a site's data to start, give it a sample here, or set model.from." : "";
+            throw new MalformedInputException(
+                "making the initial model on this machine", code.InOwnFolder(error.Message, run.Model) + advice);
+        }
+
+        StartingModel first = new StartingModel(code.InitialModel).Identified(out _);
+        return run with { Model = run.Model with { From = first, MadeFor = shape?.ToString() } };
+    }
+
+    private static InputShape Generated(FederationOptions run)
+    {
+        ExampleSet like = ExampleLoader.Load(run, null).Train[0];
+        return new(like.FeatureCount, like.ClassCount, like.TargetCount, like.Picture?.ToArray());
+    }
+
+    private static string? LeftOut(ModelOptions model, CodeArchive code) =>
+        CodePacker.LeftOut(model, code).ToArray() is [_, ..] names
+            ? $"Left out, although the code names them: {string.Join(", ", names)}. If the sites need one and may see it, add "
+                + "--set 'model.files=[NAME]'."
+            : null;
+}
