@@ -22,7 +22,7 @@ public sealed class CodeClusterTests : IDisposable
         run { rounds = 2, cohort = 2, members-min = 2, uploads-min = 2, deadline = 60 s }
         """;
 
-    private const string Named = $"{Run}\nmodel.script = office/train.py";
+    private const string Named = $"{Run}\nmodel {{ script = office/train.py, code = installed }}";
 
     private readonly StandingCluster _cluster = new(sites: 2);
 
@@ -44,7 +44,7 @@ public sealed class CodeClusterTests : IDisposable
 
         // The nodes started their scripts before the files changed.
         Array.ForEach(["office", "0", "1"], folder => Write(folder, step: 2));
-        Assert.Equal("", StandingCluster.Text(_cluster.Run("same", Named), "codeWarning"));
+        Assert.Equal("", StandingCluster.Text(_cluster.Run("same", $"{Named}\nmodel.code = same"), "codeWarning"));
         Assert.Equal(2 * 2, Weight("same"));
 
         Write("office", step: 30);

@@ -34,7 +34,10 @@ internal sealed class SeedNetwork : IDisposable
                 IsWithheld = view.Blobs.HoldsRawTotals, IsWithheldFromNodes = view.Blobs.IsWithheldFrom,
                 IsDeleted = view.Blobs.IsDeleted, IsVisible = view.Blobs.IsVisibleTo,
             },
-            Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache"), CodeBytesMax = CodeArchive.BytesMax },
+            Admin = new AdminEndpoint(view)
+            {
+                Uploads = Path.Combine(options.State, "cache"), CodeBytesMax = CodeArchive.BytesMax,
+            },
             Routes = app =>
             {
                 new PageEndpoint(new Page.PageSource(view, kit, time)).Map(app);

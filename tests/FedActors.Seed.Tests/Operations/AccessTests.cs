@@ -13,6 +13,7 @@ using FedActors.Core.Rounds;
 using FedActors.Core.Training;
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;
+using FedActors.Federation.Code;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
@@ -294,6 +295,32 @@ public sealed partial class AccessTests : IDisposable
         Assert.False(await IsRefused("anna", file));
         Assert.False(await IsRefused("anna", "carls"));
         Assert.False(await IsRefused("olga", "kidney-run"));
+    }
+
+    [Fact]
+    public async Task A_run_brings_only_a_valid_archive_of_its_owner_which_a_site_downloads_within_a_limit()
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        var code = CodeArchive.Of(new(ModelKind.Python, "a.py"), [new("a.py", "pass"u8.ToArray())]);
+        string file = Path.Combine(_federation.Path, "code.tar");
+        async Task<bool> IsRefused(string who, Sha256Digest blob) => (await Assert.ThrowsAsync<ProblemException>(() =>
+            Client(who).StartAsync(
+                "data.source = none, model { kind = python, script = a.py, named-code.name = a.py }\n"
+                + $"model.named-code.archive = \"{blob}\"",
+                cancellation))).Problem.Detail.Contains("has this code", StringComparison.Ordinal);
+
+        await Assert.ThrowsAsync<ProblemException>(() => Client("anna").KeepCodeAsync(BlobOf("kidney-run"), code.Bytes));
+        await Assert.ThrowsAsync<ProblemException>(() => Client("anna").KeepCodeAsync(BlobOf("text"), "text"u8.ToArray()));
+        await Client("anna").KeepCodeAsync(code.Digest, code.Bytes);
+        Assert.True(await IsRefused("anna", BlobOf("kidney-run")));
+        Assert.True(await IsRefused("dora", code.Digest));
+        Assert.False(await IsRefused("anna", code.Digest));
+
+        await Assert.ThrowsAsync<Core.MalformedInputException>(
+            () => Client("south").DownloadAsync(code.Digest, file, code.Bytes.Length - 1, cancellation));
+        Assert.Empty(Directory.GetFiles(_federation.Path, "code.tar*"));
+        await Client("south").DownloadAsync(code.Digest, file, code.Bytes.Length, cancellation);
+        Assert.Equal(code.Digest, CodeArchive.Open(file, null).Digest);
     }
 
     [Fact]

@@ -54,6 +54,23 @@ public sealed class TableRegistryTests
         Assert.Equal(named.Digest(), _tables.DescriptionDigestFor(Network.Wire.ProtocolVersion.Code));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_cannot_receive_code_declines_only_if_the_run_requires_that(bool isRequired)
+    {
+        const int Older = Network.Wire.ProtocolVersion.CarriedCode - 1;
+        var run = RunDescription.Of(Configuration.FederationReader.ReadText("name = first, model.kind = python", "run.conf"));
+        _tables.Describe(run with { Method = run.Method with { Code = new("a.py") { Archive = "1", IsRequired = isRequired } } });
+        _tables.Gather(new RunBrief("first", RunStage.Wait));
+
+        Assert.Equal(
+            (run with { Method = run.Method with { Code = new("a.py") } }).Digest(), _tables.DescriptionDigestFor(Older));
+        Assert.Null(_tables.RefusalOfOlder(Anna, Older + 1));
+        Assert.Equal(isRequired, _tables.RefusalOfOlder(Ben, Older) is not null);
+        Assert.Equal(isRequired, _tables.Decisions.Sentences().Any(text => text.Contains("code", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task What_an_earlier_process_of_a_node_said_does_not_count()
     {

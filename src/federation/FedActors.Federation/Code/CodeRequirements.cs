@@ -42,7 +42,7 @@ internal static class CodeRequirements
             tried.Add(found);
         }
 
-        RequirementCheck? closest = tried.MinBy(each => (each.Declared.Count == 0, each.Missing.Count));
+        RequirementCheck? closest = tried.MinBy(each => (each.Python is null, each.Missing.Count));
         return new(null, closest?.Declared ?? [], closest?.Missing ?? [Interpreter], [.. tried.SelectMany(each => each.Details)]);
     }
 
@@ -76,7 +76,8 @@ internal static class CodeRequirements
         {
             JsonNode? answer = JsonNode.Parse(AnswerAsync(python, question).GetAwaiter().GetResult());
             string[] Texts(string key) => answer?[key] is JsonArray items
-                ? [.. items.Select(item => ShownText.OneLine($"{item}", 300, '?'))] : throw new JsonException("It is not Python.");
+                ? [.. items.Select(item => ShownText.OneLine($"{item}", 300, '?'))]
+                : throw new JsonException("It is not Python.");
             return new(python, Texts("declared"), Texts("missing"), [.. Texts("details").Select(line => $"{python}: {line}")]);
         }
         catch (Exception error) when (error is Win32Exception or IOException or JsonException or InvalidOperationException

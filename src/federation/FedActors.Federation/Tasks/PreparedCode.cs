@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Federation.Tasks;
 
-/// <summary>Runs a researcher's own code on their machine, up to its first task, to obtain what seed nodes and sites need.</summary>
+/// <summary>Runs a researcher's code on their machine, up to its first task, for what seed nodes and sites need.</summary>
 /// <param name="packed">The packed code; null if it is not sent.</param>
 internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
 {
@@ -17,7 +17,8 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     /// <summary>Whether the model can depend on the shape of the rows that nodes supply. In doubt, it can.</summary>
     public bool NeedsShape(FederationOptions run) => run is { Model.IsAdapted: false, Data.Source: not DataSource.None }
         && (Archive is not { Entry.Kind: ModelKind.Python } || Archive.Files.Any(
-            file => file.Name.EndsWith(".py", StringComparison.Ordinal) && (file.Text is not { } text || ReadsShape().IsMatch(text))));
+            file => file.Name.EndsWith(".py", StringComparison.Ordinal)
+                && (file.Text is not { } text || ReadsShape().IsMatch(text))));
 
     /// <param name="shape">Null if the code does not need it.</param>
     /// <param name="heard">Receives what the code prints.</param>
@@ -66,7 +67,7 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
         return first.Dimension;
     }
 
-    [GeneratedRegex(@"fedactors\s*\.\s*(features|classes|targets|picture|_)|from\s+fedactors|fedactors\s+as\b|[(=]\s*fedactors\b(?!\.)"
-        + "|sklearn|Lazy|stdin")]
+    [GeneratedRegex(@"fedactors\s*\.\s*(features|classes|targets|picture|_)|from\s+fedactors|fedactors\s+as\b"
+        + @"|[(=]\s*fedactors\b(?!\.)|sklearn|Lazy|stdin")]
     private static partial Regex ReadsShape();
 }

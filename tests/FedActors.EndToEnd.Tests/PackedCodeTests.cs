@@ -1,0 +1,81 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary><c>start --model FILE</c> on a machine without data, for sites without code.</summary>
+public sealed class PackedCodeTests : IDisposable
+{
+    private const string Unconfined = "trainer.sandbox.kind=none";
+    private readonly StandingCluster _cluster = new(sites: 2);
+
+    public PackedCodeTests() => ScriptClusterTests.RequirePython();
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void The_sites_are_asked_once_for_their_shape_and_the_code_outlasts_the_leader()
+    {
+        Site seed = _cluster.Seed();
+        Site[] nodes = [Node(0), Node(1)];
+        File.WriteAllText(_cluster.PathOf("step.txt"), "3");
+        Write("fedactors.features * fedactors.classes", "float(open('step.txt').read())");
+
+        (int code, string errors) = Start("--label", "died");
+        Assert.True(code == 3 && errors.Contains("names them: step.txt", StringComparison.Ordinal), errors);
+
+        Array.ForEach(nodes, StandingCluster.Stop);
+        (code, errors) = Start("--label", "died", "--set", "model.files=[step.txt]");
+        Assert.True(code == 0 && errors.Contains("2 features and 2 classes: 4 parameters", StringComparison.Ordinal), errors);
+        string digest = Regex.Match(errors, "[0-9a-f]{64}").Value;
+        StandingCluster.Stop(seed);
+        seed = _cluster.Seed();
+        _ = (Node(0), Node(1));
+        Array.ForEach([0, 1], site => _cluster.Decide(site, "approve", "own"));
+
+        Assert.Equal(2 * 3, LastWeight());
+        Assert.Equal(["shape-of-own finished", "own finished"], _cluster.Listed());
+        Assert.Contains($"code: {digest}", OperatorCommand.Run("model", "show", _cluster.PathOf("own.safetensors")));
+        Assert.Contains(digest, OperatorCommand.Run("audit", "--kit", _cluster.Cluster.Operator()));
+        Assert.Contains(digest, seed.Said("run-code")[0].Sentence);
+    }
+
+    [Fact]
+    public void A_region_passes_on_code_and_a_model_that_its_own_file_does_not_name()
+    {
+        _cluster.Seed();
+        using Cluster region = _cluster.Cluster.Region(
+            "north", 10, "name = regional, data.source = none, model.kind = none, run.uploads-min = 1");
+        region.Seed();
+        region.Node(0, "model.kind=softmax", "data.source=csv", $"data.csv.file=\"{_cluster.PathOf("0.csv")}\"", Unconfined);
+        Write("1", "5");
+
+        Assert.Equal(0, Start("--set", "data.source=none", "--set", "run.members-min=1").Code);
+        StandingCluster.Until(
+            "the request", () => OperatorCommand.Try("site", "approve", "own", "--kit", region.KitOf("node-0")).Code == 0);
+
+        Assert.Equal(2 * 5, LastWeight());
+    }
+
+    private Site Node(int site) => _cluster.Node(site, Unconfined);
+
+    private void Write(string length, string step) => File.WriteAllText(_cluster.PathOf("train.py"), $$"""
+        import array, fedactors
+        model, step = {"w": array.array("f", [0.0] * ({{length}}))}, {{step}}
+        for task in fedactors.tasks(model):
+            model["w"][-1] += step
+            task.count(50)
+        """);
+
+    private (int Code, string Errors) Start(params string[] options) => _cluster.Try(
+    [
+        "start", "--model", _cluster.PathOf("train.py"), "--set", "name=own", "--set", "run.rounds=2", "--set",
+        "training.automatic=false", "--set", "strategy.schedule.kind=constant", .. options,
+    ]);
+
+    private float LastWeight()
+    {
+        _cluster.Await("own", "finished");
+        _cluster.Ask("model", "export", "--run", "own", "--to", _cluster.PathOf("own.safetensors"));
+        return BitConverter.ToSingle(File.ReadAllBytes(_cluster.PathOf("own.safetensors")).AsSpan()[^4..]);
+    }
+}
