@@ -22,7 +22,8 @@ internal static class RunDefaults
         string[] manual = tried.Run.Automatic is { ChoosesOptimizer: true, Family: not ModelFamily.Own } ? []
             : tried.Model.Kind == ModelKind.Resnet18 ? ["training.learning-rate=0.003"]
             : isGenerated ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
-        return tried.IsAutomatic ? [Automatic, .. manual] : manual;
+        // A client of another framework keeps the plain averaging that it was written for.
+        return tried is { IsAutomatic: true, Model.IsAdapted: false } ? [Automatic, .. manual] : manual;
     }
 
     /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>

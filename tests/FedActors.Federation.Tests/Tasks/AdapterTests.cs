@@ -4,6 +4,7 @@ using FedActors.Configuration.Sections;
 using FedActors.Core;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
+using FedActors.Federation.Code;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
@@ -40,6 +41,39 @@ public sealed class AdapterTests : IDisposable
         string[] replaced = client == "numpy-client" ? ["FedMedian", "1 rounds", "\"text\""] : [];
         Assert.All(replaced, part => Assert.Single(_said, line => line.Contains("not carried over") && line.Contains(part)));
         Assert.Equal(replaced.Length, _said.Count(line => line.Contains("not carried over")));
+    }
+
+    [Theory]
+    [InlineData("flower", "    first = [")]
+    [InlineData("numpy-client", "    scale = context")]
+    public void A_packed_app_gives_the_same_model_where_its_server_could_not_run(string client, string inServer)
+    {
+        File.WriteAllText(Path.Combine(_directory, "server-only.txt"), "");
+        string app = AdaptedApps.Named(client).Replace(inServer, $"    open('server-only.txt')\n{inServer}");
+        FederationOptions options = OptionsOf(app);
+        using var code = new PreparedCode(CodePacker.Pack(options.Model));
+
+        Outcome outcome = Run(Sent(code, options));
+
+        ModelVector model = outcome.Models.Find(outcome.End.Model)!;
+        Assert.Equal("server-only.txt", Assert.Single(CodePacker.LeftOut(options.Model, code.Archive!)));
+        Assert.All(model.Shape.Tensors, tensor => Assert.All(
+            model[tensor].ToArray(), value => Assert.Equal(AdaptedApps.Expected(tensor.Name, Sites, Rounds), value, 1e-5)));
+        Assert.Contains("distance", outcome.Log.Rows[^1].NamedMetrics!.Keys);
+    }
+
+    [Fact]
+    public void A_site_enforces_the_filter_of_a_job_that_was_not_sent_although_the_researcher_waives_it()
+    {
+        File.WriteAllText(Path.Combine(_directory, "job.py"),
+            "from nvflare.app_common.filters import SVTPrivacy\njob.to(SVTPrivacy(), 'site-1')");
+        FederationOptions options = OptionsOf(AdaptedApps.Nvflare, "trainer.waived-protections = [filters]");
+        using var code = new PreparedCode(CodePacker.Pack(options.Model));
+
+        FederationOptions site = Sent(code, options) with { Trainer = options.Trainer with { WaivedProtections = [] } };
+
+        Assert.Null(code.Archive!.Find("job.py"));
+        Assert.Contains("SVTPrivacy in job.py", Assert.ThrowsAny<MalformedInputException>(() => Run(site)).Message);
     }
 
     [Fact]
@@ -159,14 +193,29 @@ public sealed class AdapterTests : IDisposable
         "noise, clipping, secure-aggregation, filters",
         Assert.Throws<HoconException>(() => Texts.Options("model.kind = flower, trainer.waived-protections = [all]")).Message);
 
-    private Outcome Run(string client, string settings = "", string? module = null)
+    private FederationOptions Sent(PreparedCode code, FederationOptions options)
+    {
+        string folder = Path.Combine(_directory, "site");
+        code.Run(options, shape: null, _ => { });
+        code.Archive!.ExtractTo(folder);
+        StartingModel first = new StartingModel(code.InitialModel).Identified(out _);
+        return options with { Model = code.Archive.Over(options.Model, folder) with { From = first } };
+    }
+
+    private Outcome Run(string client, string settings = "", string? module = null) => Run(OptionsOf(client, settings, module));
+
+    private FederationOptions OptionsOf(string client, string settings = "", string? module = null)
     {
         (string run, string site) = AdaptedApps.Write(_directory, client);
-        FederationOptions options = Texts.Options($"""
+        return Texts.Options($"""
             {run}, {site}, trainer.python = "{Python.With(module ?? AdaptedApps.ModuleOf(client))}"
             data.centres = {Sites}, run.rounds = {Rounds}
             {settings}
             """);
+    }
+
+    private Outcome Run(FederationOptions options)
+    {
         FederatedTask task = FederatedTaskFactory.Create(options);
         using (task.Processes)
         {
