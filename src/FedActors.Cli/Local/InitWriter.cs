@@ -42,7 +42,9 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         }
 
         federation.Validate();
-        InitProject.Write(federation, [.. plan.Sites.Where(site => site.File is not null).Select(site => site.Name)]);
+        bool codeHasData = plan is { UsesSiteData: false, Run.Model.IsKnownToSites: true };
+        InitProject.Write(
+            federation, [.. plan.Sites.Where(site => site.File is not null || codeHasData).Select(site => site.Name)]);
     });
 
     private void WriteAll(CancellationToken stop)
