@@ -146,7 +146,7 @@ internal sealed class CodeArchive
         for (ReadOnlyMemory<byte> rest = bytes; rest.Span.ContainsAnyExcept((byte)0);)
         {
             RequireSize(bytes.Length, files.Count + 1);
-            TarEntry entry = HeaderOf(rest);
+            (string Name, long Length) entry = HeaderOf(rest);
             long end = BlockBytes + ((entry.Length + BlockBytes - 1) / BlockBytes * BlockBytes);
             if (entry.Length is < 0 or > BytesMax || end > rest.Length)
             {
@@ -160,7 +160,7 @@ internal sealed class CodeArchive
         return files;
     }
 
-    private static TarEntry HeaderOf(ReadOnlyMemory<byte> rest)
+    private static (string Name, long Length) HeaderOf(ReadOnlyMemory<byte> rest)
     {
         // The reader would merge extended headers into the next entry, so the type is checked before it sees them.
         if (rest.Length < BlockBytes || rest.Span[TypeOffset] != (byte)TarEntryType.RegularFile)
@@ -171,7 +171,7 @@ internal sealed class CodeArchive
         try
         {
             using var reader = new TarReader(StreamOf(rest));
-            return reader.GetNextEntry() is UstarTarEntry entry ? entry : throw new InvalidDataException();
+            return reader.GetNextEntry() is UstarTarEntry entry ? (entry.Name, entry.Length) : throw new InvalidDataException();
         }
         catch (Exception error) when (error is InvalidDataException or IOException or ArgumentException or OverflowException
             or FormatException or NotSupportedException)
