@@ -18,7 +18,7 @@ public sealed class CodeArchiveTests : IDisposable
 
     [Fact]
     public void The_digest_of_given_files_never_changes_because_approvals_name_it() =>
-        Assert.Equal("GOLDEN", CodeArchive.Of(Entry, [Script]).Digest.Short);
+        Assert.Equal("e85d65114a56", CodeArchive.Of(Entry, [Script]).Digest.Short);
 
     [Fact]
     public void Seeded_files_give_one_digest_in_any_order_and_extract_as_with_tar()
