@@ -25,7 +25,7 @@ internal sealed class RunUpload(ClusterConnection cluster, string? python)
     private FederationOptions WithNewModel(FederationOptions run)
     {
         using var code = new PreparedCode(run.Model.CodeDemand == CodeDemand.Same ? CodePacker.Pack(run.Model) : null);
-        RequireSupport();
+        RequireSupport(cluster);
         run = OwnCode.Initialise(code, Named(run), () => SiteShape.Of(run, cluster), Console.Error);
         return WithModel(code.Archive is { } archive ? WithCode(run, archive, isRequired: true) : run);
     }
@@ -42,7 +42,7 @@ internal sealed class RunUpload(ClusterConnection cluster, string? python)
 
         try
         {
-            RequireSupport();
+            RequireSupport(cluster);
             using var code = new PreparedCode(CodePacker.Pack(run.Model));
             run = OwnCode.Initialise(code, run, () => SiteShape.Of(run, cluster), Console.Error);
             return WithCode(run, code.Archive!, isRequired: false);
@@ -75,7 +75,8 @@ internal sealed class RunUpload(ClusterConnection cluster, string? python)
         return run;
     }
 
-    private void RequireSupport()
+    /// <exception cref="MalformedInputException">The leader cannot pass code on.</exception>
+    public static void RequireSupport(ClusterConnection cluster)
     {
         if (cluster.LeaderStatus() is { Protocol: null or < ProtocolVersion.CarriedCode } earlier)
         {

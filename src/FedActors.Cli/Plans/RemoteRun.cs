@@ -12,6 +12,10 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings)
     /// <summary>The kind of model or analysis.</summary>
     public string Kind => _stated.String("analysis.kind", _stated.String("model.kind", "run"));
 
+    /// <summary>Whether the run cannot do without sending its code.</summary>
+    public bool BringsCode =>
+        (_stated.HasValue("model.script") || _stated.HasValue("model.assembly")) && !_stated.HasValue("model.from");
+
     public string? Project => _stated.HasValue("project") ? _stated.String("project", "") : null;
 
     public static ConfigSection Parse(IReadOnlyList<string> settings) => ConfigurationLoader.Parse("", "the options", settings);

@@ -26,6 +26,11 @@ internal static class StartChoice
 
     private static FederationOptions Compose(RemoteRun plan, ClusterConnection cluster)
     {
+        if (plan.BringsCode)
+        {
+            RunUpload.RequireSupport(cluster);
+        }
+
         int sites = cluster.Signer.SitesOf(plan.Project, cluster)?.Count ?? KnownSites(cluster);
 
         // A researcher cannot see which names other people's runs have taken.
