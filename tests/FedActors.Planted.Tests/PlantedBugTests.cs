@@ -47,6 +47,8 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     [InlineData("ExclusionsForgotten", "declined-site-never-counts")]
     [InlineData("WithdrawalSparesNarrowerVersions", "answer-is-approved")]
     [InlineData("ProjectEndsADayLate", "answer-is-approved")]
+    [InlineData("TrustOverrulesWithdrawal", "code-is-admitted")]
+    [InlineData("TrustGoesByName", "code-is-admitted")]
     public void A_planted_bug_is_found_in_the_life_cycle(string bug, string invariant) =>
         Find(bug, invariant, seed => LifecycleCluster.Simulate(LifecycleWorld.Draw(seed)));
 

@@ -18,6 +18,7 @@ internal static class StatusCommand
         }
 
         CentresSummary? centres = CentresOf(connection, status);
+        status = status with { Run = WithFailures(connection, status) };
         if (parsed.WantsJson)
         {
             JsonAnswer.Print(status with { Run = status.Run is { } run ? WithFigures(run, centres) : null }, AdminJson.Default.SeedStatus);
@@ -52,6 +53,21 @@ internal static class StatusCommand
         {
             // The status is still useful without the summary.
             return null;
+        }
+    }
+
+    private static RunStatus? WithFailures(ClusterConnection connection, SeedStatus status)
+    {
+        try
+        {
+            return status is { Run: { IsStudy: false } run, Store.IsReachable: true }
+                && connection.Ask(client => client.FailuresAsync(run.RunId)) is [_, ..] released
+                ? run with { ReleasedFailures = released } : status.Run;
+        }
+        catch (ProblemException)
+        {
+            // Seed nodes of earlier releases lack the route.
+            return status.Run;
         }
     }
 
@@ -161,6 +177,12 @@ internal static class StatusCommand
         if ((centres?.CodeWarning ?? run.CodeWarning) is { } code)
         {
             yield return $"warning: {code}";
+        }
+
+        foreach (string released in (run.ReleasedFailures ?? []).SelectMany(failure =>
+            failure.Lines.Select(text => $"  | {text}").Prepend($"error released by {failure.Site}:")))
+        {
+            yield return SafeText.Visible(released);
         }
 
         if (run.Phase == "ended" && centres?.Approximate is { } approximate)

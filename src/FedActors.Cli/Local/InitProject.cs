@@ -16,7 +16,9 @@ internal static class InitProject
         $"Because you hold these files, their sites have approved the project {Name}" + (rules.RequiresPrivacy
             ? ". They still require differential privacy in every run."
             : ": runs that you start get exact answers, and close questions are only logged. "
-                + $"A run with project = {Project.None} holds back rows instead.");
+                + $"A run with project = {Project.None} holds back rows instead.")
+        + " The sites also trust you with code: what you send runs in their sandbox without review, until "
+        + $"`fedactors site distrust {Name}`.";
 
     public static void Write(LocalFederation federation, string[] sites)
     {
@@ -45,6 +47,7 @@ internal static class InitProject
         foreach (SiteRecords site in sites.Select(name => SiteRecords.Read(federation.NodeFileOf(name), [])))
         {
             site.Decide(site.Offer(project), Verdict.Approved, owner.Name, "fedactors init was given this site's data");
+            site.Trust(Name, [owner], owner.Name, "fedactors init was given this site's data");
         }
     }
 }

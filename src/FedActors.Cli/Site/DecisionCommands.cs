@@ -8,10 +8,22 @@ internal static class DecisionCommands
 {
     private const int PrefixDigitsMin = 4;
 
+    public static readonly Option<string?> Reason = Options.Text(
+        "--reason", "TEXT", "The reason for the decision. It is recorded in the site's log and does not leave the site.");
+
+    public static readonly Option<string?> By =
+        Options.Text("--by", "NAME", "The name of the person who makes the decision. Default: the current user.");
+
+    public static string PersonOf(ParseResult parsed) => (parsed.GetValue(By) ?? Environment.UserName).Trim() is [_, ..] person
+        ? person : throw new UsageException("the log must record who made the decision; specify a name with --by NAME.");
+
+    public static bool IsPrefix(string text, string? digest) =>
+        text.Length >= PrefixDigitsMin && digest?.StartsWith(text, StringComparison.OrdinalIgnoreCase) == true;
+
     public static Command BuildApprove() =>
         Build("approve", Verdict.Approved,
-            "Let this site take part in a run or a project on the requested terms. If the terms widen, they must be "
-            + "approved again.");
+            "Let this site take part in a run or a project on the requested terms, and admit the code that the run "
+            + "brings. Wider terms and changed code must be approved again.");
 
     public static Command BuildReject() =>
         Build("reject", Verdict.Rejected, "Reject a run at this site. The other sites can continue without this one. To "
@@ -36,7 +48,9 @@ internal static class DecisionCommands
         [
             .. all.Where(request =>
                 (request.Run == name && (verdict == Verdict.Withdrawn ? request.IsApproved : request.IsCurrent))
-                || (name.Length >= PrefixDigitsMin && request.Digest.StartsWith(name, StringComparison.OrdinalIgnoreCase))),
+                || IsPrefix(name, request.Digest)),
+            .. all.Where(request => IsPrefix(name, request.Request?.Code?.Digest)).GroupBy(request => request.Request!.Code!.Digest)
+                .SelectMany(same => ForCode([.. same], verdict)),
         ];
         return meant switch
         {
@@ -56,39 +70,37 @@ internal static class DecisionCommands
         };
     }
 
+    /// <summary>One decision covers all runs with the same code, except for runs that each need their own approval.</summary>
+    private static RequestStatus[] ForCode(RequestStatus[] same, Verdict verdict) =>
+        verdict == Verdict.Withdrawn ? [same.LastOrDefault(request => request.IsApproved, same[^1])]
+        : Array.FindAll(same, request => request is { IsPending: true, Request.Code.RunNeedsApproval: true }) is [_, ..] manual
+            ? manual : [same.LastOrDefault(request => request.IsPending, same[^1])];
+
     private static DocumentedCommand Build(string verb, Verdict verdict, string description)
     {
         var name = new Argument<string?>("RUN-OR-DIGEST")
         {
-            Description = "A run or project name, or a prefix of a request digest as shown by fedactors site pending.",
+            Description = "A run or project name, or a prefix of a request's or code's digest as shown by fedactors site pending.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Option<string?> reason = Options.Text("--reason", "TEXT", "The reason for the decision. It is recorded in the site's "
-            + "log and does not leave the site.");
-        Option<string?> by = Options.Text("--by", "NAME", "The name of the person who makes the decision. Default: the current "
-            + "user.");
         return new DocumentedCommand(verb, description,
             $"fedactors site {verb} heart-study --kit kits/anna",
             $"fedactors site {verb} 3f9a1c07be52 --kit kits/anna --by Weber --reason vote-17")
         {
-            name, reason, by,
+            name, Reason, By,
         }.AtSite((site, parsed) =>
         {
-            string person = parsed.GetValue(by) ?? Environment.UserName;
-            if (string.IsNullOrWhiteSpace(person))
-            {
-                throw new UsageException("the log must record who made the decision; specify a name with --by NAME.");
-            }
-
+            string person = PersonOf(parsed);
             RequestStatus chosen = Choose(site.Requests(), parsed.GetValue(name), verdict);
-            RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(reason));
+            RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(Reason));
             JsonAnswer.Print(parsed, () => RequestText.Json(decided, site), RequestText.Lines(decided));
             ErrorLine.Warn(site.NoEffectOf(decided) is { } noEffect ? [noEffect] : []);
         });
     }
 
-    private static UsageException Refusal(string problem, IReadOnlyList<RequestStatus> choices) => new(SafeText.Line(problem)
+    public static UsageException Refusal(string problem, IReadOnlyList<RequestStatus> choices) => new(SafeText.Line(problem)
         + (choices.Count == 0
-            ? " This site has not received any requests. A node records them only with node.policy.approval = manual."
+            ? " This site has not received any requests. A node records them only with node.policy.approval = manual, "
+                + "or if a run brings code."
             : string.Concat(choices.Select(choice => $"\n  {RequestText.Title(choice)}"))));
 }

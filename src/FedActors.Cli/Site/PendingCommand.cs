@@ -25,20 +25,23 @@ internal static class PendingCommand
                 () => new JsonObject()
                     .And("manualApproval", noEffect is null)
                     .And("pending", Json(requests.Where(request => request.IsPending), site))
-                    .And("others", others is null ? null : Json(others, site)),
-                Lines(parsed, current, others).Concat(noEffect is null ? [] : ["", noEffect]));
+                    .And("others", others is null ? null : Json(others, site))
+                    .And("trusted", site.Trusts() is [_, ..] trusts ? JsonAnswer.List(trusts, TrustCommands.Json) : null),
+                Lines(site, parsed, current, others).Concat(site.Trusts().Select(TrustCommands.Line).Append(noEffect)
+                    .OfType<string>().SelectMany(note => (string[])["", note])));
         });
     }
 
     private static JsonArray Json(IEnumerable<RequestStatus> requests, SiteRecords site) =>
         JsonAnswer.List(requests, request => RequestText.Json(request, site));
 
-    private static IEnumerable<string> Lines(ParseResult parsed, RequestStatus[] current, RequestStatus[]? others)
+    private static IEnumerable<string> Lines(SiteRecords site, ParseResult parsed, RequestStatus[] current, RequestStatus[]? others)
     {
         IEnumerable<string> pending = current.Where(request => request.IsPending).SelectMany(request => (string[])
         [
             "",
             .. RequestText.Lines(request),
+            .. CodeCommand.Preview(site, parsed, request),
             "",
             $"To approve: {SiteCommand.LineFor(parsed, "approve", request)}",
             $"To reject:  {SiteCommand.LineFor(parsed, "reject", request)}",

@@ -18,9 +18,13 @@ internal static class SiteCommand
         "fedactors site pending --kit kits/anna", "fedactors site log --kit kits/anna")
     {
         PendingCommand.Build(),
+        CodeCommand.Build(),
         DecisionCommands.BuildApprove(),
         DecisionCommands.BuildReject(),
         DecisionCommands.BuildWithdraw(),
+        TrustCommands.BuildTrust(),
+        TrustCommands.BuildDistrust(),
+        FailureCommand.Build(),
         SiteLogCommand.Build(),
         SiteResultsCommand.Build(),
         BudgetCommand.Build(),
@@ -48,9 +52,12 @@ internal static class SiteCommand
     /// <summary>
     /// Returns the command line that a user would run to record a decision about a request on the selected node.
     /// </summary>
-    public static string LineFor(ParseResult parsed, string verb, RequestStatus request) => CommandText.Of(
+    public static string LineFor(ParseResult parsed, string verb, RequestStatus request) =>
+        LineFor(parsed, verb, request.ShortDigest);
+
+    public static string LineFor(ParseResult parsed, params string[] words) => CommandText.Of(
     [
-        "site", verb, request.ShortDigest,
+        "site", .. words,
         .. parsed.GetValue(Config) is { } file ? ["--config", file] : (string[])["--kit", KitOf(parsed)],
         .. parsed.Settings.SelectMany(setting => (string[])["--set", setting]),
     ]);

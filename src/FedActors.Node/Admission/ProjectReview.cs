@@ -10,6 +10,15 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
 
     public string By => request.By;
 
+    public CodeSigner Signer
+    {
+        get
+        {
+            using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(request.Certificate!);
+            return new(Terms.Name, new(By, KeyDigest.Of(signer)));
+        }
+    }
+
     /// <summary>Whether close questions are flagged or put to the steward, instead of losing rows.</summary>
     public bool IsExact => Terms.CloseQuestions != CloseQuestionRule.HoldBack;
 

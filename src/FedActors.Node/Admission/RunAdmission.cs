@@ -7,8 +7,8 @@ namespace FedActors.Node.Admission;
 /// reviewed run's data, and logs each change of the decision. Calls that review or end a run must not overlap.
 /// </summary>
 /// <param name="lane">The run's name if it has a named address; empty for the default address.</param>
-internal sealed class RunAdmission(SiteContext site, RunInbox<SiteInput> lifecycle, string lane, ILogger log, TimeProvider time)
-    : IDisposable
+internal sealed class RunAdmission(
+    SiteContext site, RunInbox<SiteInput> lifecycle, string lane, CodeFetch code, ILogger log, TimeProvider time) : IDisposable
 {
     private readonly ChangeWatch _changes = new(site.Decisions.Changed);
     private volatile SiteRun? _present;
@@ -29,7 +29,7 @@ internal sealed class RunAdmission(SiteContext site, RunInbox<SiteInput> lifecyc
         if (lifecycle.Ask(new SiteActor.Consider(new SiteInput.Offered(lane, run, description?.Digest()))) is { } review)
         {
             ForgetData();
-            _present = new RunReview(site, lane, log).Examine(run, description, review.HasPlace);
+            _present = new RunReview(site, lane, log, code).Examine(run, description, review.HasPlace);
             Report();
             if (_present.Approval is null)
             {
@@ -89,6 +89,7 @@ internal sealed class RunAdmission(SiteContext site, RunInbox<SiteInput> lifecyc
         site.Ledgers.Release(site.Options, lane);
         Dispose();
         _decided = null;
+        code.Forget();
         site.Approvals.ClearCurrent(lane);
     }
 
@@ -142,7 +143,10 @@ internal sealed class RunAdmission(SiteContext site, RunInbox<SiteInput> lifecyc
         _decided = (decision, part.Refusal?.ForSite);
         (LogLevel level, string text) = decision.Decision switch
         {
-            Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Information, $"run {part.Run} is accepted"),
+            Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Information, $"run {part.Run} is accepted"
+                + (part.Request?.Code is { } brought ? $" with the code {brought.Digest}, "
+                    + (site.Approvals.DecisionOn(digest!.Value, brought)?.Trusted is null ? "which is approved"
+                        : $"because {brought.Signer?.Person.Name} is trusted with code") : "")),
             Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} is waiting for approval at this site: `fedactors site "
                 + $"pending --kit {Path.GetFullPath(site.Options.Kit)}` shows the request"),
             _ => (LogLevel.Warning, $"run {part.Run} is declined: "

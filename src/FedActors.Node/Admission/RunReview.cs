@@ -8,7 +8,7 @@ namespace FedActors.Node.Admission;
 /// the approval, and overlap with the rows of earlier runs.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
-internal sealed class RunReview(SiteContext site, string lane, ILogger log)
+internal sealed class RunReview(SiteContext site, string lane, ILogger log, CodeFetch? fetch = null)
 {
     // The same message is used if the filter selects no rows, too few rows, or rows too similar to an earlier selection.
     // Distinguishing these cases would disclose information about a few rows.
@@ -18,12 +18,13 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
     private StudyReview? _study;
     private ProjectReview? _project;
+    private BroughtCode? _code;
     private RowHistory.RowClaim? _claim;
 
     public SiteRun Examine(string run, RunDescription? description, bool hasPlace = true)
     {
         SiteRun part = Review(run, description, hasPlace);
-        part.Project = _project;
+        (part.Project, part.Code) = (_project, part.IsReady ? _code : null);
         (part.Claim is null ? _claim : null)?.Dispose();
         return part;
     }
@@ -54,6 +55,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             return new(run, description, options) { Refusal = ofProject };
         }
 
+        bool hasTrainer = site.HasTrainer && options.State == site.Options.State;
+        bool bringsCode = !hasTrainer && BroughtCode.IsNeeded(description, options.Federation);
+        options = bringsCode ? BroughtCode.OptionsFor(description!, options, site.Options.Rules) : options;
         _study = description?.Study is null ? null : new StudyReview(description, options, site.Tables);
         RunRefusal? ofPolicy = _study is not null ? _study.Validate()
             : ValidatePolicy(options, run, description) is not { } broken ? GuardPrivateResults(options, description)
@@ -71,22 +75,33 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         }
 
         if (description?.Validation is not null && (!RunData.FollowsSchema(options) || options.Federation is { Data.IsTable: false }
-            or { Model.IsOfProcess: true } or { DrawsUpdates: true } || (site.HasTrainer && options.State == site.Options.State)))
+            or { Model.IsOfProcess: true } or { DrawsUpdates: true } || hasTrainer))
         {
             const string Needs = "validation.folds requires the site's data to be its own table, and does not support a script "
                 + "or a custom trainer";
             return new(run, description, options) { Refusal = new(DeclineCause.Misfit, Needs, Needs) };
         }
 
-        if (!(site.HasTrainer && options.State == site.Options.State)
-            && CodeReview.Refusal(description, options.Federation.Model) is { } ofCode)
+        if (!hasTrainer && !bringsCode && CodeReview.Refusal(description, options.Federation.Model) is { } ofCode)
         {
             return new(run, description, options) { Refusal = ofCode };
+        }
+
+        if (!hasTrainer && _study is null
+            && options.Federation is { Data.Source: DataSource.None, DrawsUpdates: false, Model.IsOfSiteCode: false })
+        {
+            const string Lacks = "the site has data only for code that a run brings and that loads them itself";
+            return new(run, description, options) { Refusal = new(DeclineCause.Misfit, Lacks, $"{Lacks} (data.source = none)") };
         }
 
         if (!hasPlace)
         {
             return new(run, description, options) { Refusal = RunRefusal.Busy(options.RunsMax) };
+        }
+
+        if (bringsCode && BroughtCode.Examine(description!, options, fetch, out _code) is { } ofArchive)
+        {
+            return new(run, description, options) { Refusal = ofArchive };
         }
 
         (RunData? data, RunRefusal? ofRows) = (null, null);
@@ -202,12 +217,14 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         }
 
         Func<Verdict?>? approval = null;
-        if (rules.Approval == ApprovalMode.Manual
-            || (request?.CloseTo is not null && _project!.Terms.CloseQuestions == CloseQuestionRule.Ask))
+        bool isManual = rules.Approval == ApprovalMode.Manual
+            || (request?.CloseTo is not null && _project!.Terms.CloseQuestions == CloseQuestionRule.Ask);
+        if (isManual || _code is not null)
         {
-            site.Approvals.Submit(request!, lane);
-            Sha256Digest digest = request!.Digest();
-            approval = () => site.Approvals.DecisionOn(digest)?.Verdict;
+            request = request! with { Code = _code?.RequestFor(options, _project?.Signer, isManual) };
+            site.Approvals.Submit(request, lane);
+            Sha256Digest digest = request.Digest();
+            approval = () => site.Approvals.DecisionOn(digest, request.Code)?.Verdict;
             if (approval() != Verdict.Approved)
             {
                 data.Dispose();

@@ -8,6 +8,10 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public DecisionWatch Decisions => LazyInitializer.EnsureInitialized(ref field, () => new(Approvals));
 
+    public CodeCache Code { get; } = new(Options.State);
+
+    public CodeFailures Failures { get; } = new(Options.State);
+
     public TableCache Tables { get; init; } = new();
 
     public SiteProjects Projects => field ??= new(Options.State, Approvals);

@@ -54,11 +54,17 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Null if the site treats the run as one without a project.</summary>
     public ProjectReview? Project { get; set; }
 
+    /// <summary>The code that trains instead of the site's own; null if there is none, or until it is admitted.</summary>
+    public BroughtCode? Code { get; set; }
+
+    /// <summary>Whether a person decides on this very run. An approval of code is not tied to one run's terms.</summary>
+    public bool IsManual => Approval is not null && Request?.Code is not { RunNeedsApproval: false };
+
     /// <summary>
     /// Whether the run depends on a person's approval, which holds every task to the run's description. It does not if the site
     /// would take the same run without its project.
     /// </summary>
-    public bool NeedsApproval => Approval is not null || Rules.RequiresProject
+    public bool NeedsApproval => IsManual || Rules.RequiresProject
         || Project is { Terms: not { IsOptional: true, RequiresMasks: false, RequiresPrivacy: false } };
 
     /// <summary>
@@ -93,6 +99,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     {
         ({ } refusal, _) => Declined(refusal.Cause, refusal.ForOperator),
         _ when Project?.Objection() is { } objection => objection,
+        (_, null) when !IsManual => new() { Decision = Acceptance.Waiting, Flaw = "the run's code requires approval at the site" },
         (_, null) => new() { Decision = Acceptance.Waiting, Flaw = "the run requires manual approval at the site" },
         (_, Verdict.Rejected) => Declined(DeclineCause.Rejected, "the site's reviewer has rejected it"),
         (_, Verdict.Withdrawn) => Declined(DeclineCause.Rejected, "the site's reviewer has withdrawn the approval"),

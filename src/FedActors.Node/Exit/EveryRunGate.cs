@@ -50,6 +50,12 @@ internal sealed class EveryRunGate(
         }
 
         _examined = admission.Consider(terms.RunId, description);
+        if (_examined.Code is not null)
+        {
+            NeedsOtherScript = true;
+            Close();
+            return false;
+        }
 
         // This session would announce the exact number of examples, which a private run must not learn.
         if (!_examined.IsAccepted || description?.Study?.Privacy is not null)

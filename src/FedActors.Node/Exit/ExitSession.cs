@@ -141,8 +141,8 @@ internal sealed class ExitSession(
 
     /// <summary>
     /// Describes how a task deviates from the accepted run, or returns null if it does not. Tasks must match the run
-    /// description only if the run has analyses or was approved manually. A Flower or NVFlare client relies on the described
-    /// protections, so its tasks must have them. Every task is checked separately against the site's policy.
+    /// description only if the run has analyses or was approved manually. Flower and NVFlare clients and brought code rely on
+    /// the described protections, so their tasks must have them. Every task is checked separately against the site's policy.
     /// </summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
@@ -150,7 +150,7 @@ internal sealed class ExitSession(
         : sum is { NeedsMasks: true } && !task.HidesUpdate ? "it asks for an unmasked sum"
         : part.Description is not { } run ? null
         : part.NeedsApproval || run.Study is not null ? run.Violation(task)
-        : sum is null && part.Options.Federation.Model.IsAdapted ? run.Shortfall(task) : null;
+        : sum is null && (part.Code is not null || part.Options.Federation.Model.IsAdapted) ? run.Shortfall(task) : null;
 
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
     {

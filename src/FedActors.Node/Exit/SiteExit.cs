@@ -36,7 +36,7 @@ internal sealed class SiteExit(
     public ExitSession Open(
         NodeLinkOptions options, RunGate gate, DataSetRules rules, long examples, SumRelease? sum, Action<LinkEvent> observe) =>
         new(new NodeLink(options with { Seeds = seeds, Gate = gate, Lane = lane }, transport, observe), gate,
-            sum is { Kind: ScoresKind } ? rules.Metrics : rules.Metrics.For(examples), sum, this, time);
+            MetricsOf(gate.Part, rules).For(sum is { Kind: ScoresKind } ? long.MaxValue : examples), sum, this, time);
 
     /// <summary>The run's first <c>RunBrief</c>, if it came with the list of runs.</summary>
     public JsonElement? FirstStep { get; private init; }
@@ -67,6 +67,17 @@ internal sealed class SiteExit(
 
         return list;
     }
+
+    /// <inheritdoc cref="CodeFetch.Get" path="/exception"/>
+    public void FetchCode(Sha256Digest digest, string path, CancellationToken cancellation) =>
+        Fetch(() => _seeds.DownloadAsync(digest, path, CodeArchive.BytesMax, cancellation));
+
+    /// <summary>Downloads a run's initial model with the tensors that the run does not train.</summary>
+    public void FetchFirstModel(string run, string path, CancellationToken cancellation) => Fetch(async () =>
+    {
+        ModelPlace place = await _seeds.ModelAsync(run, round: 0, cancellation: cancellation);
+        await _seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path, cancellation);
+    });
 
     /// <summary>Requests the projects that include this site. The request carries no data.</summary>
     public Task<IReadOnlyList<Project>> ProjectsAsync(CancellationToken cancellation) => _seeds.ProjectsAsync(cancellation);
@@ -323,6 +334,25 @@ internal sealed class SiteExit(
                 ArrayOf(bins.Where(count => count > 0)))]);
         return found;
     }
+
+    private static void Fetch(Func<Task> download)
+    {
+        try
+        {
+            download().GetAwaiter().GetResult();
+        }
+        catch (Exception error) when (error is ProblemException or NoSeedException or OperationCanceledException)
+        {
+            throw new IOException(error.Message, error);
+        }
+    }
+
+    /// <summary>
+    /// The noise of a private run covers only the update, so no figure that brought code can choose may go with it.
+    /// </summary>
+    private static MetricsPolicy MetricsOf(SiteRun? part, DataSetRules rules) =>
+        part is { Code: not null, Description.Protection.Privacy: not null }
+            ? rules.Metrics.Within(SiteMetrics.None) : rules.Metrics;
 
     private SeedClient SeedsAt(IReadOnlyList<Uri> known) => new(transport, [.. known.Select(seed => seed.ToString())]);
 

@@ -165,6 +165,13 @@ internal static class NodeProgram
             return null;
         }
 
+        // Such a node trains only with code that runs bring.
+        if (trainer is null
+            && options.Federation is { Data.Source: DataSource.None, DrawsUpdates: false, Model.IsOfSiteCode: false })
+        {
+            return null;
+        }
+
         if (trainer is not null && options.TrainingSlots > 1)
         {
             log.Event(LogLevel.Warning, "trainer",

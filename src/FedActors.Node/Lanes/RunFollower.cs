@@ -286,14 +286,15 @@ internal sealed class RunFollower(
 
         // Generated data, partitioned data and the data of a host program's trainer are the same in every run.
         bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer)
-            || node.Options.Federation.Model.IsOfSiteCode;
+            || node.Options.Federation.Model.IsOfSiteCode || part.Code is not null;
         NodeOptions own = dependsOnRun ? LocalSchema.ForTraining(brief, part, _log) : node.Options;
         var run = new HostedRun(brief.Run)
         {
             HasServed = _hasServed, ReportEvaluated = () => _exit.ReportEvaluatedAsync(null, null, CancellationToken.None),
         };
-        (_end, SiteScores? scores) =
-            NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
+        using CodeStep? brought = part.Code is null ? null : new CodeStep(node, brief, part);
+        (_end, SiteScores? scores) = brought?.Run(own, run)
+            ?? NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
         (_evaluated, _hasServed) = ((part, SiteExit.Summable(part, scores)), true);
     }
 
@@ -313,7 +314,8 @@ internal sealed class RunFollower(
         bool isOfScript = part.HasOwnData || (own.Model.IsOfSiteCode && error.Data.Contains(typeof(TrainerProcesses)));
         RunRefusal reason = LocalSchema.RefusalOf(brief.Schema, part, error);
         bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
-            || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.NeedsApproval;
+            || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.NeedsApproval
+            || part.Code is not null;
         if (node.EndsNode && !nextRunMayFit)
         {
             using var patience = new CancellationTokenSource(MisfitPatience);

@@ -19,7 +19,7 @@ internal static class NodeClient
             Queries = queries,
         };
         int quorum = Math.Max(security.Policy?.CohortMin ?? 1,
-            part is { Approval: not null, Description: { } run } ? run.Protection.UploadsMin : 1);
+            part is { IsManual: true, Description: { } run } ? run.Protection.UploadsMin : 1);
         bool refuses =
             part is { Rules.Approval: ApprovalMode.Automatic, Description: { Study.Privacy: null, Protection.IsMasked: true } }
             && !part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);

@@ -29,6 +29,9 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
     /// <summary>Distinguishes this process from other processes of the same site.</summary>
     public required Guid Boot { get; init; }
 
+    /// <summary>Starts the code that the present run has brought; null if the site's own trainer is used.</summary>
+    public Func<NodeOptions, NodeTask>? StartCode { get; init; }
+
     public ClientId Number => Kit.Identity.Client!.Value;
 
     /// <summary>The site's decision at this address. Set by <see cref="At"/>.</summary>
@@ -41,12 +44,14 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
     public NodeContext At(string address, RunInbox<SiteInput> lifecycle)
     {
         ILogger log = address.Length == 0 ? Log : Log.ForRun(address);
-        return this with
+        NodeContext lane = this with
         {
             Lane = Lane with { Name = address }, Log = log, Stop = new StopRequest(),
             Exit = address.Length == 0 ? Exit : Exit.ForLane(address, log),
-            Admission = new RunAdmission(Site, lifecycle, address, log, TimeProvider.System),
         };
+        var code = new CodeFetch(
+            Site, lane.Lane.PathOf("code-download", Options), (digest, path) => lane.Exit.FetchCode(digest, path, lane.Stop.Token));
+        return lane with { Admission = new RunAdmission(Site, lifecycle, address, code, log, TimeProvider.System) };
     }
 
     public void LogTrouble(string reason) => Log.Event(LogLevel.Error, "run-trouble",
@@ -70,6 +75,6 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
     }
 
     /// <summary>Prepares training with these options: reads the data, or starts the script.</summary>
-    public NodeTask TaskFor(NodeOptions options) => Trainer is not null && options.State == Site.Options.State
-        ? Trainer.TaskFor(options) : NodeTask.Create(options, Number);
+    public NodeTask TaskFor(NodeOptions options) => StartCode is not null ? StartCode(options)
+        : Trainer is not null && options.State == Site.Options.State ? Trainer.TaskFor(options) : NodeTask.Create(options, Number);
 }

@@ -50,7 +50,7 @@ internal sealed class NodeHost : IAsyncDisposable
             Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name,
             HasServed = run.HasServed || !node.EndsNode, GreetsEarly = run.IsExactStudy,
             Shape = task?.Shape, Rest = task?.Rest?.FrozenDigest, Fit = _fit, Design = task?.Design,
-            Downloads = node.Lane.PathOf("downloads", node.Options),
+            Downloads = node.Lane.PathOf("downloads", node.Options), HidesTensors = gate.Part?.Code is not null,
 
             // Follow-ups would bypass an emulated link and a limit on rounds.
             FollowUp = run.IsExactStudy && !isLinkEmulated && node.Options.Rules.Policy?.RoundsPerDay is null
@@ -84,7 +84,8 @@ internal sealed class NodeHost : IAsyncDisposable
     public static (HostExit? Exit, SiteScores? Scores) RunOnce(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
         // The files may have changed between the review and the trainer's start.
-        if (run.Name is not null && CodeReview.Refusal(gate.Part?.Description, task?.Code) is { } refusal)
+        if (run.Name is not null && gate.Part?.Code is null
+            && CodeReview.Refusal(gate.Part?.Description, task?.Code) is { } refusal)
         {
             task!.Processes?.Dispose();
             node.Decline(gate.Part, refusal);

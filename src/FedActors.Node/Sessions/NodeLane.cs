@@ -49,7 +49,7 @@ internal sealed record NodeLane(string Name, string NodeState)
 
     public void DeleteDirectory(ILogger log) => Tidy(log, () => Directory.Delete(Root, recursive: true));
 
-    private static void Tidy(ILogger log, Action tidy)
+    public static void Tidy(ILogger log, Action tidy)
     {
         try
         {

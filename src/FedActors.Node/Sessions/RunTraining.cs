@@ -21,7 +21,8 @@ internal sealed class RunTraining : IDisposable
         _task = task;
         if (task.Processes is { } processes)
         {
-            processes.Output.Heard = line => log.Event(LogLevel.Information, "trainer", line);
+            processes.Output.Heard =
+                line => log.Event(LogLevel.Information, "trainer", gate.Part?.Code is null ? line : SafeText.Visible(line));
             processes.Rounds = () => gate.Part?.Description?.Method.Rounds;
             processes.Objection = () => ObjectToChangedCode(node, gate.Part);
             processes.Progressed = far => log.Event(LogLevel.Information, "training", far);
@@ -75,6 +76,11 @@ internal sealed class RunTraining : IDisposable
     /// <summary>A process that replaces a failed one reads the files again, and they may have changed since the review.</summary>
     private static string? ObjectToChangedCode(NodeContext node, SiteRun? part)
     {
+        if (part?.Code is not null)
+        {
+            return part.IsAccepted ? null : "the site no longer admits the run's code";
+        }
+
         if (CodeReview.Refusal(part?.Description, node.Options.Federation.Model) is not { } refusal)
         {
             return null;
@@ -90,7 +96,9 @@ internal sealed class RunTraining : IDisposable
     private static ChargedTrainer Charged(NodeContext node, NodeTask task)
     {
         DataSetRules rules = node.Options.Rules;
-        bool tellsReasons = rules.CellMin == 1 && rules.Metrics.Allows(SiteMetrics.TrainLoss);
+
+        // UntrustedTrainer has already replaced the reasons of brought code by the node's own words.
+        bool tellsReasons = node.StartCode is not null || (rules.CellMin == 1 && rules.Metrics.Allows(SiteMetrics.TrainLoss));
         return new ChargedTrainer(
             new QuietTrainer(task.Trainer, node.Log, tellsReasons), node.Site.Ledgers.Examples(node.Options), rules.ExampleBudget,
             text => node.Log.Event(LogLevel.Information, "example-privacy", text))

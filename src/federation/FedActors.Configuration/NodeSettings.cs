@@ -35,6 +35,8 @@ internal sealed record NodeOptions
 
     public int TrainingSlots { get; init; } = 1;
 
+    public IReadOnlyList<string> PythonEnvironments { get; init; } = [];
+
     public MachineProfile Emulate { get; init; } = new();
 
     /// <summary>
@@ -153,6 +155,9 @@ internal static class NodeSettings
             "The number of runs that may train on this node at the same time, each with its own threads and memory. A free "
             + "slot goes to the run that has used the least training time. Column statistics, scores and evaluations do not "
             + "need a slot.")
+        .Set("python-environments", Texts, o => o.PythonEnvironments,
+            "Further Python interpreters for code that a run brings, by absolute path. The node uses the first that meets the "
+            + "code's requirements, starting with trainer.python. It never installs packages.")
         .Set("receipts-max", Whole(0, 10_000_000), o => o.ReceiptsMax,
             "The maximum number of update receipts kept in the state directory, one file each. The oldest is deleted first. 0 "
             + "keeps none.")

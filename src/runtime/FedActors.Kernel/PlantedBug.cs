@@ -91,6 +91,12 @@ internal enum PlantedBug
     /// <summary>A site answers on the day after a project's last day.</summary>
     ProjectEndsADayLate,
 
+    /// <summary>A trusted researcher's code still runs after the steward has withdrawn its digest.</summary>
+    TrustOverrulesWithdrawal,
+
+    /// <summary>A site trusts another key that has a trusted researcher's name.</summary>
+    TrustGoesByName,
+
     /// <summary>A repeated answer to a follow-up is added again.</summary>
     FollowUpCountsTwice,
 

@@ -13,7 +13,7 @@ public sealed class LifecycleChaosTests
         Assert.Empty(summary.Failures);
         string[] faults =
         [
-            "Reopening", "AnswerWithheld",
+            "Reopening", "AnswerWithheld", "TrustedCodeRan", "ApprovedCodeRan",
             .. Enum.GetNames<LifecycleFaultKind>(), .. Enum.GetNames<RunStep>().Select(step => $"FailoverIn{step}"),
             .. typeof(LifecycleEffect).GetNestedTypes().Select(effect => $"FailoverBefore{effect.Name}"),
         ];

@@ -9,7 +9,7 @@ internal static class AdaptedClients
     private static readonly TimeSpan Deadline = TimeSpan.FromHours(1);
 
     // A client is silent for its whole task, and a node must not end the task before a run's longer deadline does.
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromHours(24);
+    public static readonly TimeSpan SilenceMax = TimeSpan.FromHours(24);
 
     /// <summary>Returns the defaults for a Flower or NVFlare client, which reads its own data and may train for long.</summary>
     public static FederationOptions Defaults(ConfigSection root, FederationOptions usual) =>

@@ -96,7 +96,8 @@ internal sealed partial class FileRules
                 $"found {Kind}, which is trained by a separate process; only that process knows the model's parameters, and it "
                 + "is not started with training.synthetic = true. Remove training.synthetic, or use another model.kind.")
             .Refuse("model.kind = none with data, or a built-in model without",
-                (Model.Kind == ModelKind.None) != (Data.Source == DataSource.None) && !Model.IsOfSiteCode,
+                (Model.Kind == ModelKind.None) != (Data.Source == DataSource.None) && !Model.IsOfSiteCode
+                    && !(isNode && !root.HasValue("model.kind")),
                 $"found {Kind} with data.source = {Source}; model.kind = none and data.source = none must be used together. Set "
                 + "both to \"none\" for a run with synthetic updates, or neither to train a model.")
             .Refuse("model.from with model.kind = none", Model.Kind == ModelKind.None && Model.From is not null,

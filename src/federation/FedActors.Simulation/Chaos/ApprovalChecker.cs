@@ -8,6 +8,21 @@ internal sealed class ApprovalChecker(LifecycleCluster cluster)
 {
     private readonly Dictionary<int, int> _lastApproved = [];
     private readonly HashSet<(int Site, int Version)> _withdrawn = [];
+    private readonly List<LifecycleFault> _onCode = [];
+
+    public void OnCodeDecision(LifecycleFault decision) => _onCode.Add(decision);
+
+    /// <summary>Checks that a task runs if and only if the site has admitted its digest.</summary>
+    public void OnCodeTask(int site, string run, PlannedCode code, bool runs)
+    {
+        LifecycleFault? trust = _onCode.FindLast(each => each.Site == site && each.Kind == LifecycleFaultKind.CodeTrust);
+        LifecycleFault? own =
+            _onCode.FindLast(each => each.Site == site && each.Kind != LifecycleFaultKind.CodeTrust && each.Size == code.Digest);
+        bool isAdmitted = own is null ? ((trust?.Size >> code.Signer) & 1) == 1 : own.Kind == LifecycleFaultKind.CodeApproval;
+        cluster.Checker.Require("code-is-admitted", isAdmitted || !runs, $"site{site} ran code of {run} that it has not admitted");
+        cluster.Checker.Require("approval-suffices", runs || !isAdmitted, $"site{site} refused the admitted code of {run}");
+        cluster.Count(!runs ? "CodeRefused" : own is null ? "TrustedCodeRan" : "ApprovedCodeRan");
+    }
 
     public void OnDecision(int site, int version, bool approves)
     {

@@ -122,6 +122,10 @@ internal sealed class LifecycleCluster
                 Approvals.OnDecision(fault.Site, fault.Size, approves);
                 site.Decide(World.Versions[fault.Size].Project, approves);
                 break;
+            case LifecycleFaultKind.CodeApproval or LifecycleFaultKind.CodeWithdrawal or LifecycleFaultKind.CodeTrust:
+                Approvals.OnCodeDecision(fault);
+                site.DecideOnCode(fault);
+                break;
             case LifecycleFaultKind.Pause when fault.Size < 4: Command(run, RunWish.Pause); break;
             case LifecycleFaultKind.Pause:
                 Command(run, RunWish.Pause);

@@ -30,7 +30,8 @@ internal sealed record LifecycleWorld(
         var world = new LifecycleWorld(
             seed, 1 + random.NextInt(3), [.. Enumerable.Range(0, sites).Select(_ => 1 + random.NextInt(5))], runs,
             [.. Enumerable.Range(0, random.NextInt(20)).Select(_ => DrawFault()).OrderBy(fault => fault.AtSeconds)]);
-        return seed % 2 == 0 ? ProjectWorlds.AddTo(world, random) : world;
+        world = seed % 2 == 0 ? ProjectWorlds.AddTo(world, random) : world;
+        return seed % 4 == 0 ? CodeWorlds.AddTo(world, random) : world;
     }
 
     public string Describe() => string.Join<object>(
@@ -73,15 +74,19 @@ internal sealed record PlannedRun(
     /// <summary>The version of the project for which the run was signed; null if it has no project.</summary>
     public int? Version { get; init; }
 
+    /// <summary>The code that the run brings; null if it brings none.</summary>
+    public PlannedCode? Code { get; init; }
+
     public override string ToString() =>
         $"{AtSeconds:0.000} s: {Record.Name}, {(Record.IsConcurrent ? "concurrent" : "queued")} {Record.Kind}, {Rounds} rounds, "
         + $"minimum {Plan.SitesMin}, listed [{string.Join(' ', Plan.Sites)}], wait-max [{Plan.WaitMax}], "
-        + $"version [{Version}], "
+        + $"version [{Version}], code [{Code}], "
         + $"population [{Plan.Population}], sites [{string.Join(' ', Stances.Select(site => $"{site.Decision}{site.Cause}"))}]";
 }
 
 /// <param name="Size">
-/// The seconds of an outage or pause, the number of crashes, the effects until a failover, or the project's version.
+/// The seconds of an outage or pause, the number of crashes, the effects until a failover, the project's version, the
+/// code's digest, or one bit for each trusted person.
 /// </param>
 internal sealed record LifecycleFault(double AtSeconds, LifecycleFaultKind Kind, int Run, int Site, int Size)
 {
@@ -106,4 +111,7 @@ internal enum LifecycleFaultKind
     StepFailure,
     ProjectApproval,
     ProjectWithdrawal,
+    CodeApproval,
+    CodeWithdrawal,
+    CodeTrust,
 }

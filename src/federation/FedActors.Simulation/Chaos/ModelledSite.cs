@@ -10,6 +10,7 @@ internal sealed class ModelledSite(LifecycleCluster cluster, int index, int plac
     // The followed addresses, each with its latest review.
     private readonly SortedDictionary<string, Review?> _followed = new(StringComparer.Ordinal);
     private readonly List<ProjectDecision> _decisions = [];
+    private readonly CodeApprovals<LifecycleFault> _code = new();
     private SiteLifecycle _machine = new(places);
     private ModelledLeader? _leader;
     private int _outages;
@@ -86,6 +87,20 @@ internal sealed class ModelledSite(LifecycleCluster cluster, int index, int plac
         Reconsider();
     }
 
+    public void DecideOnCode(LifecycleFault decision)
+    {
+        if (decision.Kind == LifecycleFaultKind.CodeTrust)
+        {
+            _code.Trust(PlannedVersion.Name, [.. CodeWorlds.People.Where((_, i) => (decision.Size & (1 << i)) != 0)], decision);
+        }
+        else
+        {
+            _code.Decide($"{decision.Size}", decision.Kind == LifecycleFaultKind.CodeApproval, decision);
+        }
+
+        Reconsider();
+    }
+
     public void Reconsider() => Array.ForEach(cluster.Runs, Reconsider);
 
     /// <summary>Returns whether a finished answer leaves the site. The leader may not have heard of a withdrawal yet.</summary>
@@ -97,6 +112,12 @@ internal sealed class ModelledSite(LifecycleCluster cluster, int index, int plac
             cluster.Approvals.OnTask(index, run.Name, version, isAnswered);
         }
 
+        if (isAnswered && run.Planned.Code is { } code)
+        {
+            isAnswered = Admits(code);
+            cluster.Approvals.OnCodeTask(index, run.Name, code, isAnswered);
+        }
+
         if (!isAnswered)
         {
             cluster.Count("AnswerWithheld");
@@ -105,6 +126,9 @@ internal sealed class ModelledSite(LifecycleCluster cluster, int index, int plac
         return isAnswered;
     }
 
+    private bool Admits(PlannedCode code) => _code.Admitting(
+        $"{code.Digest}", code.Signer is { } person ? new(PlannedVersion.Name, CodeWorlds.People[person]) : null) is not null;
+
     private ApprovalState ApprovalOf(ModelledRun run) => run.Planned.Version is not { } version ? ApprovalState.Approved
         : new ProjectApprovals(_decisions).StateOf(cluster.World.Versions[version].Project, PlannedVersion.DateAt(cluster.Now));
 
@@ -112,6 +136,8 @@ internal sealed class ModelledSite(LifecycleCluster cluster, int index, int plac
     {
         SiteVerdict stance = ApprovalOf(run) switch
         {
+            ApprovalState.Approved when run.Planned.Code is { } code && !Admits(code) => _code.LatestOn($"{code.Digest}") is null
+                ? new(Name, Acceptance.Waiting) : new(Name, Acceptance.Declined, DeclineCause.Rejected),
             ApprovalState.Approved => run.OwnStances[index],
             ApprovalState.Undecided => new(Name, Acceptance.Waiting),
             _ => new(Name, Acceptance.Declined, DeclineCause.Rejected),

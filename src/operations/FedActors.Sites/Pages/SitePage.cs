@@ -154,10 +154,14 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
             + "different node.state directories.";
         IReadOnlyList<RequestStatus> requests = site.Requests();
         SiteLogEntry[] entries = [.. query.Read(site.State)];
-        string? noEffect = site.NoEffect(requests);
+        string? noEffect = site.NoEffect(requests), whole = context.Request.Query["code"];
         var view = new SitePageView(name, federation, requests, query, entries)
         {
-            Problem = problem, Notes = [.. new[] { noEffect, absent }.OfType<string>()], Token = _token,
+            Problem = problem, Token = _token,
+            Notes = [.. new[] { noEffect, absent }.OfType<string>(), .. site.Trusts().Select(by => $"{CodeSummary.Trust(by)}.")],
+            Code = requests.Where(each => each.Request?.Code is not null && (each.IsCurrent || each.Digest == whole))
+                .DistinctBy(each => each.Digest)
+                .ToDictionary(each => each.Digest, each => site.Review(each.Request!.Code!.Digest, each.Digest == whole)),
             Version = VersionOf(requests), Results = site.Results(),
             More = entries.Length == query.Last && query.Last < EntriesMax ? Math.Min(10 * entries.Length, EntriesMax) : null,
         };

@@ -24,6 +24,12 @@ internal static class SitePageAssets
           border-radius: 4px; }
         code { padding: 1px 5px; user-select: all; }
         pre { margin: 4px 0; padding: 4px 8px; white-space: pre-wrap; max-height: 320px; overflow-y: auto; }
+        h3 { font-size: 16px; margin: 12px 0 4px; }
+        .source pre { max-height: none; padding: 4px 0; }
+        .source pre span { display: block; padding: 0 8px 0 9ch; text-indent: -8ch; unicode-bidi: bidi-override;
+          overflow: hidden; }
+        .source .heading { font-weight: 700; }
+        .source .added { background: #2da44e30; } .source .removed { background: #e5534b30; }
         small { display: block; font-size: 14px; }
         small, dt, th, label, .soft { color: var(--soft); }
         section { background: var(--card); border: 1px solid var(--rule); border-radius: 10px; padding: 14px 16px;

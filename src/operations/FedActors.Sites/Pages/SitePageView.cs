@@ -17,6 +17,9 @@ internal sealed record SitePageView(
 
     public IReadOnlyList<SiteResult> Results { get; init; } = [];
 
+    /// <summary>The code to show, by the digest of its request. A value is null if the site no longer has the files.</summary>
+    public Dictionary<string, CodeDifference?> Code { get; init; } = [];
+
     /// <summary>The anti-forgery token that forms send back; null for a read-only page.</summary>
     public string? Token { get; init; }
 
@@ -102,6 +105,9 @@ internal sealed record SitePageView(
             """;
     }
 
+    private Html CodeOf(RequestStatus status) =>
+        Code.TryGetValue(status.Digest, out CodeDifference? code) ? CodeView.Section(status, code) : CodeView.Link(status);
+
     private Html Current(RequestStatus status) => $"""
         <section id="current-{status.ShortDigest}" class="{status.State}">
           <div class="top"><h2>{(status.IsPending ? "Waiting for your decision" : "Current request")}: {NameOf(status)}</h2>
@@ -109,13 +115,15 @@ internal sealed record SitePageView(
           {If(!status.IsPending, $"""<p class="soft">{status.Standing}</p>""")}
           {If(status.Earlier is not null, $"""<p class="changed">{status.ChangeNotice()}</p>""")}
           {Summary(status)}
+          {CodeOf(status)}
           {Form(status)}
         </section>
         """;
 
     private Html Earlier(RequestStatus status) => $"""
-        <details><summary>{Badge(status)} <b>{NameOf(status)}</b> <code>{status.ShortDigest}</code>
-        <span class="soft">{status.Standing}</span></summary>{Summary(status)}</details>
+        <details{If(Code.ContainsKey(status.Digest), $" open")}>
+        <summary>{Badge(status)} <b>{NameOf(status)}</b> <code>{status.ShortDigest}</code>
+        <span class="soft">{status.Standing}</span></summary>{Summary(status)}{CodeOf(status)}</details>
         {If(status.IsApproved && Token is not null, Form(status))}
         """;
 

@@ -13,6 +13,7 @@ internal sealed class Approvals(string state)
     private readonly FileInfo _decisions = new(Path.Combine(state, "approvals", "decisions.jsonl"));
     private readonly Dictionary<string, Approval> _latest = [];
     private readonly List<Approval> _ofProjects = [];
+    private CodeApprovals<Approval> _code = new();
 
     // The length of the file when it was last read, and the end of its last complete line.
     private (long Length, long Complete) _read;
@@ -54,6 +55,31 @@ internal sealed class Approvals(string state)
         return _latest.GetValueOrDefault(request.ToString());
     }
 
+    /// <summary>
+    /// Returns the decision that holds for a request; null while it waits. Admitted code needs no decision for each run, and a
+    /// run's approval lapses with that of its code.
+    /// </summary>
+    public Approval? DecisionOn(Sha256Digest request, CodeRequest? code)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        Approval? own = DecisionOn(request);
+        return code is null || own is { Verdict: not Verdict.Approved } ? own
+            : _code.Admitting(code.Digest, code.Signer) is { } admitting ? own ?? (code.RunNeedsApproval ? null : admitting)
+            : own is null ? null : _code.LatestOn(code.Digest);
+    }
+
+    /// <summary>Returns the decisions by which researchers are trusted with code.</summary>
+    public IReadOnlyList<Approval> Trusts()
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        Refresh();
+        return [.. _code.Trusts];
+    }
+
+    /// <summary>Returns the digests of the code that a person has approved and not withdrawn, newest first.</summary>
+    public string[] ApprovedCode() => [.. Decisions().Reverse().DistinctBy(decision => decision.Code)
+        .Where(decision => decision.Verdict == Verdict.Approved).Select(decision => decision.Code).OfType<string>()];
+
     /// <summary>Returns the decisions on all versions of a project, oldest first.</summary>
     public IReadOnlyList<Approval> OnProject(string name)
     {
@@ -73,7 +99,19 @@ internal sealed class Approvals(string state)
     /// <param name="reason">The reason for the decision. It is never sent to the seed nodes.</param>
     /// <param name="at">The time of the decision; null for the time of writing, when it takes effect.</param>
     public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null) =>
-        Append(new(default, $"{request.Digest()}", request.Description.Run, verdict, by) { Reason = reason }, at);
+        Append(new(default, $"{request.Digest()}", request.Description.Run, verdict, by)
+        {
+            Reason = reason, Code = request.Code?.Digest,
+        }, at);
+
+    /// <summary>Approves code that no run has brought yet.</summary>
+    public void Approve(Sha256Digest code, string run, string by, string reason) =>
+        Append(new(default, $"{code}", run, Verdict.Approved, by) { Reason = reason, Code = $"{code}" }, null);
+
+    /// <summary>Replaces the people of a project whose signed code needs no review.</summary>
+    public Approval Trust(string project, IReadOnlyList<ProjectMember> people, string by, string? reason) => Append(
+        new(default, "", project, people is [] ? Verdict.Withdrawn : Verdict.Approved, by) { Reason = reason, Trusted = people },
+        null);
 
     /// <inheritdoc cref="Decide(SiteRequest, Verdict, string, string?, DateTimeOffset?)"/>
     public Approval Decide(Project project, Verdict verdict, string by, string? reason, DateTimeOffset? at = null) =>
@@ -105,6 +143,7 @@ internal sealed class Approvals(string state)
         {
             _latest.Clear();
             _ofProjects.Clear();
+            _code = new();
             _read = default;
         }
 
@@ -127,6 +166,14 @@ internal sealed class Approvals(string state)
             {
                 _latest[decision.Request] = decision;
                 _ofProjects.AddRange(decision.Project is null ? [] : [decision]);
+                if (decision.Code is { } code)
+                {
+                    _code.Decide(code, decision.Verdict == Verdict.Approved, decision);
+                }
+                else if (decision.Trusted is { } people)
+                {
+                    _code.Trust(decision.Run, people, decision);
+                }
             }
         }
 
@@ -165,6 +212,12 @@ internal sealed record Approval(DateTimeOffset Time, string Request, string Run,
 
     /// <summary>The project that the decision concerns. In a decision on a whole project, the run is its name too.</summary>
     public string? Project { get; init; }
+
+    /// <summary>The digest of the code on which this is also a decision.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>In a decision on trust, the people whose code needs no review. The run is then their project's name.</summary>
+    public IReadOnlyList<ProjectMember>? Trusted { get; init; }
 }
 
 internal enum Verdict { Approved, Rejected, Withdrawn }

@@ -1,7 +1,7 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// The entries of a site's log about the catalogue. They have their own file, because a running node holds the main one.
+/// The log entries about what a steward's commands send. They have their own file, because a running node holds the main one.
 /// </summary>
 internal static class PublicationLog
 {

@@ -68,8 +68,9 @@ internal static class RequestSummary
             ("Method", Method(run.Method) + (run.Validation is not { Count: var folds } ? ""
                 : $"; the model is first cross-validated by training it {folds} more times, each time leaving out one fold of "
                     + "the training rows")),
-            .. run.Method.Code is { } code ? [("Code", $"this site's own copy of {code}")] : Array.Empty<(string, string)>(),
-            .. run.Method.Script is { } inputs ? [("Script", $"this site's script receives {inputs}")]
+            .. CodeSummary.Of(request),
+            .. run.Method.Script is { } inputs
+                ? [("Script", $"{(request.Code is null ? "this site's" : "the run's")} script receives {inputs}")]
             : Array.Empty<(string, string)>(),
             (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
             (LeavingHeading, string.Join(Separator, Leaving(request))),
@@ -94,7 +95,7 @@ internal static class RequestSummary
     private static string Method(RunMethod method)
     {
         bool hasOwnLoop = method.Model.Kind is ModelKind.Flower or ModelKind.Nvflare;
-        string work = hasOwnLoop ? "training by the site's own client"
+        string work = hasOwnLoop ? method.Code?.Archive is null ? "training by the site's own client" : "its own training loop"
             : method.SendsGradients ? "one gradient"
             : $"{(method.Automatic is null ? "" : "between one gradient step and ")}"
                 + $"{Figures.Count(method.Epochs, "epoch")} of local training";
@@ -189,7 +190,8 @@ internal static class RequestSummary
                 + $"data{masked}";
         }
 
-        yield return Threshold(request);
+        yield return request.Code is null ? Threshold(request)
+            : "whatever the code hides in these, including single rows, which no threshold or mask prevents";
     }
 
     private static string Threshold(SiteRequest request) =>

@@ -173,9 +173,12 @@ internal sealed class SiteLog : IDisposable
     private static SiteLogEntry EntryOf(Approval decision)
     {
         string verdict = SettingType.Kebab(decision.Verdict);
-        return new(decision.Time, SiteLogEvent.Decision, "approval", $"{verdict} by {decision.By}{(decision.Reason is { } why ? $": {why}" : "")}")
+        string text = decision.Trusted is not null ? CodeSummary.Trust(decision)
+            : $"{(decision.Code is { } code ? $"code {code} " : "")}{verdict} by {decision.By}";
+        return new(decision.Time, SiteLogEvent.Decision, "approval", text + (decision.Reason is { } why ? $": {why}" : ""))
         {
-            Run = decision.Run, Decision = verdict, Digest = decision.Request, Project = decision.Project, By = decision.By,
+            Run = decision.Run, Decision = verdict, Digest = decision.Trusted is null ? decision.Request : null, By = decision.By,
+            Project = decision.Trusted is null ? decision.Project : decision.Run,
         };
     }
 }

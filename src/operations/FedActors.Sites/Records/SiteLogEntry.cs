@@ -3,7 +3,7 @@ namespace FedActors.Sites.Records;
 /// <summary>One line of a site's log.</summary>
 /// <param name="Kind">
 /// A stable identifier for programs. For requests: run or task. For decisions: run or approval. For disclosures: columns,
-/// column-sums, update, test-figures, test-scores, sums, presence, key-exchange, catalogue or message.
+/// column-sums, update, test-figures, test-scores, sums, presence, key-exchange, catalogue, failure or message.
 /// </param>
 /// <param name="Summary">A human-readable description. It may contain operator input and data, so readers must escape it.</param>
 internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, string Kind, string Summary)

@@ -41,7 +41,8 @@ internal sealed record SiteLogQuery
             // do not count towards the requested number of entries.
             SiteLogEntry[] tail =
             [
-                .. SiteLog.Read(state, bytes).SkipWhile(entry => entry.Kind is "approval" or "damaged" or PublicationLog.Kind)
+                .. SiteLog.Read(state, bytes)
+                    .SkipWhile(entry => entry.Kind is "approval" or "damaged" or PublicationLog.Kind or CodeFailures.LogKind)
                     .Where(Matches).TakeLast(last),
             ];
             if (tail.Length == last)

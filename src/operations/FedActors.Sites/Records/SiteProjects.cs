@@ -21,6 +21,9 @@ internal sealed class SiteProjects(string state, Approvals approvals)
         }
     }
 
+    /// <summary>Returns the version of a project whose approval is in force, or null.</summary>
+    public Project? Approved(string name) => ApprovalsOf(approvals.OnProject(name)).InForce?.Version;
+
     public bool HasDecided(string name) => approvals.OnProject(name).Count > 0;
 
     /// <summary>Returns null while the steward has not decided.</summary>

@@ -18,6 +18,38 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
 
     public SiteProjects Projects => field ??= new(state, _approvals);
 
+    /// <inheritdoc cref="Approvals.Trusts"/>
+    public IReadOnlyList<Approval> Trusts() => _approvals.Trusts();
+
+    /// <inheritdoc cref="Approvals.Trust"/>
+    public Approval Trust(string project, IReadOnlyList<ProjectMember> people, string by, string? reason) =>
+        _approvals.Trust(project, people, by, reason);
+
+    /// <inheritdoc cref="Approvals.Approve"/>
+    public void Approve(CodeArchive code, string run, string by, string reason)
+    {
+        new CodeCache(state).Add(code, [], _approvals.ApprovedCode());
+        _approvals.Approve(code.Digest, run, by, reason);
+    }
+
+    /// <summary>
+    /// Compares code with the last version that a person has approved, preferring one that starts the same file. Code that ran
+    /// on trust is no such version, because nobody has read it. Returns null if the site no longer has the code.
+    /// </summary>
+    public CodeDifference? Review(string digest, bool isWhole = false)
+    {
+        var cache = new CodeCache(state);
+        if (cache.Find(digest) is not { } code)
+        {
+            return null;
+        }
+
+        string[] approved = isWhole ? [] : _approvals.ApprovedCode();
+        IEnumerable<CodeArchive> earlier = approved.Skip(Array.IndexOf(approved, digest) + 1).Select(cache.Find)
+            .OfType<CodeArchive>().Where(other => other.Entry.Kind == code.Entry.Kind);
+        return new(code, earlier.FirstOrDefault(other => other.Entry.File == code.Entry.File) ?? earlier.FirstOrDefault());
+    }
+
     /// <summary>Returns the results that were kept at the site, oldest first.</summary>
     public IReadOnlyList<SiteResult> Results() => new SiteResults(state).All();
 
@@ -80,7 +112,7 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
 
         string section = dataSet is null or SiteRequest.DefaultDataSet ? "node" : $"node.data-sets.{dataSet}";
         return $"{section}.policy.approval is not \"manual\" on this node, so decisions on single runs have no effect; "
-            + $"those on projects do. To approve each run, set {section}.policy.approval = manual and "
+            + $"those on projects and code do. To approve each run, set {section}.policy.approval = manual and "
             + "restart the node.";
     }
 
@@ -91,14 +123,14 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     public string? NoEffect(IEnumerable<RequestStatus> requests) => requests.Where(request => request.IsCurrent).DefaultIfEmpty()
         .Select(request => request is null ? NoEffect() : NoEffectOf(request)).FirstOrDefault(why => why is not null);
 
-    /// <summary>Decisions on projects and on close questions take effect in any approval mode.</summary>
-    public string? NoEffectOf(RequestStatus status) => status.Request is { CloseTo: null } run ? NoEffect(run.DataSet) : null;
+    /// <summary>Decisions on projects, code and close questions take effect in any approval mode.</summary>
+    public string? NoEffectOf(RequestStatus status) =>
+        status.Request is { CloseTo: null, Code: null } run ? NoEffect(run.DataSet) : null;
 
     /// <summary>Every request with the latest decision on it, oldest first.</summary>
     public IReadOnlyList<RequestStatus> Requests()
     {
         (SiteRequest Request, string Digest)[] current = [.. _approvals.Current().Select(WithDigest)];
-        IReadOnlyList<Approval> decisions = _approvals.Decisions();
         RequestStatus[] all =
         [
             .. Projects.Requests(),
@@ -111,7 +143,7 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         static (SiteRequest Request, string Digest) WithDigest(SiteRequest request) => (request, request.Digest().ToString());
 
         RequestStatus Status(SiteRequest request, string digest, bool isCurrent) =>
-            new(request, digest, isCurrent, decisions.LastOrDefault(decision => decision.Request == digest));
+            new(request, digest, isCurrent, _approvals.DecisionOn(Sha256Digest.Parse(digest), request.Code));
 
         RequestStatus? LastDecided(RequestStatus status) =>
             all.Where(other => other.Decision is not null && (other.Kind, other.Run) == (status.Kind, status.Run))

@@ -72,7 +72,7 @@ internal sealed record SignedRequest(string Federation, string Project, string B
             Study = continues && ContinuesTrees(asked.Study!) ? Run.Study! with { Analyses = asked.Study!.Analyses } : Run.Study,
 
             // Commands of earlier releases sign no code. The seed node then adds the file's name, which only restricts the run.
-            Method = Run.Method with { Code = Run.Method.Code ?? asked.Method.Code },
+            Method = Run.Method with { Code = Run.Method.Code ?? (asked.Method.Code is { Archive: null } named ? named : null) },
             Protection = Run.Protection with
             {
                 Cohort = asked.Protection.Cohort, UploadsMin = asked.Protection.UploadsMin, Masks = asked.Protection.Masks,

@@ -26,8 +26,12 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     /// <summary>The earlier questions whose rows differ by few from this run's; null if there are none.</summary>
     public IReadOnlyList<string>? CloseTo { get; init; }
 
+    /// <summary>Null unless the site would run code that the run brings.</summary>
+    public CodeRequest? Code { get; init; }
+
     /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>
-    public SiteRequest Lasting() => this with { Rows = null, CloseTo = null, Study = Study?.Lasting() };
+    public SiteRequest Lasting() =>
+        this with { Rows = null, CloseTo = null, Study = Study?.Lasting(), Code = Code is null ? null : new(Code.Digest) };
 
     /// <summary>Returns the digest that an approval is bound to.</summary>
     public Sha256Digest Digest() =>

@@ -47,6 +47,8 @@ internal static class AdminPaths
 
     public static string MembersOf(string? run) => run is null ? Members : $"{Members}?run={Uri.EscapeDataString(run)}";
 
+    public static string Failures(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/failures";
+
     public static string Centres(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/centres";
 
     public static string Schema(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/schema";

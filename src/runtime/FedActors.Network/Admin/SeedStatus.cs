@@ -176,6 +176,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CodeWarning? CodeWarning { get; init; }
 
+    /// <summary>The errors that stewards have released; null if there are none. Only <c>fedactors status</c> sets this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ReleasedFailure>? ReleasedFailures { get; init; }
+
     /// <inheritdoc cref="CentresSummary.Participation"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SiteShare>? Participation { get; init; }

@@ -266,7 +266,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
         if ((ofTensors ?? WelcomeShape.ValidateDesign(session.Terms, _options.Design)) is { } flaw)
         {
-            string objection = ofTensors is null ? $"the node's model is {ShownText.Shorten(_options.Design!, 90, " ...")}" : WelcomeShape.Objection(_options.Shape, shape);
+            string objection = ofTensors is null ? $"the node's model is {ShownText.Shorten(_options.Design!, 90, " ...")}"
+                : WelcomeShape.Objection(_options.HidesTensors ? null : _options.Shape, shape);
             await session.RejectAsync(objection, FarewellMax);
             return _hasServed ? OnRefused(seed, new Refusal(Reasons.BadTensors, flaw, Retryable: true, RetryAfterMilliseconds: (int)NextRunWait.TotalMilliseconds))
                 : new Refusal(Reasons.BadTensors, flaw, Retryable: false);

@@ -49,6 +49,9 @@ internal sealed record NodeLinkOptions
     /// </summary>
     public IModelFit? Fit { get; init; }
 
+    /// <summary>Whether untrusted code has named the node's tensors, so that an objection must not quote them.</summary>
+    public bool HidesTensors { get; init; }
+
     /// <summary>
     /// This node's model architecture details, in the format of <see cref="WelcomeTerms.Design"/>; null to accept any
     /// architecture.

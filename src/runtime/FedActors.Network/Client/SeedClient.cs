@@ -103,6 +103,14 @@ internal sealed class SeedClient
     public Task<CentreReport> ReportAsync(string run, CentreReport report, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Put, AdminPaths.Centres(run), JsonSerializer.SerializeToUtf8Bytes(report, AdminJson.Default.CentreReport), AdminJson.Default.CentreReport, cancellation);
 
+    public Task<IReadOnlyList<ReleasedFailure>> FailuresAsync(string run, CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.Failures(run), AdminJson.Default.IReadOnlyListReleasedFailure, cancellation);
+
+    public Task<ReleasedFailure> ReleaseAsync(string run, ReleasedFailure failure, CancellationToken cancellation = default) =>
+        AskAsync(Seeds, HttpMethod.Put, AdminPaths.Failures(run),
+            JsonSerializer.SerializeToUtf8Bytes(failure, AdminJson.Default.ReleasedFailure), AdminJson.Default.ReleasedFailure,
+            cancellation);
+
     /// <summary>Returns a run's schema, deserialised as the caller's type.</summary>
     public Task<T> SchemaAsync<T>(string run, JsonTypeInfo<T> type, CancellationToken cancellation = default) => AskAsync(AdminPaths.Schema(run), type, cancellation);
 

@@ -292,7 +292,7 @@ internal sealed class AdminEndpoint(ISeedView view)
     }
 
     /// <summary>Kestrel does not decode %2F, so that a run name stays one path segment. Decode it here.</summary>
-    private static string RunOf(HttpContext context) => $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+    internal static string RunOf(HttpContext context) => $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Commands of earlier releases fail on a wss address, so they get the one that they dialled, or none.</summary>
     private static SeedStatus Dialable(SeedStatus status, HttpContext context) =>
@@ -301,13 +301,13 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     private static string NameOf(HttpContext context) => Peer.Of(context).Identity.Name;
 
-    private static Problem NoSuchRun(string? run) =>
+    internal static Problem NoSuchRun(string? run) =>
         new(404, Reasons.NotFound, $"There is no run named {run}; `fedactors runs` lists the runs.", Retryable: false);
 
     private static Problem Malformed(string detail) => new(400, Reasons.Malformed, detail, Retryable: false);
 
     /// <summary>Deserialises the request body. Returns null if it is invalid.</summary>
-    private static async Task<TBody?> Read<TBody>(HttpContext context, JsonTypeInfo<TBody> type)
+    internal static async Task<TBody?> Read<TBody>(HttpContext context, JsonTypeInfo<TBody> type)
         where TBody : class
     {
         try

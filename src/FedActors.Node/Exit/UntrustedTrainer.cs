@@ -1,0 +1,59 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>Removes all text that brought code could have written from what it reports. The site keeps that text.</summary>
+/// <param name="keep">Stores the details of a failure for the steward.</param>
+internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action<string> keep) : ITrainer, IEvaluator
+{
+    public const string Release = "The site's steward can release the details with fedactors site failure";
+
+    private volatile TrainerException? _failure;
+
+    public long Examples => inner.Trainer.Examples;
+
+    public static NodeTask Guard(NodeTask task, MetricNames names, Action<string> keep)
+    {
+        var guard = new UntrustedTrainer(task, names, keep);
+        task.Processes?.Failing = error => keep((guard._failure = error).Details);
+        return task with { Trainer = guard, Evaluator = task.Evaluator is null ? null : guard, AddsNoise = false };
+    }
+
+    public double LearningRateMax(LocalTraining local) => inner.Trainer.LearningRateMax(local);
+
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        _failure = null;
+        TrainingOutcome outcome = inner.Trainer.Train(task, model, update, cancellation);
+        if (outcome is TrainingOutcome.Trained trained)
+        {
+            IReadOnlyList<NamedMetric>? allowed = names.Filter(trained.Metrics);
+            return trained with
+            {
+                Metrics = allowed.OrNull(), HasMetricProblem = trained.HasMetricProblem || allowed?.Count < trained.Metrics?.Count,
+            };
+        }
+
+        (var failed, TrainerException? cause) = ((TrainingOutcome.Failed)outcome, _failure);
+        if (cause is null)
+        {
+            keep(failed.Reason);
+        }
+
+        string kind = failed.HasDiverged ? $"diverged. Lower the learning rate (currently {task.Local.LearningRate})"
+            : $"failed: {cause?.Kind.Describe() ?? "the code's answer does not fit the task"}";
+        return new TrainingOutcome.Failed($"Training of {task.Client} in round {task.Round} {kind}. {Release}.");
+    }
+
+    public Evaluation Evaluate(ReadOnlyMemory<float> model) => Filter(inner.Evaluator!.Evaluate(model));
+
+    public ScoreCounts? Score(ReadOnlyMemory<float> model) => inner.Evaluator!.Score(model);
+
+    public (Evaluation Measured, ScoreCounts? Scores) EvaluateAndScore(ReadOnlyMemory<float> model)
+    {
+        (Evaluation measured, ScoreCounts? scores) = inner.Evaluator!.EvaluateAndScore(model);
+        return (Filter(measured), scores);
+    }
+
+    private Evaluation Filter(Evaluation found) =>
+        names.Filter(found.Metrics) is { } allowed && allowed.Count < found.Metrics!.Count
+            ? found with { Metrics = allowed, Problem = "A metric's name is not in the run's code." } : found;
+}
