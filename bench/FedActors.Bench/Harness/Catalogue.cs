@@ -38,6 +38,7 @@ internal static class Catalogue
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",
             PythonBench.Whole, PythonBench.SmallLora, PythonBench.LargeLora) { QuickParts = 1 },
+        new("run-code", "ten successive scripts on one standing cluster, and the time to their first task", RunCodeBench.Run),
         new("round", "a FedAvg round on Fashion-MNIST, simulated and on the real scheduler", RoundBench.Simulated, RoundBench.InProcess),
         new("export", "time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a "
             + "round", ExportBench.Run),

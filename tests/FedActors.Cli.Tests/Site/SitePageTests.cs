@@ -55,6 +55,21 @@ public sealed partial class SitePageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_steward_reads_code_as_text_and_approves_it_on_the_page()
+    {
+        SiteRequest first = _site.Bring("one", "rate = 1");
+        await PressAsync(await _browser.GetStringAsync(_link, Stop), "approve");
+        Assert.Equal([first.Code!.Digest], _site.Approvals.ApprovedCode());
+        _site.Bring("two", $"rate = 2 # \u202e{Hostile}", binary: "<img src=x>");
+
+        string page = await GetAsync("/site");
+
+        Says(page, "- rate = 1", @"+ rate = 2 # \u202e", "binary, unreadable", "&lt;img src=x&gt;");
+        Assert.DoesNotMatch("<img|<script>alert|\u202e", page);
+        Says(await GetAsync($"/site?code={first.Digest()}"), "+ rate = 1");
+    }
+
+    [Fact]
     public async Task A_steward_approves_a_project_on_the_page()
     {
         SiteRecords records = SiteRecords.Read(Path.Combine(_site.Kit, "node.conf"), []);

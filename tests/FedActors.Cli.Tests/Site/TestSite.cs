@@ -1,7 +1,10 @@
 using System.Text.Json;
+using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
 using FedActors.Core.Policy;
 using FedActors.Data.Requests;
+using FedActors.Federation.Code;
+using FedActors.Sites.Code;
 using FedActors.Sites.Records;
 using FedActors.Sites.Terms;
 using Shared;
@@ -56,6 +59,15 @@ internal sealed class TestSite : IDisposable
     {
         Approvals.Submit(request);
         return request;
+    }
+
+    /// <summary>Submits a run that brings a script and a binary file.</summary>
+    public SiteRequest Bring(string run, string script, string binary = "weights.bin")
+    {
+        var code = CodeArchive.Of(new(ModelKind.Python, "train.py"),
+            [new("train.py", System.Text.Encoding.UTF8.GetBytes(script)), new(binary, new byte[4])]);
+        new CodeCache(State).Add(code, [], []);
+        return Submit(Request(run) with { Code = new($"{code.Digest}") { Entry = "train.py" } });
     }
 
     public Verdict? VerdictOn(SiteRequest request) => Approvals.DecisionOn(request.Digest())?.Verdict;

@@ -1,16 +1,15 @@
-using System.Text.RegularExpressions;
 using DiffPlex.DiffBuilder;
 using DiffPlex.DiffBuilder.Model;
 
 namespace FedActors.Sites.Code;
 
 /// <summary>One file in two versions of a run's code. At least one version has it.</summary>
-internal sealed partial class FileDifference(CodeFile? before, CodeFile? after)
+internal sealed class FileDifference(CodeFile? before, CodeFile? after)
 {
     // A comparison takes quadratic time at worst, so longer files are shown in full.
     private const int ComparedLinesMax = 10_000, ContextLines = 3;
 
-    private readonly string? _text = TextOf(after);
+    private readonly string? _text = after?.Text;
 
     public CodeFile File { get; } = after ?? before!;
 
@@ -31,7 +30,7 @@ internal sealed partial class FileDifference(CodeFile? before, CodeFile? after)
         }
 
         yield return new(CodeLineKind.Heading, $"=== {SafeText.Line(File.Name)}");
-        List<DiffPiece> pieces = Compare(TextOf(before), _text);
+        List<DiffPiece> pieces = Compare(before?.Text, _text);
         bool isSkipping = false;
         foreach ((int at, DiffPiece piece) in pieces.Index())
         {
@@ -66,14 +65,6 @@ internal sealed partial class FileDifference(CodeFile? before, CodeFile? after)
         };
         return new(kind, $"{piece.Position,5} {mark} {SafeText.Visible(piece.Text.Replace("\t", "    "))}");
     }
-
-    /// <summary>In an encoding such as UTF-7, what reads as a comment can be code. Such a file counts as binary.</summary>
-    private static string? TextOf(CodeFile? file) => file?.Text is { } text && text.Split(['\n', '\r'], 5).Take(4)
-        .All(line => Coding().Match(line).Groups[1].Value.ToUpperInvariant() is "" or "UTF-8" or "UTF8" or "UTF_8" or "ASCII")
-        ? text : null;
-
-    [GeneratedRegex(@"^[\s\uFEFF]*#.*?coding[:=][ \t]*([-\w.]+)")]
-    private static partial Regex Coding();
 }
 
 internal enum FileChange { New, Changed, Unchanged, Removed }
