@@ -150,7 +150,7 @@ public sealed class BroughtCodeTests : IDisposable
         RunDescription noisy = Run("1", "training.example-privacy { noise-multiplier = 1, clip-norm = 1 }");
         Assert.Contains("inside the trainer", Review(noisy).Decision().Flaw);
         Assert.Contains("no sandbox", Review(
-            Run("1"), "trainer.sandbox.kind=wrapper", $"trainer.sandbox.wrapper=[\"{_directory["absent"]}\"]").Decision().Flaw);
+            Run("1"), "trainer.sandbox.kind=built-in", $"trainer.sandbox.files=[\"{_directory["absent"]}\"]").Decision().Flaw);
         Assert.Equal(0, _downloads);
     }
 

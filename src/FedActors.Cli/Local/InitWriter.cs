@@ -42,7 +42,9 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         }
 
         federation.Validate();
-        InitProject.Write(federation, [.. plan.Sites.Where(site => site.File is not null).Select(site => site.Name)]);
+        bool codeLoadsData = !plan.UsesSiteData && plan.Run.Model.IsKnownToSites;
+        InitProject.Write(
+            federation, [.. plan.Sites.Where(site => site.File is not null || codeLoadsData).Select(site => site.Name)]);
     });
 
     private void WriteAll(CancellationToken stop)
@@ -104,7 +106,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         CodeArchive code = _code.Pack(plan.Run with { Trainer = FirstSite().Trainer }, () => InputShape.Of(schema!));
         foreach (SiteRecords site in plan.Sites.Select(each => SiteRecords.Read(federation.NodeFileOf(each.Name), [])))
         {
-            // REVIEW: approve
+            site.Approve(code, plan.Run.Name, LocalFederation.OperatorName, "fedactors init was given this code");
         }
     }
 

@@ -83,6 +83,7 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
         Entry = Archive.Entry.File, Signer = signer, Requirements = Requirements.Declared, Python = Requirements.Python,
         Sandbox = options.Federation.Trainer.Sandbox.Summary, Readable = options.Federation.Trainer.Sandbox.Files,
         RunNeedsApproval = runNeedsApproval,
+        GetsSiteSettings = options.Federation.Trainer is not { Settings: ModelOptions.NoSettings, Arguments: [] },
     };
 
     private static RunRefusal Invalid(string why) => new(DeclineCause.Misfit,

@@ -57,7 +57,7 @@ internal sealed class CodeStep(NodeContext node, RunBrief brief, SiteRun part) :
 
         TrainerOptions trainer = own.Trainer with
         {
-            CarriedFolder = files, Python = _code.Requirements.Python ?? own.Trainer.Python, Abandoned = _abandoned.Token,
+            CarriedFolder = files, Python = _code.Requirements.Python ?? own.Trainer.Python, RunEnded = _abandoned.Token,
         };
         return options with { Federation = own with { Model = model, Trainer = trainer } };
     }

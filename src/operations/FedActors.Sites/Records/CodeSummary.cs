@@ -15,7 +15,8 @@ internal static class CodeSummary
             ("Requires", (code.Requirements is [_, ..] named ? string.Join(", ", named) : "no packages")
                 + (code.Python is { } python ? $"; runs with {python}" : "")),
             ("Confined by", $"{code.Sandbox}" + (code.Readable is [_, ..] files
-                ? $"; it can read, without this site's filters, {string.Join(", ", files)}" : "")),
+                ? $"; it can read, without this site's filters, {string.Join(", ", files)}" : "")
+                + (code.GetsSiteSettings ? "; it receives this site's trainer.settings and trainer.arguments" : "")),
         ],
         ({ Archive: { } digest } named, _) =>
             [("Code", $"{named.Name}, digest {digest}; this request covers only a copy that the site has installed")],

@@ -22,6 +22,9 @@ internal sealed record CodeRequest(string Digest)
     /// <summary>The site's files that the code may read.</summary>
     public IReadOnlyList<string>? Readable { get; init; }
 
+    /// <summary>Whether the site has settings or arguments of its own for scripts, which the code would receive.</summary>
+    public bool GetsSiteSettings { get; init; }
+
     /// <summary>Whether the run would need the steward's approval even if its code were admitted.</summary>
     public bool RunNeedsApproval { get; init; }
 }
