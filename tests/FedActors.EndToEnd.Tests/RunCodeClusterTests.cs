@@ -43,7 +43,8 @@ public sealed class RunCodeClusterTests : IDisposable
         status += Approve("misfit", "failed") + _cluster.Ask("members");
         Assert.Contains("raised an error", status, StringComparison.Ordinal);
         Assert.DoesNotContain(Secret, status, StringComparison.Ordinal);
-        Assert.Empty(_cluster.Cluster.Log.All(line => line.Who != _node && line.Sentence.Contains(Secret, StringComparison.Ordinal)));
+        Assert.Empty(
+            _cluster.Cluster.Log.All(line => line.Who != _node && line.Sentence.Contains(Secret, StringComparison.Ordinal)));
 
         string[] failure = ["site", "failure", "broken", "--kit", Kit];
         Assert.Equal(2, OperatorCommand.Try([.. failure, "--release", "000000000000"]).Code);
@@ -85,7 +86,8 @@ public sealed class RunCodeClusterTests : IDisposable
                 task.count(50)
             """);
         (int code, string errors) = _cluster.Start(
-            run, "data.source = none, model { kind = python, script = train.py }, run { rounds = 2, cohort = 1, attempts-max = 1 }");
+            run,
+            "data.source = none, model { kind = python, script = train.py }, run { rounds = 2, cohort = 1, attempts-max = 1 }");
         Assert.True(code == 0, errors);
         _node.Until("decision", line => StandingCluster.Text(line, "run") == run);
     }

@@ -24,7 +24,8 @@ public sealed class BroughtCodeTests : IDisposable
     {
         _authority = CertificateAuthority.Init(_directory["ca"], "trial", CertificateAuthority.DefaultRootLifetime);
         Array.ForEach(["anna", "bruno"], name => KitDirectory.Create(_directory[name],
-            _authority.Issue(new IssueOrder { Role = PeerRole.Researcher, Name = name }), new() { Seeds = ["https://localhost:1"] }));
+            _authority.Issue(new IssueOrder { Role = PeerRole.Researcher, Name = name }),
+            new() { Seeds = ["https://localhost:1"] }));
         File.WriteAllLines(_directory["a.csv"], ["age,died", .. Enumerable.Range(0, 100).Select(row => $"{row},{row % 2}")]);
         File.WriteAllText(_directory["node.conf"], """
             node.seeds = ["https://localhost:1"], trainer.sandbox.kind = none
@@ -140,7 +141,8 @@ public sealed class BroughtCodeTests : IDisposable
         Assert.Empty(Directory.GetFiles(Steward.State, "*.tar", SearchOption.AllDirectories));
 
         Decide(Run("1"), Verdict.Approved);
-        File.WriteAllBytes(Directory.GetFiles(Steward.State, "*.tar", SearchOption.AllDirectories).Single(), Archive("2").Bytes.Span);
+        File.WriteAllBytes(
+            Directory.GetFiles(Steward.State, "*.tar", SearchOption.AllDirectories).Single(), Archive("2").Bytes.Span);
         Assert.Equal(Archive("1").Digest, Review(Run("1")).Code!.Archive.Digest);
     }
 
@@ -207,7 +209,8 @@ public sealed class BroughtCodeTests : IDisposable
 
     private SiteRun Review(RunDescription run, params string[] settings)
     {
-        var site = new SiteContext(NodeProgram.Read(_directory["node.conf"], settings), "", _record, new(NullLogger.Instance), false)
+        var site = new SiteContext(
+            NodeProgram.Read(_directory["node.conf"], settings), "", _record, new(NullLogger.Instance), false)
         {
             Anchors = SiteKit.Load(_directory["bruno"]).Anchors,
         };

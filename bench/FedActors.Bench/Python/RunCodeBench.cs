@@ -23,7 +23,8 @@ internal static class RunCodeBench
         }
 
         using var folder = new BenchCluster();
-        string table = folder.Write("a.csv", "x,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 37},{i % 2}\n")));
+        string table =
+            folder.Write("a.csv", "x,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 37},{i % 2}\n")));
         Execute(folder, "init", "--to", "study", "--no-run", $"a={table}", "--port", $"{FreePorts.Take()}",
             "--set", $"trainer.python={ScriptFederation.Python}", "--set", "node.log.format=json");
         string kits = Path.Combine(folder.Path, "study", "kits");

@@ -50,7 +50,8 @@ internal static class CodeCommand
     private static RequestStatus Choose(SiteRecords site, string name)
     {
         RequestStatus[] meant = [.. site.Requests().Where(each => each.Request?.Code is { } code
-            && (each.Run == name || DecisionCommands.IsPrefix(name, each.Digest) || DecisionCommands.IsPrefix(name, code.Digest)))];
+            && (each.Run == name || DecisionCommands.IsPrefix(name, each.Digest)
+                || DecisionCommands.IsPrefix(name, code.Digest)))];
         return meant.DistinctBy(each => each.Request!.Code!.Digest).Count() switch
         {
             1 => meant[^1],

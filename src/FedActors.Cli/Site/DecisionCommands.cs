@@ -49,7 +49,8 @@ internal static class DecisionCommands
             .. all.Where(request =>
                 (request.Run == name && (verdict == Verdict.Withdrawn ? request.IsApproved : request.IsCurrent))
                 || IsPrefix(name, request.Digest)),
-            .. all.Where(request => IsPrefix(name, request.Request?.Code?.Digest)).GroupBy(request => request.Request!.Code!.Digest)
+            .. all.Where(request => IsPrefix(name, request.Request?.Code?.Digest))
+                .GroupBy(request => request.Request!.Code!.Digest)
                 .SelectMany(same => ForCode([.. same], verdict)),
         ];
         return meant switch
@@ -80,7 +81,8 @@ internal static class DecisionCommands
     {
         var name = new Argument<string?>("RUN-OR-DIGEST")
         {
-            Description = "A run or project name, or a prefix of a request's or code's digest as shown by fedactors site pending.",
+            Description =
+                "A run or project name, or a prefix of a request's or code's digest as shown by fedactors site pending.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         return new DocumentedCommand(verb, description,

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site failure</c>: shows the error of a run's code, and releases exactly the text that was shown.</summary>
+/// <summary><c>fedactors site failure</c>: shows the error of a run's code, and releases exactly that text.</summary>
 internal static class FailureCommand
 {
     public static Command Build()

@@ -35,7 +35,8 @@ internal static class PendingCommand
     private static JsonArray Json(IEnumerable<RequestStatus> requests, SiteRecords site) =>
         JsonAnswer.List(requests, request => RequestText.Json(request, site));
 
-    private static IEnumerable<string> Lines(SiteRecords site, ParseResult parsed, RequestStatus[] current, RequestStatus[]? others)
+    private static IEnumerable<string> Lines(
+        SiteRecords site, ParseResult parsed, RequestStatus[] current, RequestStatus[]? others)
     {
         IEnumerable<string> pending = current.Where(request => request.IsPending).SelectMany(request => (string[])
         [

@@ -12,9 +12,9 @@ internal static class TrustCommands
 
     public static Command BuildTrust() => Build(
         "trust", "Run the code that a project's present researchers sign without reviewing it. The sandbox still applies.",
-        (site, project, trusted, names) => trusted.Union(Among(site.Projects.Approved(project)?.People ?? throw new UsageException(
-            $"this site has approved no project named {project}. Approve it first; `fedactors site pending --all` lists the "
-            + "projects."), names)));
+        (site, project, trusted, names) => trusted.Union(Among(site.Projects.Approved(project)?.People
+            ?? throw new UsageException($"this site has approved no project named {project}. Approve it first; "
+                + "`fedactors site pending --all` lists the projects."), names)));
 
     public static Command BuildDistrust() => Build(
         "distrust", "Review the code of a project's researchers again. Code that is running on trust stops at once.",

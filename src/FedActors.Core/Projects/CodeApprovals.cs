@@ -27,7 +27,8 @@ internal sealed class CodeApprovals<TDecision>
 #if FEDACTORS_PLANTED_BUG
         if (PlantedBugs.Selected == PlantedBug.TrustOverrulesWithdrawal) isDecided &= own.Approves;
         if (PlantedBugs.Selected == PlantedBug.TrustGoesByName && signer is not null)
-            signer = signer with { Person = _trust.GetValueOrDefault(signer.Project).People?.FirstOrDefault(each => each.Name == signer.Person.Name) ?? signer.Person };
+            signer = signer with { Person = _trust.GetValueOrDefault(signer.Project).People?
+                .FirstOrDefault(each => each.Name == signer.Person.Name) ?? signer.Person };
 #endif
         return isDecided ? (own.Approves ? own.Decision : null)
             : signer is not null && _trust.TryGetValue(signer.Project, out var trust) && trust.People.Contains(signer.Person)

@@ -8,7 +8,7 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
     private const string NoExamplePrivacy = "training.example-privacy adds its noise inside the trainer, so the site cannot "
         + "vouch for it with code that a run brings. Use privacy.mechanism, or ask the site to install the code";
 
-    /// <summary>Whether the run offers code, and the site has not installed the same. Only the site's files decide this.</summary>
+    /// <summary>Whether the run offers code that the site has not installed. Only the site's files decide this.</summary>
     public static bool IsNeeded(RunDescription? run, FederationOptions own) =>
         run is { Study: null, Method.Code.Archive: not null } && !own.DrawsUpdates
         && (own.Model.Kind != run.Method.Model.Kind || CodeReview.Refusal(run, own.Model) is not null);

@@ -99,7 +99,8 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     {
         ({ } refusal, _) => Declined(refusal.Cause, refusal.ForOperator),
         _ when Project?.Objection() is { } objection => objection,
-        (_, null) when !IsManual => new() { Decision = Acceptance.Waiting, Flaw = "the run's code requires approval at the site" },
+        (_, null) when !IsManual =>
+            new() { Decision = Acceptance.Waiting, Flaw = "the run's code requires approval at the site" },
         (_, null) => new() { Decision = Acceptance.Waiting, Flaw = "the run requires manual approval at the site" },
         (_, Verdict.Rejected) => Declined(DeclineCause.Rejected, "the site's reviewer has rejected it"),
         (_, Verdict.Withdrawn) => Declined(DeclineCause.Rejected, "the site's reviewer has withdrawn the approval"),

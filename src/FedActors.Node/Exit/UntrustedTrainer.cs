@@ -28,7 +28,8 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
             IReadOnlyList<NamedMetric>? allowed = names.Filter(trained.Metrics);
             return trained with
             {
-                Metrics = allowed.OrNull(), HasMetricProblem = trained.HasMetricProblem || allowed?.Count < trained.Metrics?.Count,
+                Metrics = allowed.OrNull(),
+                HasMetricProblem = trained.HasMetricProblem || allowed?.Count < trained.Metrics?.Count,
             };
         }
 

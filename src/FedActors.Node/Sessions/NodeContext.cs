@@ -50,7 +50,8 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
             Exit = address.Length == 0 ? Exit : Exit.ForLane(address, log),
         };
         var code = new CodeFetch(
-            Site, lane.Lane.PathOf("code-download", Options), (digest, path) => lane.Exit.FetchCode(digest, path, lane.Stop.Token));
+            Site, lane.Lane.PathOf("code-download", Options),
+            (digest, path) => lane.Exit.FetchCode(digest, path, lane.Stop.Token));
         return lane with { Admission = new RunAdmission(Site, lifecycle, address, code, log, TimeProvider.System) };
     }
 
@@ -76,5 +77,6 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     /// <summary>Prepares training with these options: reads the data, or starts the script.</summary>
     public NodeTask TaskFor(NodeOptions options) => StartCode is not null ? StartCode(options)
-        : Trainer is not null && options.State == Site.Options.State ? Trainer.TaskFor(options) : NodeTask.Create(options, Number);
+        : Trainer is not null && options.State == Site.Options.State ? Trainer.TaskFor(options)
+        : NodeTask.Create(options, Number);
 }

@@ -20,7 +20,8 @@ public sealed class SiteCodeTests : IDisposable
 
         string pending = _site.Run("pending").Output;
 
-        Says(pending, $"last approved version, {approved}", "-     send()", "11 + send()", "not verified", "1 file cannot be read");
+        Says(pending, $"last approved version, {approved}", "-     send()", "11 + send()", "not verified",
+            "1 file cannot be read");
         Assert.Matches("new .*binary, unreadable.*other.bin\n.*changed .*train.py\n.*removed .*weights.bin", pending);
         Assert.DoesNotMatch(@"far = 0|unread\(", pending);
         Says(_site.Run("code", "three", "--all").Output, "1 + far = 0");

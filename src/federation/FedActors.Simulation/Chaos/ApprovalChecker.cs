@@ -19,7 +19,8 @@ internal sealed class ApprovalChecker(LifecycleCluster cluster)
         LifecycleFault? own =
             _onCode.FindLast(each => each.Site == site && each.Kind != LifecycleFaultKind.CodeTrust && each.Size == code.Digest);
         bool isAdmitted = own is null ? ((trust?.Size >> code.Signer) & 1) == 1 : own.Kind == LifecycleFaultKind.CodeApproval;
-        cluster.Checker.Require("code-is-admitted", isAdmitted || !runs, $"site{site} ran code of {run} that it has not admitted");
+        cluster.Checker.Require("code-is-admitted", isAdmitted || !runs,
+            $"site{site} ran code of {run} that it has not admitted");
         cluster.Checker.Require("approval-suffices", runs || !isAdmitted, $"site{site} refused the admitted code of {run}");
         cluster.Count(!runs ? "CodeRefused" : own is null ? "TrustedCodeRan" : "ApprovedCodeRan");
     }

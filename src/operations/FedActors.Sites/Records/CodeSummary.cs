@@ -3,12 +3,12 @@ namespace FedActors.Sites.Records;
 /// <summary>Describes a run's code, and whom a site trusts with code. Callers must escape the text.</summary>
 internal static class CodeSummary
 {
-    public static (string Heading, string Text)[] Of(SiteRequest request) => (request.Description.Method.Code, request.Code) switch
+    public static (string Heading, string Text)[] Of(SiteRequest run) => (run.Description.Method.Code, run.Code) switch
     {
         (_, { } code) =>
         [
-            ("Code", $"the run brings {code.Entry ?? "code"}, digest {code.Digest}. An approval also admits these files for other "
-                + "runs"),
+            ("Code", $"the run brings {code.Entry ?? "code"}, digest {code.Digest}. An approval also admits these files "
+                + "for other runs"),
             ("Sent by", code.Signer is { } signer
                 ? $"{ProjectSummary.Describe(signer.Person)}; this site has verified the signature"
                 : "not verified: no member of a project that this site has approved has signed the run"),

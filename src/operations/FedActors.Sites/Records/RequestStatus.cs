@@ -37,7 +37,8 @@ internal sealed record RequestStatus(SiteRequest? Request, string Digest, bool I
     public string State => Decision is { } decision ? SettingType.Kebab(decision.Verdict) : IsCurrent ? "pending" : "undecided";
 
     /// <summary>The state as text, including who decided, when and why.</summary>
-    public string Standing => Decision is { Trusted: not null } trust ? $"approved, because {trust.By} trusts the sender with code"
+    public string Standing =>
+        Decision is { Trusted: not null } trust ? $"approved, because {trust.By} trusts the sender with code"
         : Decision is { } decision
         ? $"{State} by {decision.By} at {SiteText.Time(decision.Time)}{(decision.Reason is { } why ? $": {why}" : "")}"
         : IsCurrent ? "waiting for a decision" : "never decided, and no longer requested";

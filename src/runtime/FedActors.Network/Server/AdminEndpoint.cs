@@ -306,7 +306,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     }
 
     /// <summary>Kestrel does not decode %2F, so that a run name stays one path segment. Decode it here.</summary>
-    internal static string RunOf(HttpContext context) => $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+    internal static string RunOf(HttpContext context) =>
+        $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Commands of earlier releases fail on a wss address, so they get the one that they dialled, or none.</summary>
     private static SeedStatus Dialable(SeedStatus status, HttpContext context) =>
