@@ -42,9 +42,9 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         }
 
         federation.Validate();
-        bool codeLoadsData = !plan.UsesSiteData && plan.Run.Model.IsKnownToSites;
+        bool codeHasData = plan is { UsesSiteData: false, Run.Model.IsKnownToSites: true };
         InitProject.Write(
-            federation, [.. plan.Sites.Where(site => site.File is not null || codeLoadsData).Select(site => site.Name)]);
+            federation, [.. plan.Sites.Where(site => site.File is not null || codeHasData).Select(site => site.Name)]);
     });
 
     private void WriteAll(CancellationToken stop)
