@@ -1,6 +1,20 @@
 using System.Runtime.Loader;
 using TorchSharp;
 
+if (args is [SandboxLauncher.Flag, var address, var directory, .. var command])
+{
+    try
+    {
+        SandboxLauncher.Run(address, directory, command);
+    }
+    catch (IOException error)
+    {
+        Console.Error.WriteLine(error.Message);
+    }
+
+    return 1;
+}
+
 // FedActors starts this program as a child process and communicates with it over its standard streams;
 // see docs/reference/trainer-protocol.md.
 AssemblyLoadContext.Default.Resolving += (context, wanted) => wanted.Name != "TorchSharp" ? null

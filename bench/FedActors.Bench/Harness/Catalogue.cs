@@ -35,6 +35,7 @@ internal static class Catalogue
             TorchSpeedBench.Cnn, TorchSpeedBench.Resnet, TorchSpeedBench.Lstm, TorchBench.Privacy, TorchBench.Pipe,
             TorchLifeBench.Ends, TorchLifeBench.Tasks, TorchLifeBench.Garbage)
         { QuickParts = 4 },
+        new("sandbox", "training speed in the sandbox, over without", SandboxBench.Python, SandboxBench.TorchSharp),
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",
             PythonBench.Whole, PythonBench.SmallLora, PythonBench.LargeLora) { QuickParts = 1 },

@@ -34,11 +34,11 @@ internal static class CheckCommand
             "fedactors check run.conf", "fedactors check kits/berlin/node.conf --run run.conf --json",
             "fedactors check --connection kits/berlin")
         {
-            file, run, dataSet, centre, seconds, data, ofConnection, Options.Set, Options.Json,
+            file, run, dataSet, centre, seconds, data, SandboxCheck.Alone, ofConnection, Options.Set, Options.Json,
         }.Does(parsed =>
         {
             bool isOfConnection = parsed.GetValue(ConnectionCommand.Connection);
-            Option[] others = isOfConnection ? [run, dataSet, centre, seconds, data] : ofConnection[1..];
+            Option[] others = isOfConnection ? [run, dataSet, centre, seconds, data, SandboxCheck.Alone] : ofConnection[1..];
             if (others.FirstOrDefault(each => parsed.GetResult(each) is { Implicit: false }) is { } other)
             {
                 throw new UsageException($"{other.Name} has no effect {(isOfConnection ? "with" : "without")} --connection.");
@@ -51,6 +51,13 @@ internal static class CheckCommand
 
             string path = parsed.GetValue(file)
                 ?? throw new UsageException("check needs FILE.conf, or --connection with a kit or an invitation.");
+            if (parsed.GetValue(SandboxCheck.Alone))
+            {
+                Option[] ofTask = [run, dataSet, centre, seconds, data];
+                return ofTask.FirstOrDefault(each => parsed.GetResult(each) is not null) is { } idle
+                    ? throw new UsageException($"{idle.Name} has no effect with --sandbox.") : SandboxCheck.Run(path, parsed);
+            }
+
             (string? runFile, string? set) = (parsed.GetValue(run), parsed.GetValue(dataSet));
             if (StudyCheck.Read(path, parsed.Settings, runFile, set) is { } study)
             {

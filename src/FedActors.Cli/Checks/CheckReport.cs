@@ -38,6 +38,9 @@ internal sealed record CheckReport
 
     public required double DeadlineSeconds { get; init; }
 
+    /// <summary>Null unless a node's configuration is checked.</summary>
+    public CheckedSandbox? Sandbox { get; init; }
+
     /// <summary>Findings that are suspicious but would not stop a run.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

@@ -19,6 +19,7 @@ internal static class CheckText
             $"{(group.Key.Of == "test" ? "test of the initial model" : group.Key.Of)}, "
             + $"{group.Key.Leaves switch { "clear" => "sent", "masked" => "sent masked", _ => "kept at the site" }}: "
             + string.Join(", ", group.Select(metric => $"{metric.Name}{(metric.Value is { } value ? $" {value:0.####}" : "")}")))),
+        .. Section("sandbox", report.Sandbox?.Notes ?? []),
         .. Section("time", [$"{Time(report)}; run.deadline is {Figures.Seconds(report.DeadlineSeconds)}"]),
         "",
         .. report.Warnings.Select(warning => $"warning: {warning}"),
@@ -30,7 +31,7 @@ internal static class CheckText
     public static string Names(IReadOnlyList<string> names) =>
         string.Join(", ", names.Take(NamesMax)) + (names.Count > NamesMax ? $" and {names.Count - NamesMax} more" : "");
 
-    private static IEnumerable<string> Section(string heading, IEnumerable<string> lines) =>
+    public static IEnumerable<string> Section(string heading, IEnumerable<string> lines) =>
         lines.Select((line, index) => $"{(index == 0 ? heading : ""),-9}{line}");
 
     private static string Examples(CheckReport report) => (report.Centres > 1 ? $"site {report.Centre} of {report.Centres}: " : "")

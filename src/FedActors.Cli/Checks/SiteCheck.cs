@@ -54,6 +54,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             RoundSeconds = seconds,
             IsEstimated = trainer.SecondsLeft > 0,
             DeadlineSeconds = _run.TaskTimeMax.TotalSeconds,
+            Sandbox = site.Node is null ? null : SandboxCheck.Of(site.Node),
             Warnings = [.. _warnings.Distinct()],
             Problems = _problems,
         };

@@ -104,7 +104,21 @@ internal static class NodeReader
         }
 
         HostSettings.RejectUnknown(root);
-        return options with { Ineffective = IneffectiveSettings.InNode(root, options) };
+        return options with
+        {
+            Ineffective = IneffectiveSettings.InNode(root, options), Federation = WithHiddenPaths(options, section),
+        };
+    }
+
+    private static FederationOptions WithHiddenPaths(NodeOptions node, ConfigSection section)
+    {
+        FederationOptions own = node.Federation;
+        SandboxOptions sandbox = own.Trainer.Sandbox with
+        {
+            Secrets = [node.Kit, node.State, section.OriginOf("seeds").Source],
+            DataSets = node.DataSets.Select(set => set.Data).Append(own.Data).SelectMany(SandboxSettings.PathsOf),
+        };
+        return own with { Trainer = own.Trainer with { Sandbox = sandbox } };
     }
 }
 

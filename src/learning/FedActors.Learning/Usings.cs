@@ -6,5 +6,6 @@ global using FedActors.Learning.Onnx;
 global using FedActors.Learning.Predictions;
 global using FedActors.Learning.Privacy;
 global using FedActors.Learning.Processes;
+global using FedActors.Learning.Sandbox;
 global using FedActors.Learning.Trainers;
 global using FedActors.Learning.Training;

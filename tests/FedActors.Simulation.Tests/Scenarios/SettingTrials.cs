@@ -44,7 +44,7 @@ internal sealed class SettingTrials : IDisposable
     private static readonly string[] Unrun =
     [
         "data.source = idx", "data.source = pictures, model.kind = cnn", "data.source = text, partition.kind = natural", "model.kind = python",
-        "model { kind = module, assembly = a.dll }",
+        "model { kind = module, assembly = a.dll }", "model.kind = python, trainer.sandbox.installed-code = true",
         "data.source = none, model.kind = flower", "data.source = none, model.kind = nvflare",
         "data { source = csv, csv { file = a.xlsx, label = y } }",
         "data { source = sql, sql { driver = sqlite, query = q, label = y } }",
@@ -69,7 +69,7 @@ internal sealed class SettingTrials : IDisposable
         ["aggregation.bulyan.attackers"] = ["2", "1"], ["privacy.mechanism"] = ["central, privacy { noise-multiplier = 9, accountant = rdp }"],
         ["data.derive"] = ["{ c = \"a * b\" }"], ["data.column-order"] = ["[z, b, a]"], ["model.settings"] = ["{ gamma = 2 }"],
         ["trainer.settings"] = ["{ gamma = 2 }"], ["model.named-code"] = ["{ name = a.dll }"],
-        ["trainer.waived-protections"] = ["[noise]"],
+        ["trainer.waived-protections"] = ["[noise]"], ["trainer.sandbox.wrapper"] = ["[env], trainer.sandbox.kind = wrapper"],
         ["data.source"] = ["none, model.kind = none"], ["model.kind"] = ["mlp, model.hidden = [4]"],
         ["run.best-by"] = ["loss", "auc", "r2"], ["run.best-direction"] = ["min, run.best-by = loss"], ["run.target"] = ["50, run.best-by = loss"],
         ["fleet.sites"] = ["[{ name = a, speed = 3 }]"],

@@ -159,6 +159,14 @@ internal sealed record TrainerOptions
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
     public long? MemoryBytesMax { get; init; }
+
+    public SandboxOptions Sandbox { get; init; } = new();
+
+    /// <summary>The folder of the code that the run brought; null for the site's own code. This is not a setting.</summary>
+    public string? CarriedFolder { get; init; }
+
+    /// <summary>Terminates a confined trainer, even while it starts. This is not a setting.</summary>
+    public CancellationToken RunEnded { get; init; }
 }
 
 /// <summary>The site that a node trains for.</summary>

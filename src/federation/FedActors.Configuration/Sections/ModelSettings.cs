@@ -192,37 +192,44 @@ internal static class TrainerSettings
         .Set("python", RequiredText with { Words = "text" , Read = (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual }, o => o.Python,
             "The Python command that runs the script for model.kind = python, flower or nvflare, such as the interpreter of a "
             + "virtual environment.")
-            .In(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare))
+            .In(OrAnyNode(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare)))
         .Set("settings", ModelSettings.FreeSection, o => o.Settings,
             "This site's own values for the script, such as the path to its data. They override the values in model.settings.")
-            .In(ModelSettings.ScriptOrModule)
+            .In(OrAnyNode(ModelSettings.ScriptOrModule))
         .Set("arguments", Texts, o => o.Arguments,
             "This site's own arguments for the script. They are appended to model.arguments.")
-            .In(Model(ModelKind.Python, ModelKind.Nvflare))
+            .In(OrAnyNode(Model(ModelKind.Python, ModelKind.Nvflare)))
         .Set("weight-scale", Whole(1, 1_000_000_000), o => o.WeightScale,
             "The factor that makes a client's fractional weights whole. Every site must use the same factor. A site's policy "
             + "treats the product as its number of examples.")
-            .In(Model(ModelKind.Flower, ModelKind.Nvflare))
+            .In(OrAnyNode(Model(ModelKind.Flower, ModelKind.Nvflare)))
         .Set("waived-protections", Waiver, o => o.WaivedProtections,
             "The protections without which this site trains although its Flower app or NVFlare job asks for them: any of noise, "
             + "clipping, secure-aggregation and filters. The site refuses a run that lacks any other protection that is asked "
             + "for. A submitted run cannot set this for a site.")
-            .OmittedIfUsual().In(Model(ModelKind.Flower, ModelKind.Nvflare))
+            .OmittedIfUsual().In(OrAnyNode(Model(ModelKind.Flower, ModelKind.Nvflare)))
         .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
             "The maximum number of examples that the script may report for a task (task.count). null uses the number of "
             + "examples in the site's data, or 1048575 if the script counts its own examples. A larger limit reduces the "
             + "precision with which updates are summed.")
-            .In(ModelSettings.Script)
+            .In(OrAnyNode(ModelSettings.Script))
         .Set("threads", Whole(1, 1024), o => o.Threads,
             "The number of CPU threads of each trainer process. With more than one, the last digits of the model can depend on "
             + "this number.")
-            .In(Process)
+            .In(OrAnyNode(Process))
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax,
             "If the trainer process neither completes a step nor responds for this long, the process is terminated and the "
             + "site declines the task. The default is 24 h for Flower and NVFlare clients, which report no steps.")
-            .In(Process)
+            .In(OrAnyNode(Process))
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,
             "If the trainer process uses more memory than this, the process is terminated and the site declines the task. null "
             + "sets the limit to three quarters of this machine's memory.")
-            .In(Process);
+            .In(OrAnyNode(Process))
+        .Section("sandbox", SandboxSettings.Section, o => o.Sandbox,
+            "How this site confines the code that a run brings, and optionally its own.")
+            .OmittedIfUsual();
+
+    /// <summary>A run can bring code of any kind to a node, whatever model the node's own file names.</summary>
+    private static SettingScope OrAnyNode(SettingScope scope) =>
+        (SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate) & scope) | Nodes;
 }

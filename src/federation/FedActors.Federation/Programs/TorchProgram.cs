@@ -12,7 +12,7 @@ internal static class TorchProgram
     /// <exception cref="MalformedInputException">The trainer is not installed, or does not support this system.</exception>
     public static TrainerCommand CommandFor(FederationOptions options, params IReadOnlyList<string> arguments)
     {
-        (string? program, string? home) = (OwnPrograms.Find(Name, LibtorchFolders.Homes), FindLibraries());
+        (string? program, string? home) = (Find(), FindLibraries());
         if (program is null || home is null)
         {
             throw new MalformedInputException($"model.kind = {SettingType.Kebab(options.Model.Kind)}",
@@ -21,6 +21,9 @@ internal static class TorchProgram
 
         return CommandOf(program, home, options.Device, options.Trainer.Threads, arguments);
     }
+
+    /// <summary>Returns the trainer's assembly, or null if it is not installed.</summary>
+    public static string? Find() => OwnPrograms.Find(Name, LibtorchFolders.Homes);
 
     /// <summary>Returns the installation folder, or null if there is none.</summary>
     /// <param name="installs">Whether a clone installs libtorch in its build output if necessary.</param>

@@ -196,7 +196,7 @@ internal static class ProcessTask
             ModelKind.Cnn => TorchProgram.CommandFor(options, ["cnn", .. options.Model.Layers]),
             _ => TorchProgram.CommandFor(options, SettingType.Kebab(options.Model.Kind)),
         };
-        command = command with { SilenceMax = options.Trainer.SilenceMax };
+        command = ConfinedCommand.Of(command, options) with { SilenceMax = options.Trainer.SilenceMax };
         return options.Trainer.MemoryBytesMax is { } most ? command with { MemoryBytesMax = most } : command;
     }
 

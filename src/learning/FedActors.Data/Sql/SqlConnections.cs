@@ -48,6 +48,22 @@ internal static class SqlConnections
         }
     }
 
+    /// <summary>Returns the local files that hold the source's password or rows.</summary>
+    public static string[] FilesOf(SqlOptions sql)
+    {
+        string[] files = sql.ConnectionFile is { } file ? [Path.Combine(sql.BaseDirectory, file)] : [];
+        try
+        {
+            using DbConnection? local = sql.Driver == SqlDriver.Sqlite ? Create(sql) : null;
+            return local?.DataSource is { } path ? [.. files, path, $"{path}-wal", $"{path}-journal"] : files;
+        }
+        catch (MalformedInputException)
+        {
+            // The error is reported when a run reads this source.
+            return files;
+        }
+    }
+
     /// <summary>Removes the connection string and its secrets from a driver's message.</summary>
     public static string WithoutSecrets(string message, string connection)
     {

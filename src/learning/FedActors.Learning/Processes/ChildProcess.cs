@@ -6,6 +6,8 @@ namespace FedActors.Learning.Processes;
 /// <summary>The operating-system handle and standard streams of a trainer process that FedActors started.</summary>
 internal class ChildProcess(Process process, Stream input, Stream output, StreamReader errors) : IDisposable
 {
+    private Termination? _termination;
+
     public ChildProcess(Process started)
         : this(started, started.StandardInput.BaseStream, started.StandardOutput.BaseStream, started.StandardError)
     {
@@ -26,7 +28,16 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
 
     public virtual bool WaitForExit(TimeSpan timeout) => process.WaitForExit(timeout);
 
-    public void Kill() => process.Kill(entireProcessTree: true);
+    /// <summary>The first reason for which the node killed the process; null if there was none.</summary>
+    public Termination? Termination => Volatile.Read(ref _termination);
+
+    public virtual void Kill() => process.Kill(entireProcessTree: true);
+
+    public void Terminate(Termination why)
+    {
+        Interlocked.CompareExchange(ref _termination, why, null);
+        Kill();
+    }
 
     /// <summary>
     /// Returns the resident set size in bytes. On Linux, this reads /proc/PID/statm directly, because .NET would read one file

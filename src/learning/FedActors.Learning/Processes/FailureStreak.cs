@@ -56,6 +56,14 @@ internal sealed class TrainerException(string message, bool isOver, string? told
     /// <summary>A version of the failure reason that contains no data and may leave the site; null for none.</summary>
     public string? Told { get; } = told;
 
+    public TrainerFailure Kind { get; init; }
+
+    /// <summary>The last lines that the process printed, such as a traceback. They must not leave the site.</summary>
+    public IReadOnlyList<string> Output { get; init; } = [];
+
+    /// <summary>Everything that is known about the failure, for the site's steward.</summary>
+    public string Details => string.Join('\n', Output.Prepend(Message));
+
     /// <summary>
     /// Whether the script had read its settings or arguments before it failed during a trial start. A trial start tests the
     /// script before there is a run, so the settings may be missing.

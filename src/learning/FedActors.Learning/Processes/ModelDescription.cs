@@ -15,7 +15,10 @@ internal static class ModelDescription
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {
-            throw new TrainerException($"the trainer's parameters do not form a valid model: {error.Message}", isOver: true);
+            throw new TrainerException($"the trainer's parameters do not form a valid model: {error.Message}", isOver: true)
+            {
+                Kind = TrainerFailure.Model,
+            };
         }
     }
 

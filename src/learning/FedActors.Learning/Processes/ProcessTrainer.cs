@@ -47,9 +47,9 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         processes.WarnOnce(problem, toOutput: true);
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")
             : processes.Tensors.MakeUpdate(task, trained, model, update) is { } tensor ? Diverged(
-                $"{tensor} contains non-finite values")
+                $"{(processes.IsCarried ? "the update" : tensor)} contains non-finite values")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} used no examples. Check the script's batches.")
-            : trained.Examples > Examples && processes.Ready.HasState ? new TrainingOutcome.Failed(
+            : trained.Examples > Examples && (processes.Ready.HasState || processes.IsCarried) ? new TrainingOutcome.Failed(
                 $"{what} used more examples than the site declared, so its update cannot be weighted correctly in the round's "
                 + "sum. Set trainer.examples-max to the largest number of examples that a task can use.")
             : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received)

@@ -1,4 +1,5 @@
 using System.IO.MemoryMappedFiles;
+using Microsoft.Win32.SafeHandles;
 
 namespace FedActors.Learning.Processes;
 
@@ -31,8 +32,29 @@ internal sealed unsafe class SharedVectors : IDisposable
     /// <summary>
     /// Opens shared memory created by another process that runs as the same user. Returns null if the system does not allow it.
     /// </summary>
-    public static SharedVectors? Of(int process, int file) => Try(() => MemoryMappedFile.CreateFromFile(
-        System.IO.File.OpenHandle($"/proc/{process}/fd/{file}", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite), null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false));
+    public static SharedVectors? Of(int process, int file) => Try(() => Map(
+        System.IO.File.OpenHandle($"/proc/{process}/fd/{file}", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite)));
+
+    /// <summary>
+    /// Creates the memory for a confined trainer. Its size is sealed, because the node would crash if the file shrank. Pages
+    /// take memory only once they are used.
+    /// </summary>
+    public static SharedVectors CreateSealed(long bytes)
+    {
+        const int CloseOnExecAndSealable = 3, AddSeals = 1033, SizeAndSeals = 7;
+        fixed (byte* name = Linux.Text("fedactors-vectors"))
+        {
+            SafeFileHandle file = Linux.Own(Linux.Require("memfd_create", (long)name, CloseOnExecAndSealable));
+            Linux.Require("ftruncate", file.Number(), bytes);
+            Linux.Require("fcntl", file.Number(), AddSeals, SizeAndSeals);
+            return new SharedVectors(Map(file));
+        }
+    }
+
+    /// <summary>Maps the memory that the node gave this confined process. Returns null if there is none.</summary>
+    public static SharedVectors? Inherited() =>
+        int.TryParse(Environment.GetEnvironmentVariable(SandboxLauncher.SharedVariable), out int file)
+            ? new SharedVectors(Map(Linux.Own(file))) : null;
 
     public void Dispose()
     {
@@ -40,6 +62,9 @@ internal sealed unsafe class SharedVectors : IDisposable
         _view.Dispose();
         _memory.Dispose();
     }
+
+    private static MemoryMappedFile Map(SafeFileHandle file) => MemoryMappedFile.CreateFromFile(
+        file, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
 
     private static SharedVectors? Try(Func<MemoryMappedFile> open)
     {

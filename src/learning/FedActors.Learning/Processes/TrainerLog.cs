@@ -8,18 +8,20 @@ namespace FedActors.Learning.Processes;
 internal sealed partial class TrainerLog
 {
     // Line length is limited, because a script may print a gigabyte without a line break.
-    private const int LineMax = 400, LinesMax = 12;
+    private const int LineMax = 400, LinesMax = 40;
 
     private readonly Queue<string> _last = new();
     private readonly Thread _reader;
     private readonly string? _directory;
+    private readonly Action<int>? _counted;
     private string _place = "";
 
     /// <param name="printed">Receives each line; may be null.</param>
     /// <param name="directory">The script's directory; null if there is no script.</param>
-    public TrainerLog(StreamReader source, Action<string>? printed, string? directory)
+    /// <param name="counted">Receives the number of characters of each piece of output.</param>
+    public TrainerLog(StreamReader source, Action<string>? printed, string? directory, Action<int>? counted = null)
     {
-        _directory = directory;
+        (_directory, _counted) = (directory, counted);
         _reader = new Thread(() => Read(source, printed)) { IsBackground = true, Name = "trainer-words" };
         _reader.Start();
     }
@@ -39,6 +41,14 @@ internal sealed partial class TrainerLog
         }
     }
 
+    public string[] Tail()
+    {
+        lock (_last)
+        {
+            return [.. _last];
+        }
+    }
+
     private void Read(StreamReader source, Action<string>? printed)
     {
         var line = new StringBuilder();
@@ -47,6 +57,7 @@ internal sealed partial class TrainerLog
         {
             while (source.Read(buffer) is > 0 and var count)
             {
+                _counted?.Invoke(count);
                 foreach (char c in buffer.AsSpan(0, count))
                 {
                     if (c == '\n')

@@ -104,7 +104,7 @@ public static partial class TrainerLoop
                 (TrainerMessage.Ready ready, float[] first) = program.Start(JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Start)!);
 
                 // Allocate space for three vectors: the model, the proximal anchor and the gradient correction.
-                SharedVectors? shared = SharedVectors.Make(3L * first.Length);
+                SharedVectors? shared = SharedVectors.Inherited() ?? SharedVectors.Make(3L * first.Length);
                 pipe.Share(shared, begins: false);
                 pipe.Write(FrameKind.Ready, JsonSerializer.SerializeToUtf8Bytes(ready with { SharedFile = shared?.File }, TrainerJson.Default.Ready), first);
                 break;

@@ -5,9 +5,10 @@ namespace FedActors.Learning.Processes;
 /// succeeds, lines that another process has already printed are dropped, because a broken script prints the same error for
 /// every task.
 /// </summary>
-internal sealed class TrainerOutput
+/// <param name="rate">Limits the lines that reach the node's log; null for no limit.</param>
+internal sealed class TrainerOutput(MinuteCounter? rate = null)
 {
-    private const int LinesMax = 1000;
+    private const int LinesMax = 1000, LinesPerMinuteMax = 600;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, int> _said = [], _warned = [];
@@ -55,6 +56,13 @@ internal sealed class TrainerOutput
                 return;
             }
 
+            long excess = (rate?.Add(1) ?? 0) - LinesPerMinuteMax;
+            if (excess > 1)
+            {
+                return;
+            }
+
+            line = excess == 1 ? $"fedactors: output beyond {LinesPerMinuteMax} lines a minute is not logged" : line;
             if (Heard is { } heard)
             {
                 heard(line);

@@ -7,6 +7,8 @@ namespace FedActors.Learning.Processes;
 /// <summary>Manages one trainer process from start to exit. It is not thread-safe.</summary>
 internal sealed class TrainerProcess : IDisposable
 {
+    private const long OutputPerMinuteMax = 64 << 20;
+
     // Startup has a longer timeout than a training step, because a framework may take a minute to load if its files are not
     // cached.
     private static readonly TimeSpan StartMin = TimeSpan.FromMinutes(2), EndMax = TimeSpan.FromSeconds(1), ExitMax = TimeSpan.FromSeconds(10), TellAgain = TimeSpan.FromSeconds(10);
@@ -16,6 +18,7 @@ internal sealed class TrainerProcess : IDisposable
     private readonly ChildProcess _process;
     private readonly TrainerPipe _pipe;
     private readonly TrainerLog _words;
+    private readonly MinuteCounter _printed;
     private readonly SharedVectors? _shared;
 
     // The example sets that the process holds, with their set numbers, from least to most recently used.
@@ -34,13 +37,26 @@ internal sealed class TrainerProcess : IDisposable
     {
         _command = command with { SilenceMax = command.SilenceMax > StartMin ? command.SilenceMax : StartMin };
         _time = time;
-        _process = origin?.Fork() ?? new ChildProcess(Begin(command));
-        _words = new TrainerLog(_process.Errors, printed, command.Directory);
+        _process = origin?.Fork()
+            ?? (command.Confinement is { } needs ? ConfinedProcess.Start(command, needs, time) : new ChildProcess(Begin(command)));
+        _printed = new MinuteCounter(time);
+        _words = new TrainerLog(_process.Errors, printed, command.Directory, command.IsCarried ? CountOutput : null);
         _pipe = new TrainerPipe(_process.Output, _process.Input);
         try
         {
             (Ready, First) = Ask(FrameKind.Start, JsonSerializer.SerializeToUtf8Bytes(start, TrainerJson.Default.Start), FrameKind.Ready, TrainerJson.Default.Ready, keepsNumbers: keepsFirst);
-            _pipe.Share(_shared = Ready.SharedFile is { } file ? SharedVectors.Of(_process.Id, file) : null, begins: true);
+            Ready = Ready with { Examples = Ready.Examples ?? [] };
+            if (_process is ConfinedProcess confined)
+            {
+                // The node opens no descriptor and adopts no process that a confined trainer names.
+                _pipe.Share(Ready.SharedFile is null ? null : confined.Shared, begins: true);
+                Ready = (command.IsCarried ? TrainerAnswers.Distrust(Ready, start) : Ready) with { Forks = false };
+            }
+            else
+            {
+                _pipe.Share(_shared = Ready.SharedFile is { } file ? SharedVectors.Of(_process.Id, file) : null, begins: true);
+            }
+
             _command = command;
         }
         catch (TrainerException)
@@ -114,7 +130,7 @@ internal sealed class TrainerProcess : IDisposable
             Answer(watch, FrameKind.Taken, TrainerJson.Default.Taken);
             IsBusy = false;
         }
-        catch (Exception error) when (error is IOException or JsonException)
+        catch (Exception error) when (error is IOException or JsonException or OutOfMemoryException)
         {
             throw Ended(watch, error);
         }
@@ -122,6 +138,19 @@ internal sealed class TrainerProcess : IDisposable
 
     public (TrainerMessage.Taken Text, float[] Numbers) Arrange(TrainerMessage.Part part, ReadOnlySpan<float> whole = default) =>
         Ask(FrameKind.Part, JsonSerializer.SerializeToUtf8Bytes(part, TrainerJson.Default.Part), FrameKind.Taken, TrainerJson.Default.Taken, whole);
+
+    /// <summary>Has the trainer write tensors to the file in <see cref="TrainerMessage.Part.SaveTo"/>.</summary>
+    public void Save(TrainerMessage.Part part)
+    {
+        if (_process is ConfinedProcess confined)
+        {
+            confined.ReceiveFile(part.SaveTo!, path => Arrange(part with { SaveTo = path }));
+        }
+        else
+        {
+            Arrange(part);
+        }
+    }
 
     /// <summary>Runs a training task, and writes the trained model or the gradient to <paramref name="result"/>.</summary>
     /// <param name="anchor">The anchor of the proximal term; null to use the model.</param>
@@ -150,16 +179,21 @@ internal sealed class TrainerProcess : IDisposable
 
             _pipe.ReadFloats(result);
             (IsBusy, HasTrained, _state) = (false, true, null);
-            return trained;
+            return _command.IsCarried ? TrainerAnswers.Distrust(trained, RowsOf(task.Set)) : trained;
         }
-        catch (Exception error) when (error is IOException or JsonException)
+        catch (Exception error) when (error is IOException or JsonException or OutOfMemoryException)
         {
             throw Ended(watch, error);
         }
     }
 
-    public (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model) =>
-        Ask(FrameKind.Evaluate, JsonSerializer.SerializeToUtf8Bytes(asked, TrainerJson.Default.Evaluate), FrameKind.Evaluated, TrainerJson.Default.Evaluated, model);
+    public (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model)
+    {
+        (TrainerMessage.Evaluated found, float[] answers) = Ask(
+            FrameKind.Evaluate, JsonSerializer.SerializeToUtf8Bytes(asked, TrainerJson.Default.Evaluate), FrameKind.Evaluated,
+            TrainerJson.Default.Evaluated, model, keepsNumbers: asked.WantsAnswers || !_command.IsCarried);
+        return (_command.IsCarried ? TrainerAnswers.Distrust(found, RowsOf(asked.Set)) : found, answers);
+    }
 
     /// <summary>Reports the end of the run, and waits until the process has exited.</summary>
     /// <exception cref="TrainerException">The process fails, or exceeds its time or memory limit.</exception>
@@ -211,23 +245,41 @@ internal sealed class TrainerProcess : IDisposable
 
     private static Process Begin(TrainerCommand command)
     {
-        var start = new ProcessStartInfo(command.Program, command.Arguments)
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
-            WorkingDirectory = command.Directory ?? "",
-        };
-        foreach ((string name, string value) in command.Environment)
-        {
-            start.Environment[name] = value;
-        }
-
         try
         {
-            return TrainerStarter.Start(start);
+            return TrainerStarter.Start(command.ToStartInfo());
         }
         catch (Exception error) when (error is Win32Exception or IOException)
         {
             throw new TrainerException($"\"{command}\" cannot be started: {error.Message.TrimEnd('.')}", isOver: true);
+        }
+    }
+
+    private int? RowsOf(int set) => _held.Find(held => held.Set == set).Examples?.Count;
+
+    private void CountOutput(int characters)
+    {
+        if (_printed.Add(characters) > OutputPerMinuteMax && _process.Termination is null)
+        {
+            _process.Terminate(new(TrainerFailure.Output, $"it printed more than {OutputPerMinuteMax >> 20} MB in a minute"));
+        }
+    }
+
+    /// <summary>Checks a frame before the node allocates memory for it, or takes it as a sign of life.</summary>
+    private void RequireBounded(TrainerFrame frame, FrameKind wanted)
+    {
+        if ((frame.Kind is FrameKind.Progress or FrameKind.Failed && frame.Floats > 0)
+            || (frame.Kind == FrameKind.Progress && wanted is not (FrameKind.Trained or FrameKind.Evaluated))
+            || (frame.Kind == FrameKind.State && _state?.After is not null))
+        {
+            throw new IOException($"it sent an unexpected {frame.Kind} frame");
+        }
+
+        if (sizeof(float) * (long)frame.Floats > _command.MemoryBytesMax / 4)
+        {
+            string reason = $"it announced {frame.Floats} values, which need more than a quarter of trainer.memory-max";
+            _process.Terminate(new(TrainerFailure.Memory, reason));
+            throw new IOException(reason);
         }
     }
 
@@ -262,7 +314,7 @@ internal sealed class TrainerProcess : IDisposable
             IsBusy = false;
             return (answer, numbers);
         }
-        catch (Exception error) when (error is IOException or JsonException)
+        catch (Exception error) when (error is IOException or JsonException or OutOfMemoryException)
         {
             throw Ended(watch, error);
         }
@@ -273,17 +325,26 @@ internal sealed class TrainerProcess : IDisposable
         long told = _time.GetTimestamp();
         while (_pipe.Read() is { } frame)
         {
+            if (_command.IsCarried)
+            {
+                RequireBounded(frame, wanted);
+            }
+
             watch.Heard();
             if (frame.Kind == FrameKind.Failed)
             {
-                TrainerMessage.Failed failed = JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Failed)!;
+                TrainerMessage.Failed failed = TrainerAnswers.Parse(frame.Text, TrainerJson.Default.Failed);
+                failed = _command.IsCarried ? new(TrainerAnswers.Printable(failed.Reason)) : failed;
                 IsBusy = false;
-                throw new TrainerException(failed.Reason, isOver: false, failed.IsShareable ? failed.Reason : null) { NeedsSettings = failed.NeedsSettings };
+                throw new TrainerException(failed.Reason, isOver: false, failed.IsShareable ? failed.Reason : null)
+                {
+                    NeedsSettings = failed.NeedsSettings, Output = _words.Tail(),
+                };
             }
 
             if (frame.Kind == wanted)
             {
-                return (JsonSerializer.Deserialize(frame.Text, type)!, frame.Floats);
+                return (TrainerAnswers.Parse(frame.Text, type), frame.Floats);
             }
 
             if (frame.Kind == FrameKind.State && _state is not null)
@@ -300,7 +361,7 @@ internal sealed class TrainerProcess : IDisposable
             if (progressed is not null && _time.GetElapsedTime(told) > TellAgain)
             {
                 told = _time.GetTimestamp();
-                progressed(JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Progress)!.Steps);
+                progressed(TrainerAnswers.Parse(frame.Text, TrainerJson.Default.Progress).Steps);
             }
         }
 
@@ -314,15 +375,19 @@ internal sealed class TrainerProcess : IDisposable
     private TrainerException Ended(TrainerWatch watch, Exception error)
     {
         watch.Dispose();
-        string? reason = watch.Reason is { } ended ? $"was terminated: {ended}" : null;
-        if (reason is null && !_process.WaitForExit(error is EndOfStreamException ? ExitMax : EndMax))
+        if (_process.Termination is null && !_process.WaitForExit(error is EndOfStreamException ? ExitMax : EndMax))
         {
-            _process.Kill();
-            reason = $"was terminated: {(error is EndOfStreamException ? "it closed its output" : error.Message)}";
+            _process.Terminate(new(error is OutOfMemoryException ? TrainerFailure.Memory : TrainerFailure.Protocol,
+                error is EndOfStreamException ? "it closed its output" : TrainerAnswers.Printable(error.Message)));
         }
 
+        Termination? ended = _process.Termination;
+        string? reason = ended is null ? null : $"was terminated: {ended.Reason}";
+        TrainerFailure kind = ended?.Kind
+            ?? _process.ExitCode switch { 0 => TrainerFailure.Protocol, > 128 => TrainerFailure.Crash, _ => TrainerFailure.Error };
+
         // EX_UNAVAILABLE of sysexits.h; see MissingModule in the Python package.
-        bool lacksModule = reason is null && _process.ExitCode == 69;
+        bool lacksModule = reason is null && _process.ExitCode == 69 && !_command.IsCarried;
 
         // For a process ended by a signal, .NET reports the exit code as 128 plus the signal number.
         reason ??= _process.ExitCode > 128 ? "was terminated by signal "
@@ -331,9 +396,10 @@ internal sealed class TrainerProcess : IDisposable
                 + "task in fedactors.tasks(model):\""
             : $"ended with exit code {_process.ExitCode}";
         string last = _words.Last(), told = $"the trainer process {reason}";
-        return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true, told)
+        return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true,
+            _command.IsCarried ? kind.Describe() : told)
         {
-            LacksModule = lacksModule,
+            LacksModule = lacksModule, Kind = kind, Output = _words.Tail(),
         };
     }
 }

@@ -22,6 +22,7 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly ModelShape? _whole;
     private readonly HashSet<string> _warned = [];
     private readonly FailureStreak _failures;
+    private readonly CancellationTokenSource _ended;
     private float[] _first;
 
     // The process from which the other trainer processes are forked. It never trains.
@@ -33,7 +34,11 @@ internal sealed class TrainerProcesses : IDisposable
     /// <exception cref="MalformedInputException">The process does not start, or its model has no trainable tensors.</exception>
     public TrainerProcesses(TrainerCommand command, TrainerMessage.Start start, int processesMax, TimeProvider time)
     {
-        (_command, _start, _time, _failures) = (command, start with { Parent = Environment.ProcessId }, time, new FailureStreak(time));
+        _ended = CancellationTokenSource.CreateLinkedTokenSource(command.Confinement?.Ended ?? CancellationToken.None);
+        (_command, _start) = command.Confinement is { } needs
+            ? (command with { Confinement = needs with { Ended = _ended.Token } }, start)
+            : (command, start with { Parent = Environment.ProcessId });
+        (_time, _failures, Output) = (time, new FailureStreak(time), new(command.IsCarried ? new MinuteCounter(time) : null));
         _places = new SemaphoreSlim(processesMax, processesMax);
 
         // Every process may end up holding every site's examples, so limit each process's examples to a fraction of the total
@@ -101,7 +106,13 @@ internal sealed class TrainerProcesses : IDisposable
 
     private bool SeparatesSites => Ready.HasState && _start is { IsAlone: false, Centres: > 1 };
 
-    public TrainerOutput Output { get; } = new();
+    public TrainerOutput Output { get; }
+
+    /// <inheritdoc cref="Confinement.IsCarried"/>
+    public bool IsCarried => _command.IsCarried;
+
+    /// <summary>Receives every failure of a task or an evaluation, with the details that stay at the site.</summary>
+    public Action<TrainerException>? Failing { get; set; }
 
     /// <summary>
     /// Called before each further process starts. Returns a reason not to start it, which may leave the site, or null.
@@ -130,12 +141,15 @@ internal sealed class TrainerProcesses : IDisposable
         try
         {
             float[] values = Tensors.Arrange(First, shape, part, whole);
-            Ready = Ready with { ExamplePrivacyFlaw = Tensors.Arranged!.ExamplePrivacyFlaw };
+            Ready = IsCarried ? Ready : Ready with { ExamplePrivacyFlaw = Tensors.Arranged!.ExamplePrivacyFlaw };
             return values;
         }
         catch (TrainerException error)
         {
-            throw new MalformedInputException($"{_command}", $"{error.Message.TrimEnd('.')}.");
+            throw new MalformedInputException($"{_command}", $"{error.Message.TrimEnd('.')}.")
+            {
+                Data = { [typeof(TrainerProcesses)] = IsCarried ? error : null },
+            };
         }
     }
 
@@ -146,7 +160,7 @@ internal sealed class TrainerProcesses : IDisposable
         try
         {
             using TrainerLease lease = Take(null, CancellationToken.None);
-            lease.Process.Arrange(part);
+            lease.Process.Save(part);
         }
         catch (TrainerException error)
         {
@@ -175,6 +189,7 @@ internal sealed class TrainerProcesses : IDisposable
 
     internal void Failed(TrainerException error)
     {
+        Failing?.Invoke(error);
         if (error.IsOver)
         {
             _failures.Add(error);
@@ -185,6 +200,12 @@ internal sealed class TrainerProcesses : IDisposable
     internal string Tell(string what, TrainerException error)
     {
         Failed(error);
+        if (IsCarried)
+        {
+            Troubled?.Invoke($"{what}: {error.Message}");
+            return $"{what}: {error.Kind.Describe()}.";
+        }
+
         if (Troubled is not { } troubled)
         {
             return $"{what}: {error.Message.TrimEnd('.')}.";
@@ -327,7 +348,7 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    /// <summary>Terminates idle processes immediately, and busy processes when their current work finishes.</summary>
+    /// <summary>Terminates idle and confined processes immediately, and others when their current work finishes.</summary>
     public void Dispose()
     {
         TrainerProcess[] resting;
@@ -344,6 +365,7 @@ internal sealed class TrainerProcesses : IDisposable
             process.Dispose();
         }
 
+        _ended.Cancel();
         lock (_forking)
         {
             _origin?.Dispose();
@@ -421,7 +443,7 @@ internal sealed class TrainerProcesses : IDisposable
             {
                 string flaw =
                     $"the new trainer process has the parameters {found}, but the run started with {known}";
-                throw new TrainerException(flaw, isOver: true, told: flaw);
+                throw new TrainerException(flaw, isOver: true, told: flaw) { Kind = TrainerFailure.Model };
             }
 
             if (origin is null)

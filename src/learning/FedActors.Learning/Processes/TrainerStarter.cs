@@ -62,5 +62,31 @@ internal sealed record TrainerCommand
     /// <summary>The name of the trainer in messages; null to show the command line.</summary>
     public string? Title { get; init; }
 
+    /// <summary>Null if the process has the node's own rights and environment.</summary>
+    public Confinement? Confinement { get; init; }
+
+    /// <inheritdoc cref="Confinement.IsCarried"/>
+    public bool IsCarried => Confinement is { IsCarried: true };
+
+    public ProcessStartInfo ToStartInfo()
+    {
+        var start = new ProcessStartInfo(Program, Arguments)
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
+            WorkingDirectory = Directory ?? "",
+        };
+        if (Confinement is not null)
+        {
+            start.Environment.Clear();
+        }
+
+        foreach ((string name, string value) in Environment)
+        {
+            start.Environment[name] = value;
+        }
+
+        return start;
+    }
+
     public override string ToString() => Title ?? string.Join(' ', [Program, .. Arguments]);
 }

@@ -58,7 +58,11 @@ internal sealed class TrainerTensors
     {
         (Shape, _arrange) = (shape, process => process.Arrange(part, whole is null ? default : whole.Values));
         (Arranged, float[] values) = _arrange(first);
-        return values;
+        return !HoldsRest || values.Length == shape.Dimension ? values : throw new TrainerException(
+            $"the trainer sent {values.Length} values for tensors that have {shape.Dimension}", isOver: true)
+        {
+            Kind = TrainerFailure.Protocol,
+        };
     }
 
     /// <summary>Configures a new process to train the same model as the first process.</summary>
@@ -72,7 +76,7 @@ internal sealed class TrainerTensors
             string flaw =
                 $"{Describe(isFrozen)} differ between two runs of the script, so the sites would train different models. Load "
                 + "these tensors from the same file every time, or initialise them with a fixed random seed";
-            throw new TrainerException(flaw, isOver: true, told: flaw);
+            throw new TrainerException(flaw, isOver: true, told: flaw) { Kind = TrainerFailure.Model };
         }
     }
 

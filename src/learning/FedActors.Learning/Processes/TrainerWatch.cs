@@ -30,9 +30,6 @@ internal sealed class TrainerWatch : IDisposable
         (_isCancelled, _isEnough) = (cancellation.Register(Tick), enough.Register(Tick));
     }
 
-    /// <summary>Why the process was killed; null if it was not.</summary>
-    public string? Reason { get; private set; }
-
     public void Heard() => Volatile.Write(ref _heard, _time.GetTimestamp());
 
     public void Dispose()
@@ -55,15 +52,14 @@ internal sealed class TrainerWatch : IDisposable
 
         try
         {
-            if (_isOver || Reason is not null || _process.HasExited)
+            if (_isOver || _process.Termination is not null || _process.HasExited)
             {
                 return;
             }
 
             if (Validate() is { } flaw)
             {
-                Reason = flaw;
-                _process.Kill();
+                _process.Terminate(flaw);
             }
         }
         catch (Exception error) when (error is InvalidOperationException or IOException or System.ComponentModel.Win32Exception)
@@ -76,7 +72,7 @@ internal sealed class TrainerWatch : IDisposable
         }
     }
 
-    private string? Validate()
+    private Termination? Validate()
     {
         if (_cancellation.IsCancellationRequested)
         {
@@ -87,7 +83,7 @@ internal sealed class TrainerWatch : IDisposable
             }
             else if (_time.GetElapsedTime(since) > Grace)
             {
-                return "it kept running after its task was cancelled";
+                return new(TrainerFailure.Silence, "it kept running after its task was cancelled");
             }
         }
         else if (_enough.IsCancellationRequested && !_hasEnough)
@@ -98,13 +94,21 @@ internal sealed class TrainerWatch : IDisposable
 
         if (_time.GetElapsedTime(Volatile.Read(ref _heard)) > _command.SilenceMax)
         {
-            return $"it sent nothing for {_command.SilenceMax.TotalSeconds:0.#} s (trainer.silence-max)";
+            return new(TrainerFailure.Silence,
+                $"it sent nothing for {_command.SilenceMax.TotalSeconds:0.#} s (trainer.silence-max)");
         }
 
         long held = _process.MemoryHeld();
-        return held > _command.MemoryBytesMax ? $"it used {held >> 20} MB of memory; the limit is "
-            + $"{_command.MemoryBytesMax >> 20} MB (trainer.memory-max). A smaller training.batch-size needs less" : null;
+        return held > _command.MemoryBytesMax ? Termination.OfMemory(held, _command.MemoryBytesMax) : null;
     }
 
-    private void Tell(bool keep) => _pipe.TryWrite(FrameKind.Stop, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Stop(keep), TrainerJson.Default.Stop));
+    private void Tell(bool keep)
+    {
+        // The write blocks if the process has let its input fill up, and only the end of the process unblocks it.
+        byte[] text = JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Stop(keep), TrainerJson.Default.Stop);
+        using ITimer? blocked = _process is not ConfinedProcess ? null : _time.CreateTimer(
+            _ => _process.Terminate(new(TrainerFailure.Silence, "it did not read its input")), null, 4 * Grace,
+            Timeout.InfiniteTimeSpan);
+        _pipe.TryWrite(FrameKind.Stop, text);
+    }
 }

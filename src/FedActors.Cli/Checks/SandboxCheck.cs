@@ -1,0 +1,103 @@
+namespace FedActors.Cli.Checks;
+
+/// <summary>What confines the code that a run brings to a site.</summary>
+/// <param name="Kind">The value of trainer.sandbox.kind.</param>
+/// <param name="IsAvailable">False if the site cannot run such code.</param>
+internal sealed record CheckedSandbox(string Kind, bool IsAvailable, IReadOnlyList<string> Notes);
+
+/// <summary>Describes a site's sandbox, and starts a process in it.</summary>
+internal static class SandboxCheck
+{
+    private const string Trial = """
+        import os, sys
+        try:
+            print(bool(os.listdir(sys.argv[1])))
+        except OSError:
+            print(False)
+        """;
+
+    public static Option<bool> Alone { get; } = new("--sandbox")
+    {
+        Description = "Test only the sandbox of a node.conf, which needs no data and no run.",
+    };
+
+    public static int Run(string file, ParseResult parsed)
+    {
+        CheckedSandbox found = Of(NodeReader.Read(ConfigurationLoader.Load(ConfigurationFile.Require(file), parsed.Settings)));
+        if (parsed.WantsJson)
+        {
+            JsonAnswer.Print(found, CheckJson.Default.CheckedSandbox);
+        }
+        else
+        {
+            Console.Out.WriteLine(Screen.Printable(string.Join('\n', CheckText.Section("sandbox", found.Notes))));
+        }
+
+        return found.IsAvailable ? ExitCode.Done : ExitCode.Failed;
+    }
+
+    public static CheckedSandbox Of(NodeOptions node)
+    {
+        TrainerOptions trainer = node.Federation.Trainer;
+        SandboxOptions options = trainer.Sandbox;
+        string kind = SettingType.Kebab(options.Kind);
+        var command = new TrainerCommand { Program = trainer.Python, Arguments = ["-c", Trial, node.Kit] };
+        (bool works, string trial) = options.Flaw() is { } flaw ? (false, flaw) : Try(command, options);
+        if (!works)
+        {
+            return new(kind, false, [$"this site declines the code that a run brings: {trial}"]);
+        }
+
+        long memory = trainer.MemoryBytesMax ?? command.MemoryBytesMax;
+        string limits = !SystemCalls.AreKnown ? $"limit of the first process: {memory >> 20} MB of memory"
+            : $"limits of {(options.Kind == SandboxKind.BuiltIn ? "all its processes" : "its process group only")}: "
+                + $"{memory >> 20} MB of memory, {options.ProcessesMax} processes, {options.DiskBytesMax >> 20} MB of scratch space";
+        return new(kind, true,
+        [
+            $"{options.Summary} for the code that a run brings"
+                + (options.InstalledCode ? " and for installed code" : "; installed code is not confined"),
+            .. Enforced(options), limits, trial,
+        ]);
+    }
+
+    private static string[] Enforced(SandboxOptions options) => options.Kind switch
+    {
+        SandboxKind.BuiltIn =>
+        [
+            $"enforced by Landlock {options.LandlockVersion} and seccomp, without capabilities",
+            $"readable: {string.Join(", ", options.Files.Prepend("the runtime, its packages, the code's own files"))}",
+            "writable: its own scratch folder and shared memory",
+            "denied: the kit, the node's state and environment, other files, other runs, other processes, the network",
+        ],
+        SandboxKind.Wrapper => ["files, processes and the network are protected only as far as the wrapper protects them"],
+        _ => ["the code can read the node's key, change its approvals and use the network"],
+    };
+
+    private static (bool Works, string Text) Try(TrainerCommand command, SandboxOptions options)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var needs = new Confinement(options, Path.Combine(AppContext.BaseDirectory, "python"))
+        {
+            Readable = SandboxEnvironment.Libraries, Ended = patience.Token,
+        };
+        try
+        {
+            command = options.Kind == SandboxKind.Wrapper ? command with { Confinement = needs }
+                : TrainerRuntimes.OfPython(command, needs);
+            using var process = ConfinedProcess.Start(command, command.Confinement!, TimeProvider.System);
+            var errors = new TrainerLog(process.Errors, null, null);
+            process.Input.Close();
+            return bool.TryParse(new StreamReader(process.Output).ReadToEnd(), out bool opens)
+                ? (true, $"trial: Python starts, and {(opens ? "CAN" : "cannot")} open the kit")
+                : (false, $"Python does not start with {options.Summary}: {errors.Last()}");
+        }
+        catch (MalformedInputException)
+        {
+            return (true, $"no trial, because {command.Program} (trainer.python) does not start");
+        }
+        catch (TrainerException error)
+        {
+            return (false, error.Message);
+        }
+    }
+}

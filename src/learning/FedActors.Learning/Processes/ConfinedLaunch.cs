@@ -1,0 +1,109 @@
+using System.Diagnostics;
+
+namespace FedActors.Learning.Processes;
+
+/// <summary>Starts one confined trainer, and owns its processes, scratch folder and sandbox.</summary>
+internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, TimeProvider time) : IDisposable
+{
+    // A descriptor above those that a launcher's runtime opens.
+    private const int SharedFile = 250;
+
+    private Process? _process;
+
+    public ScratchFolder Folder { get; } = new(ScratchFolder.DiskRoot, time);
+
+    /// <summary>The part of <see cref="Folder"/> that the trainer can write to.</summary>
+    public string Scratch => Path.Combine(Folder.Path, "tmp");
+
+    public BuiltInSandbox? Sandbox { get; private set; }
+
+    public SharedVectors? Shared { get; private set; }
+
+    /// <summary>Null on other systems than Linux.</summary>
+    public ProcessGroup? Group { get; private set; }
+
+    public Process Start()
+    {
+        Directory.CreateDirectory(Scratch);
+        _process = TrainerStarter.Start(Prepare(WorkingFolder()));
+        try
+        {
+            Group = SystemCalls.AreKnown ? new ProcessGroup(_process.Id) : null;
+            Sandbox?.Confine(_process, Group!, Shared!.File, command.MemoryBytesMax);
+            return _process;
+        }
+        catch (IOException error)
+        {
+            _process.WaitForExit(TimeSpan.FromSeconds(1));
+            _process.Kill();
+            string last = new TrainerLog(_process.StandardError, null, null).Last();
+            throw new IOException(last.Length > 0 ? $"{error.Message} ({last})" : error.Message);
+        }
+    }
+
+    public void Dispose()
+    {
+        Group?.Dispose();
+        if (Group is not null && Environment.ProcessId == 1 && _process!.WaitForExit(TimeSpan.FromSeconds(1)))
+        {
+            Group.Reap();
+        }
+
+        Sandbox?.Dispose();
+        Shared?.Dispose();
+        Folder.Dispose();
+    }
+
+    /// <summary>A run's code works among links to its files, so that it can both read and write relative paths.</summary>
+    private string WorkingFolder()
+    {
+        if (!needs.IsCarried || OperatingSystem.IsWindows())
+        {
+            return command.Directory ?? needs.Code;
+        }
+
+        string work = Directory.CreateDirectory(Path.Combine(Scratch, "work")).FullName;
+        foreach (string entry in Directory.GetFileSystemEntries(command.Directory ?? needs.Code))
+        {
+            File.CreateSymbolicLink(Path.Combine(work, Path.GetFileName(entry)), entry);
+        }
+
+        return work;
+    }
+
+    private ProcessStartInfo Prepare(string work)
+    {
+        Dictionary<string, string> variables = SandboxEnvironment.Of(Scratch, command.Environment);
+        string[] prefix = [.. ((string[])["/usr/bin/setsid", "/bin/setsid"]).Where(File.Exists).Take(1)];
+        if (needs.Options.Kind == SandboxKind.BuiltIn)
+        {
+            string address = Path.Combine(Folder.Path, "launcher");
+            Shared = SharedVectors.CreateSealed(Math.Min(command.MemoryBytesMax, 4L << 30));
+            Sandbox = new BuiltInSandbox(needs, address, Scratch, time);
+            Sandbox.Listen();
+            variables[SandboxLauncher.SharedVariable] = $"{SharedFile}";
+            prefix = [.. needs.Launcher, address, work];
+        }
+        else if (needs.Options.Kind == SandboxKind.Wrapper)
+        {
+            // A container inherits no variables, and has its own PATH.
+            prefix =
+            [
+                .. prefix,
+                .. needs.Options.Wrapper.Select(word => word.Replace("{code}", needs.Code).Replace("{scratch}", Scratch)
+                    .Replace("{work}", work).Replace("{program}", Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory))),
+                "env", .. variables.Where(each => each.Key != "PATH").Select(each => $"{each.Key}={each.Value}"),
+            ];
+            variables = SandboxEnvironment.OfWrapper();
+        }
+
+        // Nothing that runs before the confinement may find the run's files in its working directory.
+        string[] words = [.. prefix, command.Program, .. command.Arguments];
+        TrainerCommand whole = command with
+        {
+            Program = words[0], Arguments = words[1..], Environment = variables,
+            Directory = needs.Options.Kind == SandboxKind.None ? work : Folder.Path,
+        };
+        return whole.ToStartInfo();
+    }
+}

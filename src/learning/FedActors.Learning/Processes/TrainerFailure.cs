@@ -1,0 +1,29 @@
+namespace FedActors.Learning.Processes;
+
+/// <summary>The kind of a trainer's failure. The node determines it, so it may leave the site whatever the code does.</summary>
+internal enum TrainerFailure { Error, Crash, Silence, Memory, Processes, Disk, Output, Protocol, Model, Sandbox }
+
+/// <summary>Why the node terminated a trainer.</summary>
+internal sealed record Termination(TrainerFailure Kind, string Reason)
+{
+    public static Termination OfMemory(long held, long limit) => new(TrainerFailure.Memory,
+        $"it used {held >> 20} MB of memory; the limit is {limit >> 20} MB (trainer.memory-max). A smaller training.batch-size "
+        + "needs less");
+}
+
+internal static class TrainerFailures
+{
+    public static string Describe(this TrainerFailure kind) => kind switch
+    {
+        TrainerFailure.Crash => "the code's process crashed or was killed",
+        TrainerFailure.Silence => "the code stopped responding",
+        TrainerFailure.Memory => "the code exceeded the site's memory limit",
+        TrainerFailure.Processes => "the code exceeded the site's limit on processes and threads",
+        TrainerFailure.Disk => "the code exceeded the site's limit on scratch space",
+        TrainerFailure.Output => "the code printed too much output",
+        TrainerFailure.Protocol => "the code left its task loop or broke the trainer protocol",
+        TrainerFailure.Model => "the code's model does not fit the run",
+        TrainerFailure.Sandbox => "the site could not start its sandbox",
+        _ => "the code raised an error",
+    };
+}

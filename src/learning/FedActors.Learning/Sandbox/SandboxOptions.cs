@@ -1,0 +1,66 @@
+namespace FedActors.Learning.Sandbox;
+
+internal enum SandboxKind { BuiltIn, Wrapper, None }
+
+/// <summary>How a site confines trainer processes.</summary>
+internal sealed record SandboxOptions
+{
+    public SandboxKind Kind { get; init; }
+
+    public IReadOnlyList<string> Wrapper { get; init; } = [];
+
+    public IReadOnlyList<string> Files { get; init; } = [];
+
+    public bool InstalledCode { get; init; }
+
+    public int ProcessesMax { get; init; } = 256;
+
+    public long DiskBytesMax { get; init; } = 4L << 30;
+
+    /// <summary>The node's kit, state and configuration, which stay unreadable below any folder. This is not a setting.</summary>
+    public IReadOnlyList<string> Secrets { get; init; } = [];
+
+    /// <summary>The node's data, which only <see cref="Files"/> can make readable. This is not a setting.</summary>
+    public IEnumerable<string> DataSets { get; init; } = [];
+
+    /// <summary>The Landlock version to use. Tests lower it to cover older kernels. This is not a setting.</summary>
+    public int LandlockVersion { get => Math.Min(field, LandlockRules.KernelVersion); init; } = int.MaxValue;
+
+    public int ThreadsMax => 1024 + (16 * ProcessesMax);
+
+    public string Summary => Kind switch
+    {
+        SandboxKind.BuiltIn => "the built-in sandbox",
+        SandboxKind.Wrapper => $"the site's wrapper command ({Wrapper[0]})",
+        _ => "no sandbox",
+    };
+
+    /// <summary>Returns why code cannot be confined as configured, without a final full stop, or null if it can.</summary>
+    public string? Flaw() => Kind != SandboxKind.BuiltIn ? null
+        : MissingFeature() is { } missing
+            ? $"the sandbox is unavailable: {missing}. Otherwise choose trainer.sandbox.kind = wrapper or none (docs/SANDBOX.md)"
+        : Files.FirstOrDefault(file => Linux.RealPath(file) is null) is { } absent
+            ? $"trainer.sandbox.files lists {absent}, which does not exist. Correct or remove it"
+        : Files.FirstOrDefault(file => Hidden().Contains(Linux.RealPath(file))) is { } secret
+            ? $"trainer.sandbox.files lists {secret}, which holds the files of the node or of other runs. List only the data"
+        : null;
+
+    /// <summary>Returns the real paths that no readable folder includes.</summary>
+    public string[] Hidden() =>
+        [.. Secrets.Concat([ScratchFolder.DiskRoot, "/dev", ScratchFolder.MemoryRoot, "/proc"]).Select(Resolve)];
+
+    /// <summary>Resolves the links of a path whose last parts may be created later.</summary>
+    public static string Resolve(string path) => Linux.RealPath(path)
+        ?? Path.Join(Resolve(Path.GetDirectoryName(Path.GetFullPath(path))!), Path.GetFileName(path));
+
+    private string? MissingFeature()
+    {
+        const string Yama = "/proc/sys/kernel/yama/ptrace_scope";
+        return !SystemCalls.AreKnown ? "it needs Linux on x64 or Arm64"
+            : LandlockVersion < 1 ? "it needs Landlock. Use Linux 5.13 or later with landlock in the boot parameter lsm"
+            : !SeccompFilter.IsSupported ? "it needs seccomp with user notifications. Allow the seccomp system call"
+            : File.Exists(Yama) && int.Parse(File.ReadAllText(Yama)) > (Environment.IsPrivilegedProcess ? 2 : 1)
+                ? "the node may not inspect its own child processes. Set kernel.yama.ptrace_scope to 1"
+            : null;
+    }
+}
