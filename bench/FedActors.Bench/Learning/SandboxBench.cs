@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FedActors.Bench.Harness;
 using FedActors.Core.Clients;
 using FedActors.Federation.Programs;
 

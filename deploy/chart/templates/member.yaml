@@ -14,6 +14,7 @@ spec:
       labels: { app.kubernetes.io/name: fedactors, app.kubernetes.io/instance: {{ .Release.Name | quote }} }
     spec:
       # Required by the restricted Pod Security Standard.
+      # The sandbox for a run's code needs no capability: RuntimeDefault allows Landlock and seccomp.
       securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
       automountServiceAccountToken: false
       enableServiceLinks: false

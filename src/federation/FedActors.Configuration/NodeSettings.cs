@@ -106,16 +106,19 @@ internal static class NodeReader
         HostSettings.RejectUnknown(root);
         return options with
         {
-            Ineffective = IneffectiveSettings.InNode(root, options), Federation = WithHiddenPaths(options, section),
+            Ineffective = IneffectiveSettings.InNode(root, options), Federation = WithHiddenPaths(options, root),
         };
     }
 
-    private static FederationOptions WithHiddenPaths(NodeOptions node, ConfigSection section)
+    private static FederationOptions WithHiddenPaths(NodeOptions node, ConfigSection root)
     {
+        // The files that set these can hold passwords.
+        string[] settings = ["node", "node.seeds", "node.proxy", "node.data-sets", "data.sql.connection"];
+        IEnumerable<string> files = settings.Select(root.OriginOf).Where(origin => origin.Line > 0).Select(origin => origin.File);
         FederationOptions own = node.Federation;
         SandboxOptions sandbox = own.Trainer.Sandbox with
         {
-            Secrets = [node.Kit, node.State, section.OriginOf("seeds").Source],
+            Secrets = [node.Kit, node.State, .. files],
             DataSets = node.DataSets.Select(set => set.Data).Append(own.Data).SelectMany(SandboxSettings.PathsOf),
         };
         return own with { Trainer = own.Trainer with { Sandbox = sandbox } };

@@ -3,7 +3,7 @@ using FedActors.Core.Clients;
 using FedActors.Federation.Programs;
 using FedActors.Federation.Tasks;
 using FedActors.Federation.Tests.Tasks;
-using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Learning.Processes;
 using FedActors.Learning.Sandbox;
 
@@ -62,6 +62,14 @@ public sealed class SandboxChoiceTests
         File.Copy(OwnAssembly.Path, site["listed/state/code/one/My.Networks.dll"]);
 
         Assert.Contains("cannot verify", RequireSameUpdate(site, "").Processes!.Ready.ExamplePrivacyFlaw);
+    }
+
+    [Fact]
+    public void A_TorchScript_file_needs_the_sandbox_too()
+    {
+        using var site = new ConfinedSite { Landlock = 0, Settings = "model.kind = torchscript" };
+
+        Assert.Equal(TrainerFailure.Sandbox, site.FailureOf("").Kind);
     }
 
     [Fact]

@@ -44,19 +44,20 @@ public sealed class UntrustedTrainerTests
         Assert.InRange(Assert.IsType<TrainingOutcome.Trained>(ConfinedSite.Train(task).Outcome).Examples, 1, 40);
     }
 
-    [Fact]
-    public void The_node_shares_its_own_sealed_memory_whichever_descriptor_the_trainer_names()
+    [Theory]
+    [InlineData("shared", "text True")]
+    [InlineData("own.fileno()", "text False")]
+    public void The_node_shares_only_its_own_sealed_memory(string named, string expected)
     {
         using var site = new ConfinedSite();
-        FederatedTask task = site.Start("""
+        FederatedTask task = site.Start($$"""
             import json, os, struct, sys
-            own = open("own.txt")
-            ready = {"protocol": 1, "parameters": [{"name": "w", "shape": [1]}], "shared_file": own.fileno(), "forks": True}
+            own, shared = open("own.txt"), int(os.environ["FEDACTORS_SHARED_FILE"])
+            ready = {"protocol": 1, "parameters": [{"name": "w", "shape": [1]}], "shared_file": {{named}}, "forks": True}
             text = json.dumps(ready).encode()
             sys.stdin.buffer.read(struct.unpack("<IIQ", sys.stdin.buffer.read(16))[1])
             os.write(1, struct.pack("<IIQ", 2, len(text), 4) + text + bytes(4))
             sys.stdin.buffer.read(16)
-            shared = int(os.environ["FEDACTORS_SHARED_FILE"])
             print(own.read(), any(os.pread(shared, 16, 0)), file=sys.stderr)
             os.ftruncate(shared, 0)
             """);
@@ -66,7 +67,7 @@ public sealed class UntrustedTrainerTests
         ConfinedSite.Train(task);
 
         Assert.False(task.Processes.Ready.Forks);
-        Assert.Equal("text True", local[0].Output[0]);
+        Assert.Equal(expected, local[0].Output[0]);
         Assert.Contains("PermissionError", local[0].Message);
     }
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import os
 import re
 from pathlib import Path
 from typing import Iterator, NamedTuple
@@ -77,7 +78,10 @@ class JobFiles:
 def _read(path: Path) -> str:
     try:
         return path.read_text(encoding="utf-8", errors="replace")
-    except OSError:
+    except OSError as error:
+        # The sandbox must not hide a job's protections.
+        if isinstance(error, PermissionError) and "FEDACTORS_SHARED_FILE" in os.environ:
+            raise
         return ""
 
 

@@ -6,7 +6,7 @@ internal static class ConfinedCommand
     public static TrainerCommand Of(TrainerCommand command, FederationOptions options)
     {
         (TrainerOptions trainer, ModelOptions model) = (options.Trainer, options.Model);
-        if (!model.IsOfSiteCode || (trainer.CarriedFolder is null && !trainer.Sandbox.InstalledCode))
+        if (model.IsBuiltInNetwork || (trainer.CarriedFolder is null && !trainer.Sandbox.InstalledCode))
         {
             return command;
         }

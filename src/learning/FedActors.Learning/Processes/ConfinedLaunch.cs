@@ -5,8 +5,8 @@ namespace FedActors.Learning.Processes;
 /// <summary>Starts one confined trainer, and owns its processes, scratch folder and sandbox.</summary>
 internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, TimeProvider time) : IDisposable
 {
-    // A descriptor above those that a launcher's runtime opens.
-    private const int SharedFile = 250;
+    /// <summary>The trainer's descriptor of the shared memory. It is above those that a launcher's runtime opens.</summary>
+    public const int SharedFile = 250;
 
     private Process? _process;
 

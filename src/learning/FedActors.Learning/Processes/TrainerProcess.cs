@@ -49,7 +49,7 @@ internal sealed class TrainerProcess : IDisposable
             if (_process is ConfinedProcess confined)
             {
                 // The node opens no descriptor and adopts no process that a confined trainer names.
-                _pipe.Share(Ready.SharedFile is null ? null : confined.Shared, begins: true);
+                _pipe.Share(Ready.SharedFile == ConfinedLaunch.SharedFile ? confined.Shared : null, begins: true);
                 Ready = (command.IsCarried ? TrainerAnswers.Distrust(Ready, start) : Ready) with { Forks = false };
             }
             else
