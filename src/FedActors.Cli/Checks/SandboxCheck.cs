@@ -1,3 +1,6 @@
+using FedActors.Learning.Processes;
+using FedActors.Learning.Sandbox;
+
 namespace FedActors.Cli.Checks;
 
 /// <summary>What confines the code that a run brings to a site.</summary>
@@ -51,7 +54,8 @@ internal static class SandboxCheck
         long memory = trainer.MemoryBytesMax ?? command.MemoryBytesMax;
         string limits = !SystemCalls.AreKnown ? $"limit of the first process: {memory >> 20} MB of memory"
             : $"limits of {(options.Kind == SandboxKind.BuiltIn ? "all its processes" : "its process group only")}: "
-                + $"{memory >> 20} MB of memory, {options.ProcessesMax} processes, {options.DiskBytesMax >> 20} MB of scratch space";
+                + $"{memory >> 20} MB of memory, {options.ProcessesMax} processes, "
+                + $"{options.DiskBytesMax >> 20} MB of scratch space";
         return new(kind, true,
         [
             $"{options.Summary} for the code that a run brings"

@@ -76,7 +76,7 @@ internal sealed class ConfinedSite : IDisposable
         File.WriteAllText(this["listed/state/code/one/train.py"], script);
         File.WriteAllText(this["listed/node.conf"], $$"""
             node { seeds = ["https://localhost:1"], kit = kit, state = state }
-            node.data-sets.second.data { source = csv, csv { file = "state/code/one/second.csv", label = y } }
+            node.data-sets.second { source = csv, csv { file = "state/code/one/second.csv", label = y } }
             data { source = blobs, centres = 1, blobs { features = 4, classes = 2, examples = 40, test-examples = 10 } }
             model { kind = python, script = "state/code/one/train.py" }
             trainer.python = "{{Python.With(Module)}}"

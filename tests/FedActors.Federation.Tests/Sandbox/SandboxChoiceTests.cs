@@ -6,6 +6,7 @@ using FedActors.Federation.Tests.Tasks;
 using FedActors.Hocon.Values;
 using FedActors.Learning.Processes;
 using FedActors.Learning.Sandbox;
+using Shared;
 
 namespace FedActors.Federation.Tests.Sandbox;
 
@@ -64,6 +65,19 @@ public sealed class SandboxChoiceTests
         Assert.Contains("cannot verify", RequireSameUpdate(site, "").Processes!.Ready.ExamplePrivacyFlaw);
     }
 
+    [Theory]
+    [InlineData("flower")]
+    [InlineData("nvflare")]
+    public void An_adapted_client_gives_the_same_update(string name)
+    {
+        string client = AdaptedApps.Named(name);
+        using var site = new ConfinedSite { Module = AdaptedApps.ModuleOf(client) };
+        (string run, string own) = AdaptedApps.Write(site["listed/state/code/one"], client);
+        site.Settings = $"data.source = none, {run}, {own}";
+
+        RequireSameUpdate(site, "");
+    }
+
     [Fact]
     public void A_TorchScript_file_needs_the_sandbox_too()
     {
@@ -97,13 +111,15 @@ public sealed class SandboxChoiceTests
         Environment.SetEnvironmentVariable("SANDBOX_TEST_PASSWORD", "word");
 
         Assert.Contains(expected, site.FailureOf(
-            $"import os; print(open('{site["unlisted.txt"]}').read(), os.getenv('CODE'), os.getenv('SANDBOX_TEST_PASSWORD'))").Message);
+            $"import os; print(open('{site["unlisted.txt"]}').read(), "
+            + "os.getenv('CODE'), os.getenv('SANDBOX_TEST_PASSWORD'))").Message);
     }
 
     [Theory]
     [InlineData(0, "", "it needs Landlock")]
     [InlineData(1, "trainer.sandbox.files = [absent]", "does not exist")]
     [InlineData(1, "trainer.sandbox.files = [link]", "List only the data")]
+    [InlineData(1, "trainer.sandbox { kind = wrapper, wrapper = [absent] }", "was not found")]
     public void Code_does_not_start_if_a_part_of_the_sandbox_is_missing(int landlock, string settings, string expected)
     {
         using var site = new ConfinedSite { Landlock = landlock, Settings = settings };

@@ -14,7 +14,8 @@ public sealed class SandboxPromiseTests
     private static readonly string[] Forbidden =
     [
         "open(root + '/listed/kit/site.key')", "os.listdir(root + '/listed/kit')", "open(root + '/listed/link/site.key')",
-        "open(root + '/listed/node.conf')", "open(root + '/listed/state/approvals')", "open(root + '/listed/state/approvals', 'a')",
+        "open(root + '/listed/node.conf')", "open(root + '/listed/state/approvals')",
+        "open(root + '/listed/state/approvals', 'a')",
         "open(root + '/listed/state/code/two/train.py')", "open('second.csv')", "open(root + '/unlisted.txt')",
         "open(root + '/new.txt', 'w')", "open(__file__, 'a')", "os.truncate(root + '/listed/data.txt', 4)",
         "os.chmod(root + '/listed/kit/site.key', 0o600)", "os.utime(root + '/listed/data.txt')",
@@ -43,7 +44,8 @@ public sealed class SandboxPromiseTests
     {
         using var site = new ConfinedSite { IsCarried = isConfined, Landlock = landlock };
         string root = site[""], shared = $"/{Path.GetFileName(root)}";
-        using Socket tcp = Serve(new IPEndPoint(IPAddress.Loopback, 0)), unnamed = Serve(new UnixDomainSocketEndPoint($"\0{root}"));
+        using Socket tcp = Serve(new IPEndPoint(IPAddress.Loopback, 0));
+        using Socket unnamed = Serve(new UnixDomainSocketEndPoint($"\0{root}"));
         using Socket named = Serve(new UnixDomainSocketEndPoint(site["listed/socket"]));
         using var udp = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         using FileStream memory = File.Create($"/dev/shm{shared}", 1, FileOptions.DeleteOnClose);

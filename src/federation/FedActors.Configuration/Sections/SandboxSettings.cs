@@ -21,7 +21,8 @@ internal static class SandboxSettings
             .In(Confined)
         .Set("wrapper", Words, o => o.Wrapper,
             "For kind = wrapper, a program and its arguments, to which the trainer's command is appended. {code}, {scratch}, "
-            + "{work} and {program} stand for the code's folder, its writable folder, its working directory and FedActors' folder.")
+            + "{work} and {program} stand for the code's folder, its writable folder, its working directory and "
+            + "FedActors' folder.")
             .In(Confined)
         .Set("files", Words, o => o.Files,
             "For kind = built-in, further files and folders that the code may read, relative to this file. The site's filters "

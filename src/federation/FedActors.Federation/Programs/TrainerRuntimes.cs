@@ -46,8 +46,7 @@ internal static class TrainerRuntimes
     {
         string assembly = TorchProgram.Find()!, folder = Path.GetDirectoryName(assembly)!;
         string[] start = OwnPrograms.CommandOf(assembly);
-        start[0] = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-            .Select(place => Path.Combine(place, start[0])).FirstOrDefault(File.Exists) ?? start[0];
+        start[0] = SandboxEnvironment.FindProgram(start[0]) ?? start[0];
         string runtime = Path.GetDirectoryName(SandboxOptions.Resolve(start[0]))!;
 
         // A program that hosts a node keeps its settings in its folder, so only the code there is readable.

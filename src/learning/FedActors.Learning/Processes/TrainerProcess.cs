@@ -37,8 +37,8 @@ internal sealed class TrainerProcess : IDisposable
     {
         _command = command with { SilenceMax = command.SilenceMax > StartMin ? command.SilenceMax : StartMin };
         _time = time;
-        _process = origin?.Fork()
-            ?? (command.Confinement is { } needs ? ConfinedProcess.Start(command, needs, time) : new ChildProcess(Begin(command)));
+        _process = origin?.Fork() ?? (command.Confinement is { } needs
+            ? ConfinedProcess.Start(command, needs, time) : new ChildProcess(Begin(command)));
         _printed = new MinuteCounter(time);
         _words = new TrainerLog(_process.Errors, printed, command.Directory, command.IsCarried ? CountOutput : null);
         _pipe = new TrainerPipe(_process.Output, _process.Input);
@@ -383,8 +383,12 @@ internal sealed class TrainerProcess : IDisposable
 
         Termination? ended = _process.Termination;
         string? reason = ended is null ? null : $"was terminated: {ended.Reason}";
-        TrainerFailure kind = ended?.Kind
-            ?? _process.ExitCode switch { 0 => TrainerFailure.Protocol, > 128 => TrainerFailure.Crash, _ => TrainerFailure.Error };
+        TrainerFailure kind = ended?.Kind ?? _process.ExitCode switch
+        {
+            0 => TrainerFailure.Protocol,
+            > 128 => TrainerFailure.Crash,
+            _ => TrainerFailure.Error,
+        };
 
         // EX_UNAVAILABLE of sysexits.h; see MissingModule in the Python package.
         bool lacksModule = reason is null && _process.ExitCode == 69 && !_command.IsCarried;

@@ -67,8 +67,9 @@ internal sealed class CallBroker(ProcessGroup group, string scratch, ScratchFold
         return file is null ? opened : call.Return(file, flags);
     }
 
-    private long Link(BrokeredCall call, int from, int to) => (SharedName(call, from), SharedName(call, to)) is ({ } old, { } name)
-        ? Linux.Between("linkat", memory.Descriptor, old, memory.Descriptor, name) : BrokeredCall.Proceed;
+    private long Link(BrokeredCall call, int from, int to) =>
+        (SharedName(call, from), SharedName(call, to)) is ({ } old, { } name)
+            ? Linux.Between("linkat", memory.Descriptor, old, memory.Descriptor, name) : BrokeredCall.Proceed;
 
     private long Unlink(BrokeredCall call, int path) =>
         SharedName(call, path) is { } name ? Linux.At("unlinkat", memory.Descriptor, name) : BrokeredCall.Proceed;

@@ -20,8 +20,8 @@ internal sealed unsafe class LandlockRules : IDisposable
 
     private static readonly string[] GpuFiles =
     [
-        "/usr/local/cuda", "/proc/driver/nvidia", "/proc/devices", "/proc/modules", "/sys/module/nvidia", "/sys/module/nvidia_uvm",
-        "/sys/bus/pci",
+        "/usr/local/cuda", "/proc/driver/nvidia", "/proc/devices", "/proc/modules", "/sys/module/nvidia",
+        "/sys/module/nvidia_uvm", "/sys/bus/pci",
     ];
 
     private readonly Access _handled;

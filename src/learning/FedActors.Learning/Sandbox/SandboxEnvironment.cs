@@ -13,6 +13,11 @@ internal static class SandboxEnvironment
     public static string[] Libraries =>
         [.. (Environment.GetEnvironmentVariable("LD_LIBRARY_PATH") ?? "").Split(':', ';').Where(path => path.StartsWith('/'))];
 
+    /// <summary>Finds a program by its full path or on the PATH. Returns null if it does not exist.</summary>
+    public static string? FindProgram(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+        .Select(folder => Path.Combine(folder, name)).Where(path => Path.IsPathRooted(path))
+        .FirstOrDefault(path => File.Exists(path) || (OperatingSystem.IsWindows() && File.Exists($"{path}.exe")));
+
     /// <summary>What a wrapper needs to find its container engine.</summary>
     public static Dictionary<string, string> OfWrapper() =>
         Copy(["PATH", "HOME", "USER", "XDG_RUNTIME_DIR", "DOCKER_HOST", "SystemRoot"]);

@@ -38,7 +38,8 @@ internal static unsafe class SandboxLauncher
             // WaitKillable needs Linux 5.19.
             long* program = stackalloc long[] { filter.Length / 8, (long)instructions };
             long listener = Linux.Call("seccomp", SetFilter, NewListener | KeepSpeculation | WaitKillable, (long)program);
-            listener = listener >= 0 ? listener : Linux.Require("seccomp", SetFilter, NewListener | KeepSpeculation, (long)program);
+            listener = listener >= 0 ? listener
+                : Linux.Require("seccomp", SetFilter, NewListener | KeepSpeculation, (long)program);
             UnixSocket.Send(node, [0], (int)listener);
             Linux.Require("execve", arguments[0], (long)argumentList, (long)variableList);
         }

@@ -36,7 +36,9 @@ internal sealed record SandboxOptions
     };
 
     /// <summary>Returns why code cannot be confined as configured, without a final full stop, or null if it can.</summary>
-    public string? Flaw() => Kind != SandboxKind.BuiltIn ? null
+    public string? Flaw() => Kind == SandboxKind.Wrapper && SandboxEnvironment.FindProgram(Wrapper[0]) is null
+            ? $"trainer.sandbox.wrapper names {Wrapper[0]}, which was not found. Install it, or give its full path"
+        : Kind != SandboxKind.BuiltIn ? null
         : MissingFeature() is { } missing
             ? $"the sandbox is unavailable: {missing}. Otherwise choose trainer.sandbox.kind = wrapper or none (docs/SANDBOX.md)"
         : Files.FirstOrDefault(file => Linux.RealPath(file) is null) is { } absent

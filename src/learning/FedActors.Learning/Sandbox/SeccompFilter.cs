@@ -51,7 +51,8 @@ internal sealed class SeccompFilter
             // Landlock does not check a file that is opened for neither reading nor writing, and its first versions let a
             // reader truncate. shm_open and sem_open use one of the last two flags.
             Add([call], Allow, Has(flags, Modes, Deny), new(flags, Modes | Truncate, Truncate, Deny),
-                Has(flags, Linux.FolderOnly, Allow), Has(flags, Linux.NoFollow, AskBroker), Has(flags, Linux.Exclusive, AskBroker));
+                Has(flags, Linux.FolderOnly, Allow), Has(flags, Linux.NoFollow, AskBroker),
+                Has(flags, Linux.Exclusive, AskBroker));
         }
 
         Add(["link", "linkat", "unlink", "unlinkat", "chmod", "fchmod", "fchmodat", "utimensat"], AskBroker);
@@ -125,7 +126,7 @@ internal sealed class SeccompFilter
         }
     }
 
-    /// <summary>Compares the lower 32 bits of an argument. The kernel ignores the upper bits of all those compared here.</summary>
+    /// <summary>Compares the lower 32 bits of an argument. The kernel ignores the upper bits of those compared here.</summary>
     private readonly record struct Case(int Argument, int Mask, int Value, uint Action, bool IsNegated = false);
 
     private readonly record struct Instruction(ushort Code, byte SkipIfTrue, byte SkipIfFalse, uint Operand);
