@@ -106,7 +106,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         CodeArchive code = _code.Pack(plan.Run with { Trainer = FirstSite().Trainer }, () => InputShape.Of(schema!));
         foreach (SiteRecords site in plan.Sites.Select(each => SiteRecords.Read(federation.NodeFileOf(each.Name), [])))
         {
-            // REVIEW: approve
+            site.Approve(code, plan.Run.Name, LocalFederation.OperatorName, "fedactors init was given this code");
         }
     }
 

@@ -35,6 +35,8 @@ internal sealed record NodeOptions
 
     public int TrainingSlots { get; init; } = 1;
 
+    public IReadOnlyList<string> PythonEnvironments { get; init; } = [];
+
     public MachineProfile Emulate { get; init; } = new();
 
     /// <summary>
@@ -104,7 +106,24 @@ internal static class NodeReader
         }
 
         HostSettings.RejectUnknown(root);
-        return options with { Ineffective = IneffectiveSettings.InNode(root, options) };
+        return options with
+        {
+            Ineffective = IneffectiveSettings.InNode(root, options), Federation = WithHiddenPaths(options, root),
+        };
+    }
+
+    private static FederationOptions WithHiddenPaths(NodeOptions node, ConfigSection root)
+    {
+        // The files that set these can hold passwords.
+        string[] settings = ["node", "node.seeds", "node.proxy", "node.data-sets", "data.sql.connection"];
+        IEnumerable<string> files = settings.Select(root.OriginOf).Where(origin => origin.Line > 0).Select(origin => origin.File);
+        FederationOptions own = node.Federation;
+        SandboxOptions sandbox = own.Trainer.Sandbox with
+        {
+            Secrets = [node.Kit, node.State, .. files],
+            DataSets = node.DataSets.Select(set => set.Data).Append(own.Data).SelectMany(SandboxSettings.PathsOf),
+        };
+        return own with { Trainer = own.Trainer with { Sandbox = sandbox } };
     }
 }
 
@@ -153,6 +172,9 @@ internal static class NodeSettings
             "The number of runs that may train on this node at the same time, each with its own threads and memory. A free "
             + "slot goes to the run that has used the least training time. Column statistics, scores and evaluations do not "
             + "need a slot.")
+        .Set("python-environments", Texts, o => o.PythonEnvironments,
+            "Further Python interpreters for code that a run brings, by absolute path. The node uses the first that meets the "
+            + "code's requirements, starting with trainer.python. It never installs packages.")
         .Set("receipts-max", Whole(0, 10_000_000), o => o.ReceiptsMax,
             "The maximum number of update receipts kept in the state directory, one file each. The oldest is deleted first. 0 "
             + "keeps none.")
