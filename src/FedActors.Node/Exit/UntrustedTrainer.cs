@@ -1,3 +1,5 @@
+using FedActors.Learning.Processes;
+
 namespace FedActors.Node.Exit;
 
 /// <summary>Removes all text that brought code could have written from what it reports. The site keeps that text.</summary>

@@ -1,3 +1,5 @@
+using FedActors.Learning.Processes;
+
 namespace FedActors.Node.Lanes;
 
 /// <summary>Trains with the code that a run has brought. Its files are extracted only for as long as the step lasts.</summary>
