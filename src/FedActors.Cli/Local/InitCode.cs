@@ -48,8 +48,8 @@ internal sealed class InitCode(LocalFederation federation)
         string[] records = site.Model.Kind != ModelKind.Flower || code is null ? []
             : [.. federation.Sites.Select(name => ServerRecord.PathIn(federation.KitOf(name), code))];
         ModelFirstCommand.Write(
-            site with { Trainer = site.Trainer with { ServerRecord = records.FirstOrDefault(), RecordsServer = true } }, model);
+            records is [] ? site : site with { Trainer = ServerRecord.Writing(site.Trainer, records[0]) }, model);
         records.Skip(1).ToList().ForEach(copy => File.Copy(records[0], copy));
-        Console.Out.WriteLine(Screen.Printable($"The sites run your files in place, without a sandbox: {code}."));
+        Console.Out.WriteLine(Screen.Printable($"The sites run your files in place, as their own: {code}."));
     }
 }

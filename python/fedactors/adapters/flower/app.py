@@ -83,7 +83,11 @@ class App:
         """Returns the record in the site's kit, if the server would send the same messages in this run."""
         if not options.get("record"):
             return None
-        record = _record.read(options["record"])
+        try:
+            record = _record.read(options["record"])
+        except OSError:
+            # A site that confines its installed code hides its kit.
+            return None
         fits = record["inputs"] == self._inputs and self._rounds <= record["rounds_max"]
         return record if fits or session.start.get("is_trial") else None
 

@@ -221,13 +221,13 @@ internal static class TrainerSettings
         .Set("python", RequiredText with { Words = "text" , Read = (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual }, o => o.Python,
             "The Python command that runs the script for model.kind = python, flower or nvflare, such as the interpreter of a "
             + "virtual environment.")
-            .In(OrAnyNode(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare)))
+            .In(OrStart(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare)))
         .Set("settings", ModelSettings.FreeSection, o => o.Settings,
             "This site's own values for the script, such as the path to its data. They override the values in model.settings.")
-            .In(OrAnyNode(ModelSettings.ScriptOrModule))
+            .In(OrStart(ModelSettings.ScriptOrModule))
         .Set("arguments", Texts, o => o.Arguments,
             "This site's own arguments for the script. They are appended to model.arguments.")
-            .In(OrAnyNode(Model(ModelKind.Python, ModelKind.Nvflare)))
+            .In(OrStart(Model(ModelKind.Python, ModelKind.Nvflare)))
         .Set("weight-scale", Whole(1, 1_000_000_000), o => o.WeightScale,
             "The factor that makes a client's fractional weights whole. Every site must use the same factor. A site's policy "
             + "treats the product as its number of examples.")
@@ -236,7 +236,7 @@ internal static class TrainerSettings
             "The protections without which this site trains although its Flower app or NVFlare job asks for them: any of noise, "
             + "clipping, secure-aggregation and filters. The site refuses a run that lacks any other protection that is asked "
             + "for. A submitted run cannot set this for a site.")
-            .OmittedIfUsual().In(OrAnyNode(Model(ModelKind.Flower, ModelKind.Nvflare)))
+            .OmittedIfUsual().In(OrStart(Model(ModelKind.Flower, ModelKind.Nvflare)))
         .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
             "The maximum number of examples that the script may report for a task (task.count). null uses the number of "
             + "examples in the site's data, or 1048575 if the script counts its own examples. A larger limit reduces the "
@@ -249,14 +249,17 @@ internal static class TrainerSettings
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax,
             "If the trainer process neither completes a step nor responds for this long, the process is terminated and the "
             + "site declines the task. The default is 24 h for Flower and NVFlare clients, which report no steps.")
-            .In(OrAnyNode(Process))
+            .In(OrStart(Process))
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,
             "If the trainer process uses more memory than this, the process is terminated and the site declines the task. null "
             + "sets the limit to three quarters of this machine's memory.")
-            .In(OrAnyNode(Process))
+            .In(OrStart(Process))
         .Section("sandbox", SandboxSettings.Section, o => o.Sandbox,
             "How this site confines the code that a run brings, and optionally its own.")
-            .OmittedIfUsual();
+            .OmittedIfUsual().In(Trainers);
+
+    /// <summary><c>start</c> runs the code on the researcher's machine, to make the initial model.</summary>
+    private static SettingScope OrStart(SettingScope scope) => OrAnyNode(scope) | (SettingScope.Of(SettingPlace.Start) & scope);
 
     /// <summary>A run can bring code of any kind to a node, whatever model the node's own file names.</summary>
     private static SettingScope OrAnyNode(SettingScope scope) =>

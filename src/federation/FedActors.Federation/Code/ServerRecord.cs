@@ -13,6 +13,10 @@ internal static class ServerRecord
     public static string PathIn(string kit, LocalCode code) =>
         Path.GetFullPath(Path.Combine(kit, $"server-{code.Code.Label}.json"));
 
+    /// <summary>Returns the options that write a record. The server is its owner's code and needs its owner's files.</summary>
+    public static TrainerOptions Writing(TrainerOptions trainer, string path) =>
+        trainer with { ServerRecord = path, RecordsServer = true, Sandbox = new() };
+
     /// <summary>Adds the record that <c>init</c> has put into a site's kit, if there is one for this code.</summary>
     public static FederationOptions With(FederationOptions site, string kit, LocalCode? code) =>
         site.Model.Kind == ModelKind.Flower && code is not null && File.Exists(PathIn(kit, code))

@@ -35,8 +35,7 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
             model = Archive.Over(model, copy);
         }
 
-        int parameters = Write(
-            run with { Model = model, Trainer = run.Trainer with { ServerRecord = record, RecordsServer = true } }, shape, heard);
+        int parameters = Write(run with { Model = model, Trainer = ServerRecord.Writing(run.Trainer, record) }, shape, heard);
         if (Archive is not null && model.IsAdapted)
         {
             Archive = CodeArchive.Of(Archive.Entry, Archive.Files
