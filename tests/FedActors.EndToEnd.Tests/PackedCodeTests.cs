@@ -35,8 +35,14 @@ public sealed class PackedCodeTests : IDisposable
         Assert.Equal(2 * 3, LastWeight());
         Assert.Equal(["shape-of-own finished", "own finished"], _cluster.Listed());
         Assert.Contains($"code: {digest}", OperatorCommand.Run("model", "show", _cluster.PathOf("own.safetensors")));
-        Assert.Contains(digest, OperatorCommand.Run("audit", "--kit", _cluster.Cluster.Operator()));
+        _cluster.Try("audit", "--csv", _cluster.PathOf("audit.csv"));
+        Assert.Contains($"with code {digest}", File.ReadAllText(_cluster.PathOf("audit.csv")));
         Assert.Contains(digest, seed.Said("run-code")[0].Sentence);
+
+        (code, errors) = Start(
+            "--label", "died", "--set", "model.files=[step.txt]", "--set", "data.declared.features=3", "--set", "name=other",
+            "--wait");
+        Assert.True(code == 3 && errors.Contains("the sites now have 2 features", StringComparison.Ordinal), errors);
     }
 
     [Fact]

@@ -31,14 +31,9 @@ internal static class SiteShape
         // A project can complete the request for data.
         var placed = FederationReader.ReadText(EffectiveConfiguration.Json(cluster.Signer.Sign(question, cluster)), "the run");
         Sha256Digest request = RunDescription.Of(placed).DataDigest();
-        try
-        {
-            return cluster.Ask(client => client.ShapeAsync(request, placed.Project, AgreementJson.Default.InputShape));
-        }
-        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
-        {
-            return null;
-        }
+        using JsonDocument shape =
+            cluster.Ask(client => client.ShapeAsync(request, placed.Project, AdminJson.Default.JsonDocument));
+        return shape.RootElement.GetPropertyCount() == 0 ? null : shape.Deserialize(AgreementJson.Default.InputShape);
     }
 
     private static InputShape Ask(FederationOptions question, ClusterConnection cluster)

@@ -222,7 +222,7 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal Task<Problem?> Shape(HttpContext context) => Ask(
         context,
         () => Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is { } request
-            ? For(context).Shape(request, context.Request.Query["project"]) : null,
+            ? For(context).Shape(request, context.Request.Query["project"]) ?? JsonDocument.Parse("{}") : null,
         AdminJson.Default.JsonDocument);
 
     internal Task<Problem?> FirstModel(HttpContext context) =>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Regions;
+namespace FedActors.Seed.Scheduling;
 
 /// <summary>Copies the code that a parent run brings, and its initial model, into a region's store.</summary>
 /// <param name="waits">Receives the reason for waiting, as a clause.</param>
