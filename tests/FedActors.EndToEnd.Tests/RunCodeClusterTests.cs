@@ -1,3 +1,5 @@
+using FedActors.Sites.Records;
+
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>A standing cluster whose nodes have no script trains the scripts that their stewards approve.</summary>
@@ -41,7 +43,7 @@ public sealed class RunCodeClusterTests : IDisposable
         status += Approve("broken", "failed");
         Start("misfit", "pass", before: "if rows: model[rows] = model.pop('w')");
         status += Approve("misfit", "failed") + _cluster.Ask("members");
-        Assert.Contains("raised an error", status, StringComparison.Ordinal);
+        Assert.Contains("fails every time: the code raised an error", status, StringComparison.Ordinal);
         Assert.DoesNotContain(Secret, status, StringComparison.Ordinal);
         Assert.Empty(
             _cluster.Cluster.Log.All(line => line.Who != _node && line.Sentence.Contains(Secret, StringComparison.Ordinal)));
@@ -74,7 +76,22 @@ public sealed class RunCodeClusterTests : IDisposable
         _cluster.Await("training", "declined");
     }
 
-    private void Start(string run, string step, string before = "")
+    [Fact]
+    public void With_differential_privacy_no_count_that_the_code_has_chosen_leaves()
+    {
+        string Updates(string run, string more)
+        {
+            Start(run, "task.count(4661)", more: more);
+            Approve(run, "finished");
+            return string.Join('\n', SiteLog.Read(Path.Combine(Kit, "state"))
+                .Where(entry => (entry.Run, entry.Kind) == (run, "update")).Select(entry => entry.Summary));
+        }
+
+        Assert.Matches("weight 4,?711", Updates("plain", ""));
+        Assert.Matches(@"weight 1\b", Updates("private", "privacy { mechanism = central, epsilon = 8 }, training.clip-norm = 1"));
+    }
+
+    private void Start(string run, string step, string before = "", string more = "")
     {
         File.WriteAllText(_cluster.PathOf("train.py"), $$"""
             import array, os, time, fedactors
@@ -86,8 +103,7 @@ public sealed class RunCodeClusterTests : IDisposable
                 task.count(50)
             """);
         (int code, string errors) = _cluster.Start(
-            run,
-            "data.source = none, model { kind = python, script = train.py }, run { rounds = 2, cohort = 1, attempts-max = 1 }");
+            run, $"data.source = none, model {{ kind = python, script = train.py }}, run {{ rounds = 2, cohort = 1 }}\n{more}");
         Assert.True(code == 0, errors);
         _node.Until("decision", line => StandingCluster.Text(line, "run") == run);
     }

@@ -4,17 +4,24 @@ namespace FedActors.Node.Exit;
 
 /// <summary>Removes all text that brought code could have written from what it reports. The site keeps that text.</summary>
 /// <param name="keep">Stores the details of a failure for the steward.</param>
-internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action<string> keep) : ITrainer, IEvaluator
+/// <param name="giveUp">Called with the kind of failure if the code has failed repeatedly and has never trained.</param>
+internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action<string> keep, Action<string> giveUp)
+    : ITrainer, IEvaluator
 {
     public const string Release = "The site's steward can release the details with fedactors site failure";
 
+    // A mistake in a new script fails every attempt, and the round's retries would take minutes.
+    private const int FirstFailuresMax = 2;
+
     private volatile TrainerException? _failure;
+    private volatile bool _hasTrained;
+    private int _failures;
 
     public long Examples => inner.Trainer.Examples;
 
-    public static NodeTask Guard(NodeTask task, MetricNames names, Action<string> keep)
+    public static NodeTask Guard(NodeTask task, MetricNames names, Action<string> keep, Action<string> giveUp)
     {
-        var guard = new UntrustedTrainer(task, names, keep);
+        var guard = new UntrustedTrainer(task, names, keep, giveUp);
         task.Processes?.Failing = error => keep((guard._failure = error).Details);
         return task with { Trainer = guard, Evaluator = task.Evaluator is null ? null : guard, AddsNoise = false };
     }
@@ -27,6 +34,7 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
         TrainingOutcome outcome = inner.Trainer.Train(task, model, update, cancellation);
         if (outcome is TrainingOutcome.Trained trained)
         {
+            _hasTrained = true;
             IReadOnlyList<NamedMetric>? allowed = names.Filter(trained.Metrics);
             return trained with
             {
@@ -39,6 +47,10 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
         if (cause is null)
         {
             keep(failed.Reason);
+        }
+        else if (!_hasTrained && Interlocked.Increment(ref _failures) >= FirstFailuresMax)
+        {
+            giveUp(cause.Kind.Describe());
         }
 
         string kind = failed.HasDiverged ? $"diverged. Lower the learning rate (currently {task.Local.LearningRate})"

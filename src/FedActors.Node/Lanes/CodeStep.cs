@@ -26,8 +26,7 @@ internal sealed class CodeStep(NodeContext node, RunBrief brief, SiteRun part) :
         catch (MalformedInputException error) when (error.Data[typeof(TrainerProcesses)] is TrainerException cause)
         {
             Keep(cause.Details);
-            string kind = $"the run's code failed to start: {cause.Kind.Describe()}";
-            node.Decline(part, new(DeclineCause.Misfit, $"{kind}. {UntrustedTrainer.Release}", kind));
+            Decline($"the trainer failed to start: {cause.Kind.Describe()}");
             return default;
         }
         catch (MalformedInputException error)
@@ -80,7 +79,7 @@ internal sealed class CodeStep(NodeContext node, RunBrief brief, SiteRun part) :
             string line = $"the run's code {_code.Archive.Digest} has started, with {options.Federation.Trainer.Sandbox.Summary}";
             var names = new MetricNames(_code.Archive, name => node.Log.Event(LogLevel.Warning, "trainer-trouble",
                 SafeText.Line($"the metric \"{name}\" is withheld, because its name is not in the run's code")));
-            return UntrustedTrainer.Guard(task, names, Keep) with
+            return UntrustedTrainer.Guard(task, names, Keep, kind => Decline($"training fails every time: {kind}")) with
             {
                 Code = new(part.Description!.Method.Code!, []),
                 DataLines = [.. task.DataLines.Except([$"{task.Code}"]).Select(SafeText.Line), line],
@@ -109,6 +108,8 @@ internal sealed class CodeStep(NodeContext node, RunBrief brief, SiteRun part) :
 
     private async Task<bool> HasMovedOnAsync(CancellationToken started) =>
         await node.Exit.AskAsync(brief.Version, started) is { } next && (next.Run, next.Stage) != (brief.Run, brief.Stage);
+
+    private void Decline(string why) => node.Decline(part, new(DeclineCause.Misfit, $"{why}. {UntrustedTrainer.Release}", why));
 
     private void Keep(string details)
     {
