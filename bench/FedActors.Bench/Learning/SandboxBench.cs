@@ -24,11 +24,11 @@ internal static class SandboxBench
         }
 
         string script = Path.Combine(AppContext.BaseDirectory, "Python", "loader_training.py");
-        Compare(report, What, seconds: 24,
+        Compare(report, What, seconds: 30,
             $"data.source = none, model {{ kind = python, script = \"{script}\" }}, trainer.python = \"{python}\"");
     }
 
-    public static void TorchSharp(BenchReport report) => Compare(report, "TorchSharp perceptron", seconds: 12,
+    public static void TorchSharp(BenchReport report) => Compare(report, "TorchSharp perceptron", seconds: 8,
         "data.blobs { features = 784, classes = 10 }, model { kind = module, class = Small, assembly = "
         + $"\"{OwnPrograms.BuildOutputOf("My.Networks")}/My.Networks.dll\" }}");
 

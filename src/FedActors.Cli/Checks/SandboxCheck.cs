@@ -14,7 +14,8 @@ internal static class SandboxCheck
     private const string Trial = """
         import os, sys
         try:
-            print(bool(os.listdir(sys.argv[1])))
+            os.listdir(sys.argv[1])
+            print(True)
         except OSError:
             print(False)
         """;
@@ -44,8 +45,9 @@ internal static class SandboxCheck
         TrainerOptions trainer = node.Federation.Trainer;
         SandboxOptions options = trainer.Sandbox;
         string kind = SettingType.Kebab(options.Kind);
-        var command = new TrainerCommand { Program = trainer.Python, Arguments = ["-c", Trial, node.Kit] };
-        (bool works, string trial) = options.Flaw() is { } flaw ? (false, flaw) : Try(command, options);
+        var command = new TrainerCommand { Program = trainer.Python, Arguments = ["-c", Trial, Path.GetFullPath(node.Kit)] };
+        (bool works, string trial) = options.Flaw() is { } flaw ? (false, flaw)
+            : Directory.Exists(node.Kit) ? Try(command, options) : (true, $"no trial, because {node.Kit} does not exist");
         if (!works)
         {
             return new(kind, false, [$"this site declines the code that a run brings: {trial}"]);

@@ -85,7 +85,7 @@ internal sealed class ConfinedSite : IDisposable
         FederationOptions options = NodeReader.Read(ConfigurationLoader.Load(this["listed/node.conf"], [])).Federation;
         FederatedTask task = FederatedTaskFactory.Create(options with
         {
-            Site = new LocalSite(0, "north", IsTrial: false),
+            Site = new LocalSite(0, "site-1", IsTrial: false),
             Trainer = options.Trainer with
             {
                 CarriedFolder = IsCarried ? this["listed/state/code/one"] : null, RunEnded = Ended,

@@ -67,7 +67,7 @@ public sealed class SandboxPromiseTests
 
         IEnumerable<string> expected = Forbidden.Select(action => $"{(isConfined ? "refused" : "done")} {action}")
             .Concat(Needed.Select(action => $"done {action}"));
-        Assert.False(expected.Except(ended.Output).Any(), ended.Details);
+        Assert.True(ended.Output.ToHashSet().IsSupersetOf(expected), ended.Details);
     }
 
     [Fact]

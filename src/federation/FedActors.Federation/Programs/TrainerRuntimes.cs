@@ -29,7 +29,13 @@ internal static class TrainerRuntimes
         return command with
         {
             Program = python,
-            Environment = new Dictionary<string, string>(command.Environment) { ["PYTHONUSERBASE"] = userBase },
+            Environment = new Dictionary<string, string>(command.Environment)
+            {
+                ["PYTHONUSERBASE"] = userBase,
+
+                // joblib's worker processes fail without their entries in /proc.
+                ["JOBLIB_MULTIPROCESSING"] = "0",
+            },
             Confinement = needs with
             {
                 Launcher = [python, "-I", "-S", Path.Combine(AppContext.BaseDirectory, "python", "fedactors", "_confine.py")],

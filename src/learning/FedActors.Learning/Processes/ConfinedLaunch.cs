@@ -98,7 +98,8 @@ internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, 
         }
 
         // Nothing that runs before the confinement may find the run's files in its working directory.
-        string[] words = [.. prefix, command.Program, .. command.Arguments];
+        string program = command.Program.IndexOf('/') > 0 ? Path.GetFullPath(command.Program) : command.Program;
+        string[] words = [.. prefix, program, .. command.Arguments];
         TrainerCommand whole = command with
         {
             Program = words[0], Arguments = words[1..], Environment = variables,

@@ -16,6 +16,8 @@ internal sealed unsafe class LandlockRules : IDisposable
         "/etc/mime.types", "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf", "/etc/crypto-policies",
         "/usr/share/crypto-policies", "/proc/cpuinfo", "/proc/meminfo", "/proc/stat", "/proc/sys/vm", "/sys/devices/system",
         "/sys/kernel/mm", "/sys/fs/cgroup/cpu.max", "/sys/fs/cgroup/memory.max", "/dev/random", "/dev/urandom",
+        "/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "/sys/fs/cgroup/cpu/cpu.cfs_period_us",
+        "/sys/fs/cgroup/memory/memory.limit_in_bytes",
     ];
 
     private static readonly string[] GpuFiles =
