@@ -34,11 +34,15 @@ internal sealed class SeedNetwork : IDisposable
                 IsWithheld = view.Blobs.HoldsRawTotals, IsWithheldFromNodes = view.Blobs.IsWithheldFrom,
                 IsDeleted = view.Blobs.IsDeleted, IsVisible = view.Blobs.IsVisibleTo,
             },
-            Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
+            Admin = new AdminEndpoint(view)
+            {
+                Uploads = Path.Combine(options.State, "cache"), CodeBytesMax = CodeArchive.BytesMax,
+            },
             Routes = app =>
             {
                 new PageEndpoint(new Page.PageSource(view, kit, time)).Map(app);
                 new CatalogueEndpoint(view, time).Map(app);
+                new FailureEndpoint(view).Map(app);
             },
             Limits = options.Limits,
             Metrics = _metrics,

@@ -125,7 +125,7 @@ internal static class ProcessTask
                 + "can state another in data.column-order"]
             : [];
 
-    private static uint FirstSeedOf(FederationOptions options) => new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();
+    public static uint FirstSeedOf(FederationOptions options) => new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();
 
     /// <summary>
     /// Initialises a built-in neural network exactly as the trainers do. Used by a process that only aggregates and has no
@@ -196,7 +196,7 @@ internal static class ProcessTask
             ModelKind.Cnn => TorchProgram.CommandFor(options, ["cnn", .. options.Model.Layers]),
             _ => TorchProgram.CommandFor(options, SettingType.Kebab(options.Model.Kind)),
         };
-        command = command with { SilenceMax = options.Trainer.SilenceMax };
+        command = ConfinedCommand.Of(command, options) with { SilenceMax = options.Trainer.SilenceMax };
         return options.Trainer.MemoryBytesMax is { } most ? command with { MemoryBytesMax = most } : command;
     }
 

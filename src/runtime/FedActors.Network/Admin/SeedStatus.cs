@@ -27,6 +27,10 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? KnownSites { get; init; }
 
+    /// <summary>The newest protocol version of the seed node; null before version 9.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Protocol { get; init; }
+
     /// <summary>The known sites whose certificates are revoked; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Revoked { get; init; }
@@ -175,6 +179,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     /// <inheritdoc cref="CentresSummary.CodeWarning"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CodeWarning? CodeWarning { get; init; }
+
+    /// <summary>The errors that stewards have released; null if there are none. Only <c>fedactors status</c> sets this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ReleasedFailure>? ReleasedFailures { get; init; }
 
     /// <inheritdoc cref="CentresSummary.Participation"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

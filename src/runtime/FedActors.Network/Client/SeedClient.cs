@@ -103,6 +103,14 @@ internal sealed class SeedClient
     public Task<CentreReport> ReportAsync(string run, CentreReport report, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Put, AdminPaths.Centres(run), JsonSerializer.SerializeToUtf8Bytes(report, AdminJson.Default.CentreReport), AdminJson.Default.CentreReport, cancellation);
 
+    public Task<IReadOnlyList<ReleasedFailure>> FailuresAsync(string run, CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.Failures(run), AdminJson.Default.IReadOnlyListReleasedFailure, cancellation);
+
+    public Task<ReleasedFailure> ReleaseAsync(string run, ReleasedFailure failure, CancellationToken cancellation = default) =>
+        AskAsync(Seeds, HttpMethod.Put, AdminPaths.Failures(run),
+            JsonSerializer.SerializeToUtf8Bytes(failure, AdminJson.Default.ReleasedFailure), AdminJson.Default.ReleasedFailure,
+            cancellation);
+
     /// <summary>Returns a run's schema, deserialised as the caller's type.</summary>
     public Task<T> SchemaAsync<T>(string run, JsonTypeInfo<T> type, CancellationToken cancellation = default) => AskAsync(AdminPaths.Schema(run), type, cancellation);
 
@@ -158,6 +166,23 @@ internal sealed class SeedClient
         AskEachAsync(Seeds, seed => AskOneAsync(
             seed, HttpMethod.Put, $"{AdminPaths.FirstModels}/{digest}", () => new ModelContent(model), AdminJson.Default.KeptModel, cancellation),
             cancellation);
+
+    /// <summary>Uploads the archive with a run's code.</summary>
+    public Task<KeptModel> KeepCodeAsync(Sha256Digest digest, ReadOnlyMemory<byte> archive) => AskEachAsync(
+        Seeds,
+        seed => AskOneAsync(
+            seed, HttpMethod.Put, $"{AdminPaths.Code}/{digest}", () => new ReadOnlyMemoryContent(archive),
+            AdminJson.Default.KeptModel, default),
+        default);
+
+    /// <summary>Returns the shape on which the sites agreed in the caller's last run with this request for data.</summary>
+    public Task<T> ShapeAsync<T>(Sha256Digest request, string? project, JsonTypeInfo<T> type) => AskAsync(
+        $"{AdminPaths.Shapes}/{request}{(project is null ? "" : $"?project={Uri.EscapeDataString(project)}")}", type, default);
+
+    /// <summary>Downloads a blob like <see cref="ExportAsync"/>, from seed nodes that may send anything.</summary>
+    /// <exception cref="MalformedInputException">The blob is too large, or has another digest.</exception>
+    public Task DownloadAsync(Sha256Digest digest, string path, long bytesMax, CancellationToken cancellation) =>
+        new ModelExport(_transport, digest, path) { BytesMax = bytesMax }.RunAsync(Seeds, cancellation);
 
     public Task<WishOrder> WishAsync(string run, RunWish wish, CancellationToken cancellation = default) =>
         WishAsync(run, new WishOrder(wish.ToString().ToLowerInvariant()), cancellation);
