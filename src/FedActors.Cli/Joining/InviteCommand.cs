@@ -16,7 +16,7 @@ internal static class InviteCommand
         };
         Option<string?> role = Options.Text("--role", "ROLE",
             "node (a site; the default), researcher, auditor or operator.");
-        role.CompletionSources.Add("node", "researcher", "auditor", "administrator");
+        role.CompletionSources.Add("node", "researcher", "auditor", "operator");
         Option<double?> hours = Options.Positive("--hours", $"How long the invitations are valid. Default: {HoursDefault}.");
         var command = new DocumentedCommand("invite",
             "Print a line for each site or person, with which they can join once, and wait for them.",

@@ -11,7 +11,7 @@ internal static class CodeSummary
                 + "for other runs"),
             ("Sent by", code.Signer is { } signer
                 ? $"{ProjectSummary.Describe(signer.Person)}; this site has verified the signature"
-                : "not verified: no member of a project that this site has approved has signed the run"),
+                : "not verified: no researcher of a project that this site has approved has signed the run"),
             ("Requires", (code.Requirements is [_, ..] named ? string.Join(", ", named) : "no packages")
                 + (code.Python is { } python ? $"; runs with {python}" : "")),
             ("Confined by", $"{code.Sandbox}" + (code.Readable is [_, ..] files
