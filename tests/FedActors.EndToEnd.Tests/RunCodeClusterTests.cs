@@ -81,14 +81,15 @@ public sealed class RunCodeClusterTests : IDisposable
     {
         string Updates(string run, string more)
         {
-            Start(run, "task.count(4661)", more: more);
+            Start(run, $"task.count(4661) # {run}", more: more);
             Approve(run, "finished");
             return string.Join('\n', SiteLog.Read(Path.Combine(Kit, "state"))
                 .Where(entry => (entry.Run, entry.Kind) == (run, "update")).Select(entry => entry.Summary));
         }
 
         Assert.Matches("weight 4,?711", Updates("plain", ""));
-        Assert.Matches(@"weight 1\b", Updates("private", "privacy { mechanism = central, epsilon = 8 }, training.clip-norm = 1"));
+        Assert.Matches(@"weight 1\b", Updates(
+            "private", "privacy { mechanism = central, noise-multiplier = 4, epsilon = 8, delta = 1e-3 }, training.clip-norm = 1"));
     }
 
     private void Start(string run, string step, string before = "", string more = "")

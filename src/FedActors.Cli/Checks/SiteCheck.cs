@@ -89,7 +89,10 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         if (site.Run is not null && _code is not null
             && LocalCode.NameIn(site.Run, _warnings.Enqueue).Model.Code is { } named && !named.Matches(_code.Code))
         {
-            _problems.Add($"the site would decline the run, whose {LocalCode.Of(site.Run.Model)?.ToString() ?? $"code is {named}"}. "
+            string unless = site.Run.Model.CodeDemand != CodeDemand.Same ? ""
+                : "unless its steward admits the run's own code, which this check has not tried, ";
+            _problems.Add(unless
+                + $"the site would decline the run, whose {LocalCode.Of(site.Run.Model)?.ToString() ?? $"code is {named}"}. "
                 + "Give the site those files, or set model.code = any in the run file.");
         }
 
