@@ -6,7 +6,7 @@ using Shared;
 namespace FedActors.Bench.Python;
 
 /// <summary>
-/// Sends successive PyTorch scripts to one standing cluster that trusts their sender. It has one site, because sites on one
+/// Sends successive PyTorch scripts to one standing cluster that trusts their sender. It has two sites, because more on one
 /// machine would wait for each other's imports.
 /// </summary>
 internal static class RunCodeBench
@@ -23,14 +23,15 @@ internal static class RunCodeBench
         }
 
         using var folder = new BenchCluster();
-        string table =
-            folder.Write("a.csv", "x,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 37},{i % 2}\n")));
-        Execute(folder, "init", "--to", "study", "--no-run", $"a={table}", "--port", $"{FreePorts.Take()}",
+        string Site(string name, int rows) => $"{name}="
+            + folder.Write($"{name}.csv", "x,y\n" + string.Concat(Enumerable.Range(0, rows).Select(i => $"{i % 37},{i % 2}\n")));
+        Execute(folder, "init", "--to", "study", "--no-run", Site("a", 200), Site("b", 150), "--port", $"{FreePorts.Take()}",
             "--set", $"trainer.python={ScriptFederation.Python}", "--set", "node.log.format=json");
         string kits = Path.Combine(folder.Path, "study", "kits");
         File.AppendAllText($"{kits}/seed-1/seed.conf", "\nseed-node.log.format = json");
         using SeedProcess seed = SeedProcess.Start("seed-1", $"{kits}/seed-1/seed.conf");
         using SeedProcess node = SeedProcess.LaunchNode("a", $"{kits}/a/node.conf");
+        using SeedProcess other = SeedProcess.LaunchNode("b", $"{kits}/b/node.conf");
 
         Trial[] all = [.. Enumerable.Range(1, report.IsQuick ? 3 : 10).Select(number => Train(folder, node, number))];
         double Median(Func<Trial, double> seconds) => all[1..].Select(seconds).Order().ElementAt((all.Length - 1) / 2);
@@ -57,8 +58,10 @@ internal static class RunCodeBench
         PythonPeer.RunWith(ScriptFederation.Python, $"{Imports}, os; torch.nn.Linear(1, 2); os._exit(0)", []);
         (double own, int from, began) = (Stopwatch.GetElapsedTime(began).TotalSeconds, node.LineCount, Stopwatch.GetTimestamp());
         string run = $"script-{number}", model = Path.Combine(folder.Path, $"{run}.safetensors");
+
+        // The momentum of automatic training would move the bias by which a model is recognised.
         Execute(folder, "start", "--model", "train.py", "--label", "y", "--set", $"name={run}", "--set", "run.rounds=2",
-            "--set", "run.members-min=1", "--set", "run.uploads-min=1");
+            "--set", "training.automatic=false");
         double submitted = Stopwatch.GetElapsedTime(began).TotalSeconds;
         long arrived = node.Await("trainer", Patience, line => line.Text.Contains(Mark, StringComparison.Ordinal), from).At;
         node.Await("model", Patience, line => line.Word("run") == run && line.Word("round") == "2", from);
