@@ -89,7 +89,7 @@ public sealed class RunCodeClusterTests : IDisposable
 
         Assert.Matches("weight 50", Updates("plain", ""));
         Assert.Matches(@"weight 1\b", Updates(
-            "private", "privacy { mechanism = central, noise-multiplier = 4, epsilon = 8, delta = 1e-3, clip-norm = 1 }"));
+            "private", "privacy { mechanism = central, noise-multiplier = 4, epsilon = 8, delta = 1e-3 }, data.centres = 1"));
     }
 
     private void Start(string run, string step, string before = "", string more = "")
