@@ -25,7 +25,7 @@ internal static class ClusterResults
 
     /// <summary>Waits until a run has ended, and prints whom it waits for.</summary>
     /// <exception cref="RunEndedException">The run has ended without finishing.</exception>
-    /// <param name="advice">A line to add to each report of a wait.</param>
+    /// <param name="advice">A line to print after the first report of a wait.</param>
     public static RunStatus AwaitEnd(ClusterConnection connection, string run, string? advice = null)
     {
         RunStatus ended = Poll(() =>
@@ -36,8 +36,8 @@ internal static class ClusterResults
             Thread.Sleep(status.Lifecycle is null ? OutagePause : TimeSpan.Zero);
             bool isStalled = status.Detail is not null && (status.Lifecycle != "running" || status.IsFailing);
             return (status.Phase == "ended" ? status : null,
-                isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}\n{advice}".TrimEnd() : null);
-        }, CancellationToken.None);
+                isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
+        }, CancellationToken.None, advice);
         return ended is { Outcome: "finished" } or { Outcome: null, IsFailing: false, Wish: not "stop" }
             ? ended : throw new RunEndedException(ended);
     }
@@ -51,7 +51,7 @@ internal static class ClusterResults
         return (isDone ? scores : null, (string?)$"run {run} is waiting for its sites to score the model on their test rows");
     }, CancellationToken.None);
 
-    private static T Poll<T>(Func<(T? Result, string? State)> ask, CancellationToken stop)
+    private static T Poll<T>(Func<(T? Result, string? State)> ask, CancellationToken stop, string? advice = null)
         where T : class
     {
         long began = Stopwatch.GetTimestamp(), answered = began;
@@ -80,7 +80,8 @@ internal static class ClusterResults
 
             if (state is not null && state != shown && Stopwatch.GetElapsedTime(began) > QuietFor)
             {
-                Console.Error.WriteLine(Screen.Printable(shown = state));
+                Console.Error.WriteLine(Screen.Printable(shown is null && advice is not null ? $"{state}\n{advice}" : state));
+                shown = state;
             }
         }
     }
