@@ -57,7 +57,8 @@ internal static class RunCodeBench
         PythonPeer.RunWith(ScriptFederation.Python, $"{Imports}, os; torch.nn.Linear(1, 2); os._exit(0)", []);
         (double own, int from, began) = (Stopwatch.GetElapsedTime(began).TotalSeconds, node.LineCount, Stopwatch.GetTimestamp());
         string run = $"script-{number}", model = Path.Combine(folder.Path, $"{run}.safetensors");
-        Execute(folder, "start", "--model", "train.py", "--label", "y", "--set", $"name={run}", "--set", "run.rounds=2");
+        Execute(folder, "start", "--model", "train.py", "--label", "y", "--set", $"name={run}", "--set", "run.rounds=2",
+            "--set", "run.members-min=1", "--set", "run.uploads-min=1");
         double submitted = Stopwatch.GetElapsedTime(began).TotalSeconds;
         long arrived = node.Await("trainer", Patience, line => line.Text.Contains(Mark, StringComparison.Ordinal), from).At;
         node.Await("model", Patience, line => line.Word("run") == run && line.Word("round") == "2", from);
