@@ -1,0 +1,44 @@
+"""`init --model train.py`, through the built command line."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import socket
+import sys
+import tarfile
+from pathlib import Path
+
+from built_program import InFolder, command, needs_program
+
+SCRIPT = """
+import array, fedactors
+model = {"w": array.array("f", [0.0] * fedactors.features)}
+for task in fedactors.tasks(model):
+    model["w"][0] += 1
+    task.count(50)
+"""
+
+
+@needs_program
+class InitCodeTests(InFolder):
+    def test_the_first_run_brings_the_packed_script_with_a_model_for_the_categories_of_all_sites(self) -> None:
+        Path("train.py").write_text(SCRIPT)
+        for site, kinds in (("a", "pqr"), ("b", "rst")):
+            Path(f"{site}.csv").write_text("kind,y\n" + "".join(f"kind-{kinds[row % 3]},{row % 2}\n" for row in range(120)))
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        settings = ("run.rounds=1", "trainer.sandbox.kind=none", f"trainer.python={json.dumps(sys.executable)}")
+        printed = command("init", "--to", "fed", "--port", port, "a=a.csv", "b=b.csv", "--label", "y", "--model", "train.py",
+                          *(word for setting in settings for word in ("--set", setting)))  # fmt: skip
+        Path("train.py").unlink()
+
+        command("up", "fed", "--exit-when-run-ends")
+
+        archive = Path("fed/kits/seed-1/code.tar")
+        digest = hashlib.sha256(archive.read_bytes()).hexdigest()
+        with tarfile.open(archive) as code:
+            self.assertEqual(["fedactors-code.json", "train.py"], code.getnames())
+        for text in (digest, "for 5 features and 2 classes", "trust you with code"):
+            self.assertIn(text, printed)
+        self.assertIn(f"code: {digest}", command("model", "show", "fed/results/fed/model.safetensors"))
