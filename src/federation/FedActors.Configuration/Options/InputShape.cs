@@ -18,7 +18,8 @@ internal sealed record InputShape(int Features, int Classes, int Targets, IReadO
     {
         int classes = data.IsRegression ? 0 : data.Declared.Classes;
         var image = PictureShape.Of(data.Declared.Picture);
-        return data.Schema is { IsPart: false } schema && (schema.IsScaled || schema.Label.IsClass || data.IsRegression) ? Of(schema)
+        return data.Schema is { IsPart: false } schema && (schema.IsScaled || schema.Label.IsClass || data.IsRegression)
+            ? Of(schema)
             : image is null && data.Declared.Features == new DeclaredOptions().Features ? null
             : new(image?.Length ?? data.Declared.Features, classes, classes == 0 ? 1 : 0, image?.ToArray());
     }

@@ -125,7 +125,8 @@ internal static class ProcessTask
                 + "can state another in data.column-order"]
             : [];
 
-    public static uint FirstSeedOf(FederationOptions options) => new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();
+    public static uint FirstSeedOf(FederationOptions options) =>
+        new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();
 
     /// <summary>
     /// Initialises a built-in neural network exactly as the trainers do. Used by a process that only aggregates and has no
