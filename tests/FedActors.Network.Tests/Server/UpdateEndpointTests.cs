@@ -251,6 +251,22 @@ public sealed class UpdateEndpointTests
     }
 
     [Fact]
+    public async Task A_new_aggregator_takes_an_update_that_it_refused_before_it_assigned_the_same_task()
+    {
+        await using SeedFixture seed = await SeedFixture.Start(stalenessMax: 2);
+        using HttpClient http = seed.Http();
+        ModelVector update = UpdateFiles.Values(seed.Shape);
+        var key = new TaskKey(new RoundNumber(5), 1, 0);
+        seed.Board.Adopt(Client, key);
+        seed.Sessions.Send(Client, new Incarnation(1), new ClientMessage.Answer(key, UpdateAnswer.RefusedUnknownTask));
+
+        Assert.Equal(key, seed.Ask(round: 5));
+        using HttpResponseMessage answer =
+            await http.PutUpdate(key, Sha256Digest.Of(update.Values), SafetensorsWriter.ToArray(update));
+        Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+    }
+
+    [Fact]
     public async Task A_seed_that_does_not_lead_names_the_one_that_does()
     {
         await using SeedFixture seed = await SeedFixture.Start();

@@ -61,7 +61,7 @@ internal sealed class AssignedTasks
     /// </summary>
     public void Adopt(ClientId client, TaskKey working)
     {
-        if (Progress() is not { StalenessMax: > 0 } || Find(client, working) is not null)
+        if (Progress() is not { StalenessMax: > 0 })
         {
             return;
         }
@@ -69,8 +69,11 @@ internal sealed class AssignedTasks
         List<AskedTask> tasks = _asked.GetOrAdd(client, _ => []);
         lock (tasks)
         {
-            tasks.RemoveAll(task => task.IsAdopted);
-            tasks.Insert(0, new AskedTask(working, false, null, null) { IsAdopted = true });
+            if (!tasks.Exists(task => task.Key == working))
+            {
+                tasks.RemoveAll(task => task.IsAdopted);
+                tasks.Insert(0, new AskedTask(working, false, null, null) { IsAdopted = true });
+            }
         }
     }
 
@@ -150,6 +153,8 @@ internal sealed class AssignedTasks
         List<AskedTask> tasks = _asked.GetOrAdd(client, _ => []);
         lock (tasks)
         {
+            // A new aggregator can reuse the key of its predecessor's task. Its refusal of that task must not apply to this one.
+            tasks.RemoveAll(task => task.IsAdopted && task.Key == key);
             if (tasks.Exists(task => task.Key == key))
             {
                 return;
