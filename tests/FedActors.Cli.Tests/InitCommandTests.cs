@@ -55,7 +55,7 @@ public sealed class InitCommandTests : IDisposable
 
     [Theory]
     [InlineData("run.rounds=5", "blobs")]
-    [InlineData("partition.kind=iid", "blobs")]
+    [InlineData("partition.kind=dirichlet", "blobs")]
     [InlineData("data.synthetic.classes=3", "synthetic")]
     public void Generated_data_follow_the_stated_settings_without_a_warning(string setting, string source)
     {

@@ -11,16 +11,15 @@ internal static class RunDefaults
         defaults.Where(setting => !stated.HasValue(setting.Split('=')[0]));
 
     /// <summary>
-    /// Generated data for sites without files. The sites share one task and have equally many rows, but different mixes of the
-    /// classes. A run with only some of them therefore learns, and improves when the others join.
+    /// Generated data for sites without files. The sites share one task and have equally many rows, so a run also learns
+    /// while some of them are absent. There is no partition, because <c>start</c> would warn of it in a copy of the run file.
     /// </summary>
     public static string[] Data(ConfigSection stated) => stated.HasValue("data.synthetic")
         ? ["data.source=synthetic", "data.synthetic.examples-max=2000"]
         :
         [
             "data.source=blobs", "data.blobs.classes=10", "data.blobs.features=20", "data.blobs.separation=0.8",
-            "data.blobs.examples=1000", "data.blobs.test-examples=200", "partition.test-share=0.1",
-            .. stated.HasValue("partition.kind") ? [] : (string[])["partition.kind=inner-dirichlet", "partition.alpha=1"],
+            "data.blobs.examples=1000", "data.blobs.test-examples=200",
         ];
 
     /// <summary>Turns automatic training on where it takes effect.</summary>
