@@ -12,6 +12,11 @@ def main() -> None:
     # Put the package's parent before the script's folder, so that an older copy next to the script is not imported.
     here = os.path.dirname(os.path.abspath(__file__))
     sys.path[:] = [os.path.dirname(here), os.path.dirname(os.path.abspath(script)), *(p for p in sys.path if p != here)]
+    if "FEDACTORS_SHARED_FILE" in os.environ:
+        # Some Python releases connect data loaders by abstract sockets, which the sandbox denies on older kernels.
+        import multiprocessing.util
+
+        vars(multiprocessing.util)["abstract_sockets_supported"] = False
     if "FEDACTORS_ADAPTER" not in os.environ and speaks_protocol(script):
         sys.argv = sys.argv[1:]
         runpy.run_path(script, run_name="__main__")

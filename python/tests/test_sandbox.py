@@ -33,7 +33,7 @@ class SandboxTests(InFolder):
         Path("kit/node.conf").write_text(f'node.seeds = ["https://localhost:1"]\n{settings}')
         done = attempt("check", "kit/node.conf", "--sandbox", "--json")
         report = json.loads(done.stdout)
-        self.assertEqual(int(not report["isAvailable"]), done.returncode)
+        self.assertEqual(int(not report["hasPassed"]), done.returncode)
         return report
 
     def test_check_reports_what_the_page_shows_and_tries_the_kit(self) -> None:
@@ -42,6 +42,7 @@ class SandboxTests(InFolder):
         self.assertIn("cannot open the kit", self.notes[-1])
         self.assertIn("CAN open the kit", self.check("trainer.sandbox.kind = none")["notes"][-1])
         self.assertFalse(self.check("trainer.sandbox.files = [absent]")["isAvailable"])
+        self.assertFalse(self.check("trainer.python = absent")["hasPassed"])
 
     def test_the_wrapper_of_the_page_hides_the_kit(self) -> None:
         trial = ["bwrap", "--unshare-all", "--ro-bind", "/", "/", "--proc", "/proc", "/usr/bin/python3", "-V"]

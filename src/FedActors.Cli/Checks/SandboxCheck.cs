@@ -6,7 +6,8 @@ namespace FedActors.Cli.Checks;
 /// <summary>What confines the code that a run brings to a site.</summary>
 /// <param name="Kind">The value of trainer.sandbox.kind.</param>
 /// <param name="IsAvailable">False if the site cannot run such code.</param>
-internal sealed record CheckedSandbox(string Kind, bool IsAvailable, IReadOnlyList<string> Notes);
+/// <param name="HasPassed">Whether a trial process has started, and was confined as promised.</param>
+internal sealed record CheckedSandbox(string Kind, bool IsAvailable, bool HasPassed, IReadOnlyList<string> Notes);
 
 /// <summary>Describes a site's sandbox, and starts a process in it.</summary>
 internal static class SandboxCheck
@@ -37,7 +38,7 @@ internal static class SandboxCheck
             Console.Out.WriteLine(Screen.Printable(string.Join('\n', CheckText.Section("sandbox", found.Notes))));
         }
 
-        return found.IsAvailable ? ExitCode.Done : ExitCode.Failed;
+        return found.HasPassed ? ExitCode.Done : ExitCode.Failed;
     }
 
     public static CheckedSandbox Of(NodeOptions node)
@@ -46,11 +47,11 @@ internal static class SandboxCheck
         SandboxOptions options = trainer.Sandbox;
         string kind = SettingType.Kebab(options.Kind);
         var command = new TrainerCommand { Program = trainer.Python, Arguments = ["-c", Trial, Path.GetFullPath(node.Kit)] };
-        (bool works, string trial) = options.Flaw() is { } flaw ? (false, flaw)
-            : Directory.Exists(node.Kit) ? Try(command, options) : (true, $"no trial, because {node.Kit} does not exist");
+        (bool works, bool hasPassed, string trial) = options.Flaw() is { } flaw ? (false, false, flaw)
+            : Directory.Exists(node.Kit) ? Try(command, options) : (true, false, $"no trial, because {node.Kit} does not exist");
         if (!works)
         {
-            return new(kind, false, [$"this site declines the code that a run brings: {trial}"]);
+            return new(kind, false, false, [$"this site declines the code that a run brings: {trial}"]);
         }
 
         long memory = trainer.MemoryBytesMax ?? command.MemoryBytesMax;
@@ -58,7 +59,7 @@ internal static class SandboxCheck
             : $"limits of {(options.Kind == SandboxKind.BuiltIn ? "all its processes" : "its process group only")}: "
                 + $"{memory >> 20} MB of memory, {options.ProcessesMax} processes, "
                 + $"{options.DiskBytesMax >> 20} MB of scratch space";
-        return new(kind, true,
+        return new(kind, true, hasPassed,
         [
             $"{options.Summary} for the code that a run brings"
                 + (options.InstalledCode ? " and for installed code" : "; installed code is not confined"),
@@ -79,7 +80,7 @@ internal static class SandboxCheck
         _ => ["the code can read the node's key, change its approvals and use the network"],
     };
 
-    private static (bool Works, string Text) Try(TrainerCommand command, SandboxOptions options)
+    private static (bool Works, bool HasPassed, string Text) Try(TrainerCommand command, SandboxOptions options)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var needs = new Confinement(options, Path.Combine(AppContext.BaseDirectory, "python"))
@@ -94,16 +95,17 @@ internal static class SandboxCheck
             var errors = new TrainerLog(process.Errors, null, null);
             process.Input.Close();
             return bool.TryParse(new StreamReader(process.Output).ReadToEnd(), out bool opens)
-                ? (true, $"trial: Python starts, and {(opens ? "CAN" : "cannot")} open the kit")
-                : (false, $"Python does not start with {options.Summary}: {errors.Last()}");
+                ? (true, !opens || options.Kind != SandboxKind.BuiltIn,
+                    $"trial: Python starts, and {(opens ? "CAN" : "cannot")} open the kit")
+                : (false, false, $"Python does not start with {options.Summary}: {errors.Last()}");
         }
         catch (MalformedInputException)
         {
-            return (true, $"no trial, because {command.Program} (trainer.python) does not start");
+            return (true, false, $"no trial, because {command.Program} (trainer.python) does not start");
         }
         catch (TrainerException error)
         {
-            return (false, error.Message);
+            return (false, false, error.Message);
         }
     }
 }

@@ -118,10 +118,14 @@ internal static class NodeReader
         string[] settings = ["node", "node.seeds", "node.proxy", "node.data-sets", "data.sql.connection"];
         IEnumerable<string> files = settings.Select(root.OriginOf).Where(origin => origin.Line > 0).Select(origin => origin.File);
         FederationOptions own = node.Federation;
+        DataOptions[] named = [.. node.DataSets.Select(set => set.Data)];
+        IEnumerable<string> connections = named.Append(own.Data).Where(data => data.Sql.ConnectionFile is { Length: > 0 })
+            .Select(data => Path.Combine(data.Sql.BaseDirectory, data.Sql.ConnectionFile!));
         SandboxOptions sandbox = own.Trainer.Sandbox with
         {
-            Secrets = [node.Kit, node.State, .. files],
-            DataSets = node.DataSets.Select(set => set.Data).Append(own.Data).SelectMany(SandboxSettings.PathsOf),
+            Secrets = [node.Kit, node.State, .. files, .. connections],
+            DataSets = named.Append(own.Data).SelectMany(SandboxSettings.PathsOf),
+            NamedDataSets = named.SelectMany(SandboxSettings.PathsOf),
         };
         return own with { Trainer = own.Trainer with { Sandbox = sandbox } };
     }

@@ -39,6 +39,7 @@ internal sealed class ConfinedSite : IDisposable
         [
             "listed/data.txt", "listed/kit/site.key", "listed/state/approvals", "listed/state/code/one/own.txt",
             "listed/state/code/two/train.py", "listed/state/code/one/second.csv", "unlisted.txt", "listed/node.conf",
+            "listed/third.csv", "listed/connection",
         ];
         foreach (string file in files)
         {
@@ -59,6 +60,8 @@ internal sealed class ConfinedSite : IDisposable
 
     public CancellationToken Ended { get; init; }
 
+    public Func<StartingModel>? FetchFirstModel { get; set; }
+
     public string this[string name] => Path.Combine(_root, name);
 
     /// <summary>Returns a script that runs the given lines in round 1 only.</summary>
@@ -77,6 +80,8 @@ internal sealed class ConfinedSite : IDisposable
         File.WriteAllText(this["listed/node.conf"], $$"""
             node { seeds = ["https://localhost:1"], kit = kit, state = state }
             node.data-sets.second { source = csv, csv { file = "state/code/one/second.csv", label = y } }
+            node.data-sets.third { source = csv, csv { file = third.csv, label = y } }
+            node.data-sets.fourth { source = sql, sql { driver = sqlite, connection-file = connection, query = "SELECT 1" } }
             data { source = blobs, centres = 1, blobs { features = 4, classes = 2, examples = 40, test-examples = 10 } }
             model { kind = python, script = "state/code/one/train.py" }
             trainer.python = "{{Python.With(Module)}}"
@@ -89,6 +94,7 @@ internal sealed class ConfinedSite : IDisposable
             Trainer = options.Trainer with
             {
                 CarriedFolder = IsCarried ? this["listed/state/code/one"] : null, RunEnded = Ended,
+                FetchFirstModel = FetchFirstModel,
                 Sandbox = options.Trainer.Sandbox with { LandlockVersion = Landlock },
             },
         });

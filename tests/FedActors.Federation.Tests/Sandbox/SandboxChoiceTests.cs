@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using FedActors.Core.Clients;
+using FedActors.Core.Safetensors;
 using FedActors.Federation.Programs;
 using FedActors.Federation.Tasks;
 using FedActors.Federation.Tests.Tasks;
@@ -50,6 +51,33 @@ public sealed class SandboxChoiceTests
         using var site = new ConfinedSite { Module = "torch", Settings = "data.source = none", Landlock = 1 };
 
         RequireSameUpdate(site, Loader).Rest!.Fetch();
+    }
+
+    [Fact]
+    public void Layers_that_a_script_freezes_come_from_the_initial_model()
+    {
+        using var site = new ConfinedSite { Module = "torch", Settings = "data.source = none, seed = 5" };
+        FederatedTask first = site.Start(Loader);
+        site.Settings = "data.source = none, seed = 6, node.data-sets.second.csv.file = third.csv";
+        site.FetchFirstModel = () =>
+        {
+            string path = site["listed/state/code/one/first.safetensors"];
+            first.Rest!.Join(TensorFile.Of(first.InitialModel), first.Card.ToNotes(), everyName: false).Save(path);
+            return new(path);
+        };
+
+        Assert.Equal(first.Rest!.FrozenDigest, site.Start(Loader).Rest!.FrozenDigest);
+    }
+
+    [Fact]
+    public void A_wrapper_is_asked_to_end_before_it_is_killed()
+    {
+        using var site = new ConfinedSite { Settings = "trainer.sandbox { kind = wrapper, wrapper = [env] }" };
+        FederatedTask task = site.Start(ConfinedSite.InFirstRound(
+            $"signal.signal(15, lambda *_: exit(open('{site["asked"]}', 'w'))); pipe.write(7, None); time.sleep(20)"));
+
+        ConfinedSite.Train(task);
+        Assert.True(File.Exists(site["asked"]));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class SandboxPromiseTests
     [
         "open(root + '/listed/kit/site.key')", "os.listdir(root + '/listed/kit')", "open(root + '/listed/link/site.key')",
         "open(root + '/listed/node.conf')", "open(root + '/listed/state/approvals')",
-        "open(root + '/listed/state/approvals', 'a')",
+        "open(root + '/listed/state/approvals', 'a')", "open(root + '/listed/third.csv')", "open(root + '/listed/connection')",
         "open(root + '/listed/state/code/two/train.py')", "open('second.csv')", "open(root + '/unlisted.txt')",
         "open(root + '/new.txt', 'w')", "open(__file__, 'a')", "os.truncate(root + '/listed/data.txt', 4)",
         "os.chmod(root + '/listed/kit/site.key', 0o600)", "os.utime(root + '/listed/data.txt')",
@@ -118,6 +118,22 @@ public sealed class SandboxPromiseTests
 
         Assert.EndsWith($"{Enum.Parse<TrainerFailure>(kind).Describe()}.", failed.Reason);
         Assert.IsType<TrainingOutcome.Trained>(ConfinedSite.Train(task, round: 2).Outcome);
+    }
+
+    [Fact]
+    public void Space_cannot_be_reserved_and_is_freed_when_an_idle_trainer_is_killed()
+    {
+        using var site = new ConfinedSite { Settings = "trainer.sandbox.disk-max = 2M" };
+        (_, string[] heard) = StartAndHear(site, """
+            file = open("big", "wb")
+            file.truncate(8 << 20)
+            os.posix_fallocate(file.fileno(), 0, 8 << 20)
+            print(os.stat("big").st_blocks < 100, os.path.abspath("big"))
+            """);
+
+        Assert.Equal("True", heard[0]);
+        File.WriteAllBytes(heard[1], System.Security.Cryptography.RandomNumberGenerator.GetBytes(3 << 20));
+        Assert.True(SpinWait.SpinUntil(() => !File.Exists(heard[1]), TimeSpan.FromSeconds(20)));
     }
 
     [Fact]

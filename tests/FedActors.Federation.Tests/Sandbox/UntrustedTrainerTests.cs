@@ -16,11 +16,12 @@ public sealed class UntrustedTrainerTests
     [InlineData("Protocol", "pipe.write(7, None); time.sleep(20)", "invalid Trained")]
     [InlineData("Protocol", "pipe.write(7, {'examples': 1, 'steps': 1}, bytes(8)); time.sleep(20)", "2 parameters")]
     [InlineData("Memory", "import struct; pipe._write(struct.pack('<IIQ', 20, 0, 1 << 30)); time.sleep(20)", "announced")]
+    [InlineData("Disk", "pipe.write(20, {}, bytes(2 << 20)); time.sleep(20)", "task.state")]
     public void Only_the_kind_of_a_failure_leaves_the_site(string kind, string lines, string detail)
     {
         using var site = new ConfinedSite
         {
-            Settings = $"trainer {{ memory-max = 1G, silence-max = {(kind == "Silence" ? 1 : 60)} s }}",
+            Settings = $"trainer {{ memory-max = 1G, sandbox.disk-max = 4M, silence-max = {(kind == "Silence" ? 1 : 60)} s }}",
         };
         FederatedTask task = site.Start(ConfinedSite.InFirstRound(lines));
         List<TrainerException> local = [];
@@ -69,6 +70,32 @@ public sealed class UntrustedTrainerTests
         Assert.False(task.Processes.Ready.Forks);
         Assert.Equal(expected, local[0].Output[0]);
         Assert.Contains("PermissionError", local[0].Message);
+    }
+
+    [Theory]
+    [InlineData(2, 3, true)]
+    [InlineData(1000, 1001, false)]
+    [InlineData(0, 20_000, false)]
+    public void Scores_are_counted_only_for_the_classes_of_the_sites_rows(int classes, int width, bool isCounted)
+    {
+        using var site = new ConfinedSite();
+        FederatedTask task = site.Start($$"""
+            import array, fedactors
+            from fedactors._session import pipe
+            def answer(*_):
+                pipe.write(9, {"examples": 1, "loss": 1, "classes": {{classes}} }, bytes(4 * {{width}}))
+            list(fedactors.tasks({"w": array.array("f", [0.0])}, evaluate=answer))
+            """);
+
+        var (measured, scores) = task.Evaluator!.EvaluateAndScore(new float[1]);
+        Assert.Equal((1, isCounted), (measured.Loss, scores is not null));
+    }
+
+    [Fact]
+    public void An_invalid_model_is_a_failure_of_the_code()
+    {
+        using var site = new ConfinedSite();
+        Assert.Equal(TrainerFailure.Model, site.FailureOf(ConfinedSite.InFirstRound("pass").Replace("0.0", "float('nan')")).Kind);
     }
 
     [Fact]

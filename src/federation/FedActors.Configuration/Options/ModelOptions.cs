@@ -183,6 +183,9 @@ internal sealed record TrainerOptions
 
     /// <summary>Terminates a confined trainer, even while it starts. This is not a setting.</summary>
     public CancellationToken RunEnded { get; init; }
+
+    /// <summary>Downloads the initial model, for brought code with tensors that are not trained. This is not a setting.</summary>
+    public Func<StartingModel>? FetchFirstModel { get; init; }
 }
 
 /// <summary>The site that a node trains for.</summary>

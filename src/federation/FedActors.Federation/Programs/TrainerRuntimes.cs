@@ -8,16 +8,18 @@ internal static class TrainerRuntimes
 {
     // The first entry of sys.path is the working directory, which must supply no module.
     private const string Question = "import sys; sys.path[:] = filter(None, sys.path); import site; print('', sys.executable, "
-        + "site.getuserbase(), sys.prefix, sys.base_prefix, *sys.path, '', sep=chr(0))";
+        + "site.getusersitepackages(), site.getuserbase(), sys.prefix, sys.base_prefix, *sys.path, '', sep=chr(0))";
 
     // An environment's own folder can also hold a project with its data.
     private static readonly string[] EnvironmentParts = ["bin", "lib", "lib64", "libexec", "include", "ssl", "pyvenv.cfg"];
+
+    private static readonly ConcurrentDictionary<(string, string?), (string[] Paths, DateTime[] Written)> Answers = new();
 
     /// <exception cref="MalformedInputException">The interpreter does not start.</exception>
     public static TrainerCommand OfPython(TrainerCommand command, Confinement needs)
     {
         // Ask the interpreter, because its command may be a shim that needs the node's environment.
-        if (Ask(command) is not [_, var python, var userBase, var prefix, var basePrefix, .. var modules, _])
+        if (Recall(command) is not [_, var python, _, var userBase, var prefix, var basePrefix, .. var modules, _])
         {
             string reason = $"\"{command.Program}\" does not start. Set trainer.python to a Python interpreter.";
             throw new MalformedInputException("trainer.python", reason)
@@ -78,6 +80,22 @@ internal static class TrainerRuntimes
 
     /// <summary>Names each file too, because it may be a link to another folder.</summary>
     private static string[] WithFiles(string folder) => Directory.Exists(folder) ? [folder, .. Directory.GetFiles(folder)] : [];
+
+    /// <summary>Asks an interpreter again only if one of its folders has changed, for example by a new package.</summary>
+    private static string[] Recall(TrainerCommand command)
+    {
+        static DateTime[] Written(string[] paths) => [.. paths.Where(Path.Exists).Select(File.GetLastWriteTimeUtc)];
+        (string, string?) key = (command.Program, command.Environment.GetValueOrDefault("PYTHONPATH"));
+        if (Answers.TryGetValue(key, out var known)
+            && known.Paths.Length > 1 && known.Written.SequenceEqual(Written(known.Paths)))
+        {
+            return known.Paths;
+        }
+
+        string[] found = Ask(command);
+        Answers[key] = (found, Written(found));
+        return found;
+    }
 
     private static string[] Ask(TrainerCommand command)
     {

@@ -61,7 +61,7 @@ internal static class ProcessTask
         };
         try
         {
-            (ModelVector first, ModelPart? part, ModelRest? rest) = ProcessModel.Of(processes, options.Model);
+            (ModelVector first, ModelPart? part, ModelRest? rest) = ProcessModel.Of(processes, WithBase(options, processes));
             if (options.Run.Local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } flaw)
             {
                 throw new MalformedInputException("training.example-privacy", "per-example gradients are not available for "
@@ -87,12 +87,23 @@ internal static class ProcessTask
                 Rest = rest,
             };
         }
-        catch
+        catch (Exception error)
         {
             processes.Dispose();
+            if (processes.IsCarried && error is MalformedInputException)
+            {
+                error.Data[typeof(TrainerProcesses)] ??= TrainerException.OfModel(error.Message);
+            }
+
             throw;
         }
     }
+
+    /// <summary>Gives brought code the tensors that the run or the code itself freezes, because no round sends them.</summary>
+    private static ModelOptions WithBase(FederationOptions options, TrainerProcesses processes) =>
+        options.Trainer.FetchFirstModel is { } fetch && (options.Model.Trained.Count > 0
+            || (processes.Tensors.HoldsRest && processes.Tensors.All.Any(tensor => tensor.Role == TrainerMessage.Tensor.Frozen)))
+            ? options.Model with { From = fetch() } : options.Model;
 
     /// <summary>Creates a task with synthetic updates, which needs no trainer process.</summary>
     private static FederatedTask Drawn(FederationOptions options, SiteExamples examples)

@@ -41,6 +41,17 @@ internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, 
         }
     }
 
+    /// <summary>Frees the files of a trainer that has ended. Its owner may not notice that before the next round.</summary>
+    public void Clear()
+    {
+        if (Group is not null)
+        {
+            Group.Dispose();
+            Folder.Clear();
+            Sandbox?.Memory.Clear();
+        }
+    }
+
     public void Dispose()
     {
         Group?.Dispose();

@@ -7,6 +7,8 @@ internal sealed class ConfinedProcess : ChildProcess
 {
     private const int LookMilliseconds = 200;
 
+    private static readonly TimeSpan WrapperEndMax = TimeSpan.FromSeconds(2);
+
     private readonly ConfinedLaunch _launch;
     private readonly SandboxOptions _options;
     private readonly long _memoryBytesMax;
@@ -51,7 +53,7 @@ internal sealed class ConfinedProcess : ChildProcess
     /// <summary>Lets the trainer fill a scratch file that the node already has open, and copies it out of its reach.</summary>
     public void ReceiveFile(string target, Action<string> write)
     {
-        string path = Path.Combine(_launch.Scratch, Path.GetRandomFileName());
+        string path = Path.Combine(Directory.CreateDirectory(_launch.Scratch).FullName, Path.GetRandomFileName());
         using var source = new FileStream(
             path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite, 0, FileOptions.DeleteOnClose);
         write(path);
@@ -75,6 +77,12 @@ internal sealed class ConfinedProcess : ChildProcess
     {
         try
         {
+            // A container's client can pass on SIGTERM, but not SIGKILL.
+            if (_options.Kind == SandboxKind.Wrapper && !HasExited && _launch.Group?.AskToEnd() == true)
+            {
+                WaitForExit(WrapperEndMax);
+            }
+
             // Without the built-in sandbox, a descendant may have left the group.
             if (_launch.Sandbox is null)
             {
@@ -126,6 +134,10 @@ internal sealed class ConfinedProcess : ChildProcess
 
         // Its other processes would keep the pipes open.
         Kill();
+        if (!_ended.IsCancellationRequested)
+        {
+            _launch.Clear();
+        }
     }
 
     private Termination? FindExcess(int[] members)
@@ -141,6 +153,8 @@ internal sealed class ConfinedProcess : ChildProcess
         long memory = usage.MemoryBytes(named ?? 0, _memoryBytesMax);
         return usage.Threads > _options.ThreadsMax ? new(TrainerFailure.Processes,
                 $"it had {usage.Threads} threads; trainer.sandbox.processes-max allows {_options.ThreadsMax}")
+            : usage.Descriptors > GroupUsage.DescriptorsMax
+                ? new(TrainerFailure.Processes, $"its processes had more than {GroupUsage.DescriptorsMax} open files")
             : memory > _memoryBytesMax ? Termination.OfMemory(memory, _memoryBytesMax)
             : named is null || _launch.Folder.Measure() + usage.UnlinkedDiskBytes is not { } disk ? new(TrainerFailure.Disk,
                 $"its scratch space had more than {ScratchFolder.EntriesMax} files, or folders that are unreadable or too deep")

@@ -74,4 +74,6 @@ internal sealed class TrainerException(string message, bool isOver, string? told
     /// Whether a client's adapter reported a missing Python module, which can be installed while the node runs.
     /// </summary>
     public bool LacksModule { get; init; }
+
+    public static TrainerException OfModel(string flaw) => new(flaw, isOver: true) { Kind = TrainerFailure.Model };
 }

@@ -94,19 +94,29 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
                 WantsAnswers = wantsAnswers, Site = processes.NameOf(Math.Max(0, site)),
             };
             (TrainerMessage.Evaluated found, float[] answers) = lease.Process.Evaluate(question, model.Span);
-            (measured, scores) = (EvaluationOf(found, examples), CountsOf(found, answers, examples ?? Plain));
+            measured = EvaluationOf(found, examples);
+            scores = processes.IsCarried && !FitsData(found, answers.Length) ? null : CountsOf(found, answers, examples ?? Plain);
         }
         catch (TrainerException error)
         {
             processes.Failed(error);
+            string why = processes.IsCarried ? error.Kind.Describe() : error.Message.TrimEnd('.');
             measured = new Evaluation(Math.Max(1, examples?.Count ?? 1), double.NaN, null)
             {
-                Metrics = [], Problem = $"A model could not be evaluated: {error.Message.TrimEnd('.')}.",
+                Metrics = [], Problem = $"A model could not be evaluated: {why}.",
             };
         }
 
         processes.WarnOnce(measured.Problem);
         return (measured, scores);
+    }
+
+    /// <summary>The counts are far larger than one row's predictions, so brought code must not choose their size.</summary>
+    private bool FitsData(TrainerMessage.Evaluated found, int values)
+    {
+        long outputs = found.Classes == 0 ? values / Math.Max(1, found.Examples) / 2 : 0;
+        return examples is null ? outputs <= ScoreCounts.ClassesMax
+            : examples.IsClassification ? found.Classes == examples.ClassCount : outputs == examples.TargetCount;
     }
 
     /// <summary>

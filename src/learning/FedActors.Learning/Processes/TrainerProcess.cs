@@ -281,6 +281,14 @@ internal sealed class TrainerProcess : IDisposable
             _process.Terminate(new(TrainerFailure.Memory, reason));
             throw new IOException(reason);
         }
+
+        // The node stores the states of several rounds, outside the scratch folder.
+        if (frame.Kind == FrameKind.State && sizeof(float) * (long)frame.Floats > _command.Confinement!.Options.DiskBytesMax / 4)
+        {
+            const string Reason = "its task.state needs more than a quarter of trainer.sandbox.disk-max";
+            _process.Terminate(new(TrainerFailure.Disk, Reason));
+            throw new IOException(Reason);
+        }
     }
 
     private ForkedProcess Fork() => ForkedProcess.Start(files =>

@@ -75,7 +75,13 @@ internal sealed class TrainerProcesses : IDisposable
         if (ModelDescription.Validate(Ready, _first, start) is { } flaw)
         {
             Dispose();
-            throw new MalformedInputException($"{command}", flaw);
+            var invalid = new MalformedInputException($"{command}", flaw);
+            if (IsCarried)
+            {
+                invalid.Data[typeof(TrainerProcesses)] = TrainerException.OfModel(flaw);
+            }
+
+            throw invalid;
         }
     }
 
@@ -340,6 +346,7 @@ internal sealed class TrainerProcesses : IDisposable
                 }
                 catch (TrainerException error)
                 {
+                    Failing?.Invoke(error);
                     WarnOnce($"The code after the script's loop did not finish: {error.Message}.", toOutput: true);
                 }
 

@@ -48,6 +48,7 @@ internal sealed class CallBroker(ProcessGroup group, string scratch, ScratchFold
         "fchmod" => SkipInScratch(call, (int)call[0], ""),
         "fchmodat" or "utimensat" => SkipInScratch(call, (int)call[0], call.PathAt(call[1])),
         "connect" => Connect(call),
+        "fallocate" => SkipWithinFile(call),
 
         // The first argument of the remaining calls is a process or a thread.
         _ => group.Check((int)call[0]) is < 0 and var error ? error : BrokeredCall.Proceed,
@@ -80,6 +81,11 @@ internal sealed class CallBroker(ProcessGroup group, string scratch, ScratchFold
         using SafeFileHandle? file = Find(call, folder, path);
         return file is null ? -Linux.NotFound : IsInScratch(file) ? 0 : -Linux.NotPermitted;
     }
+
+    /// <summary>Reserves nothing. PyTorch has already set the file's length, and otherwise the C library writes it.</summary>
+    private static long SkipWithinFile(BrokeredCall call) =>
+        Linux.Stat(Linux.CurrentFolder, Linux.Text($"/proc/{call.Thread}/fd/{(int)call[0]}"), follows: true, out var file) == 0
+            && (Int128)call[2] + call[3] <= file.Length ? 0 : -Linux.Unsupported;
 
     /// <summary>Connects to a socket in the scratch folder, over which a data loader's workers pass their batches.</summary>
     private long Connect(BrokeredCall call)

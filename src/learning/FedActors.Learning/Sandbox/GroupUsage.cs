@@ -5,6 +5,9 @@ namespace FedActors.Learning.Sandbox;
 /// <summary>What some processes use together at one moment, according to /proc.</summary>
 internal sealed class GroupUsage
 {
+    /// <summary>Each open file is inspected, so more of them would delay the enforcement of every limit.</summary>
+    public const int DescriptorsMax = 100_000;
+
     private readonly List<string> _running = [];
     private readonly Dictionary<(ulong Device, ulong Inode), long> _unlinked = [];
     private readonly long _resident;
@@ -27,6 +30,9 @@ internal sealed class GroupUsage
     }
 
     public long Threads { get; }
+
+    /// <summary>The number of open files. Counting stops above <see cref="DescriptorsMax"/>.</summary>
+    public int Descriptors { get; private set; }
 
     /// <summary>The size of the deleted scratch files that are still open.</summary>
     public long UnlinkedDiskBytes => _unlinked.Where(file => file.Key.Device == _disk).Sum(file => file.Value);
@@ -81,10 +87,11 @@ internal sealed class GroupUsage
 
     private void AddUnlinked(string path)
     {
-        using SafeFileHandle? folder = Linux.Open(path, Linux.FolderOnly);
+        using SafeFileHandle? folder = Descriptors > DescriptorsMax ? null : Linux.Open(path, Linux.FolderOnly);
         foreach (byte[] name in folder is null ? [] : Linux.List(folder))
         {
-            if (Linux.Stat(folder!.Number(), name, follows: true, out FileStatus file) == 0 && file.Links == 0)
+            if (++Descriptors <= DescriptorsMax
+                && Linux.Stat(folder!.Number(), name, follows: true, out FileStatus file) == 0 && file.Links == 0)
             {
                 _unlinked[(file.Device, file.Inode)] = file.Bytes;
             }

@@ -64,7 +64,9 @@ internal sealed unsafe class LandlockRules : IDisposable
         string[] secrets = needs.Options.Hidden(), all = [.. secrets, .. needs.Options.DataSets.Select(SandboxOptions.Resolve)];
         string[] gpus = needs.MayUseGpu ? Directory.GetFiles("/dev", "nvidia*") : [];
         AddReadable([.. SystemFiles, .. gpus.Length > 0 ? GpuFiles : [], .. needs.Readable, needs.Code, $"/proc/{process}"], all);
-        AddReadable(needs.Options.Files, secrets);
+        IEnumerable<string> unlisted =
+            needs.Options.NamedDataSets.Select(SandboxOptions.Resolve).Except(needs.Options.Files.Select(SandboxOptions.Resolve));
+        AddReadable(needs.Options.Files, [.. secrets, .. unlisted]);
         Add(needs.Listable.Append(needs.Code), Access.List);
         Add([scratch], Access.Scratch);
         Add(["/dev/null", "/dev/zero", "/dev/full", .. gpus], Access.Write);
@@ -92,7 +94,7 @@ internal sealed unsafe class LandlockRules : IDisposable
             }
 
             // The right to list a folder extends to all folders below it.
-            Add(below.All(File.Exists) ? [path] : [], Access.List);
+            Add(below.Any(Directory.Exists) ? [] : [path], Access.List);
             var withoutLinks = new EnumerationOptions { AttributesToSkip = FileAttributes.ReparsePoint };
             AddReadable(Directory.GetFileSystemEntries(path, "*", withoutLinks), below);
         }

@@ -6,6 +6,7 @@ namespace FedActors.Learning.Sandbox;
 internal static unsafe partial class Linux
 {
     public const int NotPermitted = 1, NotFound = 2, NoProcess = 3, Interrupted = 4, TryAgain = 11, Denied = 13, Invalid = 22;
+    public const int Unsupported = 95;
     public const int CurrentFolder = -100, CloseOnExec = 0x80000, PathOnly = 0x200000, NonBlocking = 0x800, Exclusive = 0x80;
     public const int UnixFamily = 1, StreamSocket = 1, SetFlags = 4, SetOwner = 8;
 
@@ -113,6 +114,7 @@ internal struct FileStatus
     [FieldOffset(20)] public uint Owner;
     [FieldOffset(28)] public ushort Mode;
     [FieldOffset(32)] public ulong Inode;
+    [FieldOffset(40)] public long Length;
     [FieldOffset(48)] public long Blocks;
     [FieldOffset(136)] public ulong Device;
 

@@ -37,6 +37,13 @@ internal sealed unsafe class ProcessGroup : IDisposable
             .Where(id => id == _leader || Check(id) == 0),
     ];
 
+    /// <summary>Sends SIGTERM. The leader must still be running, because its id could otherwise have been reused.</summary>
+    public bool AskToEnd()
+    {
+        const int EndSignal = 15;
+        return Linux.Call("kill", -_leader, EndSignal) == 0 || Linux.Call("kill", _leader, EndSignal) == 0;
+    }
+
     public void Kill() => Array.ForEach(_pipe, end => end.Dispose());
 
     /// <summary>Reaps the orphans that a node inherits if it is a container's first process. The leader must be reaped.</summary>

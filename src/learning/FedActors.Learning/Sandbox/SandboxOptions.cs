@@ -23,6 +23,9 @@ internal sealed record SandboxOptions
     /// <summary>The node's data, which only <see cref="Files"/> can make readable. This is not a setting.</summary>
     public IEnumerable<string> DataSets { get; init; } = [];
 
+    /// <summary>The data that stay unreadable below a listed folder, unless they are listed too. This is not a setting.</summary>
+    public IEnumerable<string> NamedDataSets { get; init; } = [];
+
     /// <summary>The Landlock version to use. Tests lower it to cover older kernels. This is not a setting.</summary>
     public int LandlockVersion { get => Math.Min(field, LandlockRules.KernelVersion); init; } = int.MaxValue;
 

@@ -62,6 +62,9 @@ internal sealed class ScratchFolder : IDisposable
         }
     }
 
+    /// <summary>Frees the space, and keeps the folder. Linux only.</summary>
+    public void Clear() => Empty(_folder!);
+
     public void Dispose()
     {
         if (_folder is not null)
@@ -111,8 +114,14 @@ internal sealed class ScratchFolder : IDisposable
         }
     }
 
+    private static void Remove(string path, SafeFileHandle folder)
+    {
+        Empty(folder);
+        Linux.At("unlinkat", Linux.CurrentFolder, Linux.Text(path), RemoveFolder);
+    }
+
     /// <summary>Moves each inner folder to the top before emptying it, so that depth needs no stack and no long path.</summary>
-    private static void Remove(string path, SafeFileHandle top)
+    private static void Empty(SafeFileHandle top)
     {
         var waiting = new Stack<byte[]>([Linux.Text(".")]);
         while (waiting.TryPop(out byte[]? name))
@@ -131,7 +140,5 @@ internal sealed class ScratchFolder : IDisposable
 
             Linux.At("unlinkat", top.Number(), name, RemoveFolder);
         }
-
-        Linux.At("unlinkat", Linux.CurrentFolder, Linux.Text(path), RemoveFolder);
     }
 }

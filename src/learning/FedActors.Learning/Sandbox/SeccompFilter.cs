@@ -8,7 +8,7 @@ internal sealed class SeccompFilter
 {
     private const uint Allow = 0x7fff0000, AskBroker = 0x7fc00000, KillProcess = 0x80000000, Error = 0x50000;
     private const uint Skip = Error, Deny = Error | Linux.NotPermitted, NoTerminal = Error | 25, Unknown = Error | 38;
-    private const uint Unsupported = Error | 95;
+    private const uint Unsupported = Error | Linux.Unsupported;
     private const ushort Load = 0x20, And = 0x54, JumpIfEqual = 0x15, Return = 0x06;
 
     private readonly List<Instruction> _program = [];
@@ -60,8 +60,8 @@ internal sealed class SeccompFilter
         Add(["chown", "fchown", "lchown", "fchownat"], Deny);
         Add(["getxattr", "lgetxattr", "fgetxattr", "listxattr", "llistxattr", "flistxattr"], Unsupported);
 
-        // Other modes reserve space beyond the limit on a file's size.
-        Add(["fallocate"], Unsupported, Is(1, 0, Allow));
+        // Reserving space could fill the disk between two measurements.
+        Add(["fallocate"], Unsupported, Is(1, 0, AskBroker));
     }
 
     private void AddDescriptors()
