@@ -53,9 +53,10 @@ public sealed class PackedCodeTests : IDisposable
             "north", 10, "name = regional, data.source = none, model.kind = none, run.uploads-min = 1");
         region.Seed();
         region.Node(0, "model.kind=softmax", "data.source=csv", $"data.csv.file=\"{_cluster.PathOf("0.csv")}\"", Unconfined);
-        Write("1", "5");
+        Write("1", "fedactors.settings['step'] + int(sys.argv[1])");
 
-        Assert.Equal(0, Start("--set", "data.source=none", "--set", "run.members-min=1").Code);
+        Assert.Equal(0, Start("--set", "data.source=none", "--set", "run.members-min=1",
+            "--set", "model.settings.step=2", "--set", "model.arguments=[3]").Code);
         StandingCluster.Until(
             "the request", () => OperatorCommand.Try("site", "approve", "own", "--kit", region.KitOf("node-0")).Code == 0);
 
@@ -65,7 +66,7 @@ public sealed class PackedCodeTests : IDisposable
     private Site Node(int site) => _cluster.Node(site, Unconfined);
 
     private void Write(string length, string step) => File.WriteAllText(_cluster.PathOf("train.py"), $$"""
-        import array, fedactors
+        import array, sys, fedactors
         model, step = {"w": array.array("f", [0.0] * ({{length}}))}, {{step}}
         for task in fedactors.tasks(model):
             model["w"][-1] += step

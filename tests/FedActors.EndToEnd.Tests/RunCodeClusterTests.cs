@@ -18,7 +18,7 @@ public sealed class RunCodeClusterTests : IDisposable
 
         // The sandbox has its own tests, and is not available everywhere.
         _node = _cluster.Node(0, "data.source=none", "data.csv=null", "node.policy.cell-min=1", "trainer.sandbox.kind=none",
-            $"trainer.settings.rows=\"{_cluster.PathOf("rows.txt")}\"");
+            "trainer.silence-max=8s", $"trainer.settings.rows=\"{_cluster.PathOf("rows.txt")}\"");
     }
 
     private string Kit => _cluster.Cluster.KitOf("node-0");
@@ -44,6 +44,8 @@ public sealed class RunCodeClusterTests : IDisposable
         Start("misfit", "pass", before: "if rows: model[rows] = model.pop('w')");
         status += Approve("misfit", "failed") + _cluster.Ask("members");
         Assert.Contains("fails every time: the code raised an error", status, StringComparison.Ordinal);
+        Assert.Contains("model does not fit the run. The site", status, StringComparison.Ordinal);
+        Assert.Equal(0, OperatorCommand.Try("site", "failure", "misfit", "--kit", Kit).Code);
         Assert.DoesNotContain(Secret, status, StringComparison.Ordinal);
         Assert.Empty(
             _cluster.Cluster.Log.All(line => line.Who != _node && line.Sentence.Contains(Secret, StringComparison.Ordinal)));
@@ -71,6 +73,13 @@ public sealed class RunCodeClusterTests : IDisposable
 
         Start("starting", "pass", before: $"if rows: {Hang}");
         End("starting", () => _cluster.Ask("stop", "--run", "starting", "--yes"));
+        Start("evaluating", "model['w'][0] += 1", before: """
+            def evaluate(*_):
+                if model['w'][0] == 2: open(fedactors.settings['rows'] + '.pid', 'w').write(str(os.getpid()))
+                while model['w'][0] == 2: fedactors._session.pipe.write(6, {'steps': 1}); time.sleep(0.1)
+                return {'loss': 1.0}
+            """);
+        End("evaluating", () => _cluster.Await("evaluating", "finished"));
         Start("training", Hang);
         End("training", () => _cluster.Decide(0, "withdraw", "training"));
         _cluster.Await("training", "declined");
@@ -99,7 +108,7 @@ public sealed class RunCodeClusterTests : IDisposable
             rows = "rows" in fedactors.settings and open(fedactors.settings["rows"]).read()
             model = {"w": array.array("f", [0.0])}
             {{before}}
-            for task in fedactors.tasks(model):
+            for task in fedactors.tasks(model, evaluate=globals().get("evaluate")):
                 {{step}}
                 task.count(50)
             """);

@@ -1,9 +1,11 @@
 using System.Text;
 using Contracts;
 using FedActors.Configuration.Options;
+using FedActors.Core.Metrics;
 using FedActors.Core.Projects;
 using FedActors.Federation.Code;
 using FedActors.Network.Identity;
+using FedActors.Node.Exit;
 using FedActors.Sites.Code;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -19,6 +21,9 @@ public sealed class BroughtCodeTests : IDisposable
     private readonly CertificateAuthority _authority;
     private readonly Dictionary<string, byte[]> _served = [];
     private int _runs, _downloads;
+    private SiteContext _site = null!;
+    private bool _hasTrainer;
+    private string[]? _columns;
 
     public BroughtCodeTests()
     {
@@ -35,7 +40,10 @@ public sealed class BroughtCodeTests : IDisposable
 
     private SiteRecords Steward => SiteRecords.Read(_directory["node.conf"], []);
 
-    private Project Heart => new("heart", "A purpose", [Member("anna"), Member("bruno")], new(2099, 1, 1)) { IsOptional = true };
+    private Project Heart => new("heart", "A purpose", [Member("anna"), Member("bruno")], new(2099, 1, 1))
+    {
+        IsOptional = true, Columns = _columns,
+    };
 
     public void Dispose()
     {
@@ -70,7 +78,7 @@ public sealed class BroughtCodeTests : IDisposable
 
         Decide(later.Description!, Verdict.Withdrawn);
         Assert.Equal((false, false), (running.IsAccepted, later.IsAccepted));
-        Assert.Equal(Acceptance.Waiting, DecisionOn(Run("1")));
+        Assert.Equal(Acceptance.Declined, DecisionOn(Run("1")));
         Assert.Contains(SiteLog.Read(Steward.State), entry => entry.Summary == $"code {Archive("1").Digest} withdrawn by weber");
     }
 
@@ -99,8 +107,14 @@ public sealed class BroughtCodeTests : IDisposable
         Assert.Equal(Acceptance.Declined,
             DecisionOn(Sign(added with { Method = added.Method with { Code = null } }) with { Method = added.Method }));
 
+        using SiteRun running = Review(Sign(Run("4")));
+        Assert.True(running.IsAccepted);
         _authority.Revoke("anna", "left");
         File.Copy(_directory["ca/revoked.crl"], _directory["bruno/revoked.crl"], overwrite: true);
+        _site.Anchors!.LookNow();
+        Assert.False(running.IsAccepted);
+        Assert.Equal(Acceptance.Waiting, DecisionOn(running.Description!));
+        Assert.True(Steward.Requests().Single(request => request.Run == running.Run).IsPending);
         Assert.Equal(Acceptance.Declined, DecisionOn(Sign(Run("3"))));
     }
 
@@ -110,7 +124,7 @@ public sealed class BroughtCodeTests : IDisposable
         Approve(Heart);
         Steward.Trust("heart", [Member("anna")], "weber", null);
         Decide(Sign(Run("1")), Verdict.Withdrawn);
-        Assert.Equal(Acceptance.Waiting, DecisionOn(Sign(Run("1"))));
+        Assert.Equal(Acceptance.Declined, DecisionOn(Sign(Run("1"))));
 
         using SiteRun running = Review(Sign(Run("2")));
         Assert.True(running.IsAccepted);
@@ -169,6 +183,68 @@ public sealed class BroughtCodeTests : IDisposable
         Assert.Throws<IOException>(() => cache.Add(all[2], active: digests, approved: []));
     }
 
+    [Fact]
+    public void Rejecting_a_run_refuses_new_code_for_good_and_spares_admitted_code()
+    {
+        Decide(Run("1"), Verdict.Rejected);
+        Assert.Equal(Acceptance.Declined, DecisionOn(Run("1")));
+
+        (RunDescription first, RunDescription second) = (Run("1"), Run("1"));
+        Decide(first, Verdict.Approved);
+        Decide(second, Verdict.Rejected);
+        Assert.Equal((Acceptance.Accepted, Acceptance.Declined), (DecisionOn(first), DecisionOn(second)));
+    }
+
+    [Fact]
+    public void Listed_files_belong_to_the_default_data_set_without_a_projects_columns()
+    {
+        string[] settings =
+        [
+            "trainer.sandbox.kind=built-in", $"trainer.sandbox.files=[\"{_directory["a.csv"]}\"]",
+            "node.data-sets.other.source=csv", $"node.data-sets.other.csv.file=\"{_directory["a.csv"]}\"",
+        ];
+        int FilesOf(RunDescription run) => Review(run, settings).Options.Federation.Trainer.Sandbox.Files.Count;
+        _columns = ["age", "died"];
+        Approve(Heart);
+        RunDescription ofProject = Sign(Run("1", "data.columns = [age]"));
+        Assert.Equal((1, 0, 0), (FilesOf(Run("1")), FilesOf(Run("1", "data.set = other")), FilesOf(ofProject)));
+
+        RunDescription loading = With(Run("1", "data.set = other, model.kind = python"), code => code with { LoadsData = true });
+        Assert.Equal(BroughtCode.WithoutFiles, Review(loading, settings).Refusal);
+    }
+
+    [Theory]
+    [InlineData("none", "None")]
+    [InlineData("declared", "Csv")]
+    public void The_runs_source_decides_whether_its_code_gets_rows(string source, string expected)
+    {
+        var options = FederationReader.ReadText($"data.source = {source}, model.kind = python", "run.conf");
+        var run = RunDescription.Of(options with { Model = options.Model with { Code = Run("1").Method.Code } });
+        Assert.Equal(expected, $"{Review(run with { AgreesOnColumns = false }).Options.Federation.Data.Source}");
+    }
+
+    [Fact]
+    public void A_hosted_trainer_declines_a_run_that_requires_its_code()
+    {
+        _hasTrainer = true;
+        Assert.Equal(Acceptance.Accepted, DecisionOn(Run("1")));
+        Assert.Equal(BroughtCode.OfHostedTrainer, Review(With(Run("1"), code => code with { IsRequired = true })).Refusal);
+    }
+
+    [Fact]
+    public void A_metrics_name_consists_of_a_few_whole_words_of_the_code()
+    {
+        string wide = Encoding.UTF8.GetString(Encoding.Unicode.GetBytes(" recall "));
+        var names = new MetricNames(Archive($"for j, o, h, n in channel: dice_score, 'f1_at_100' {wide}"), _ => { });
+        int Passing(params IEnumerable<string> all) => names.Filter([.. all.Select(Metric)])!.Count;
+
+        Assert.Equal(4, Passing("dice_12", "val_f1", "f1_at_100", "recall"));
+        Assert.Equal(0, Passing("j_o_h_n", "anne", "call", "dice_123", "dice_for_dice_for_dice", "dice_.-/@_"));
+        Assert.Equal(60, Passing(Enumerable.Range(0, 100).Select(number => $"score_{number}")));
+
+        static NamedMetric Metric(string name) => new(name, MetricKind.Mean, 1, 1);
+    }
+
     private static CodeArchive Archive(string content) =>
         CodeArchive.Of(new(ModelKind.Torchscript, "net.pt"), [new("net.pt", Encoding.UTF8.GetBytes(content))]);
 
@@ -209,8 +285,8 @@ public sealed class BroughtCodeTests : IDisposable
 
     private SiteRun Review(RunDescription run, params string[] settings)
     {
-        var site = new SiteContext(
-            NodeProgram.Read(_directory["node.conf"], settings), "", _record, new(NullLogger.Instance), false)
+        SiteContext site = _site = new(
+            NodeProgram.Read(_directory["node.conf"], settings), "", _record, new(NullLogger.Instance), _hasTrainer)
         {
             Anchors = SiteKit.Load(_directory["bruno"]).Anchors,
         };

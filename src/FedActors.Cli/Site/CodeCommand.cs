@@ -5,7 +5,7 @@ namespace FedActors.Cli.Site;
 /// <summary><c>fedactors site code</c>: shows the code that a run brings. Nothing is executed.</summary>
 internal static class CodeCommand
 {
-    private const int PreviewCharactersMax = 8000;
+    private const int PreviewCharactersMax = 8000, PagerColumns = 80;
 
     public static Command Build()
     {
@@ -30,7 +30,7 @@ internal static class CodeCommand
             }
 
             JsonAnswer.Print(parsed, () => Json(code), RequestText.Lines(request)
-                .Concat(Lines(code, folder is null ? code.Lines().Select(line => line.Text) : [$"Written: {folder}"])));
+                .Concat(Lines(code, folder is null ? Source(code) : [$"Written: {folder}"])));
         });
     }
 
@@ -41,7 +41,13 @@ internal static class CodeCommand
         return request.Request?.Code is not { } brought ? []
             : site.Review(brought.Digest) is not { } code ? [CodeDifference.Absent]
             : Lines(code, code.Lines().All(line => (length += line.Text.Length) <= PreviewCharactersMax)
-                ? code.Lines().Select(line => line.Text) : [$"To read it: {SiteCommand.LineFor(parsed, "code", request)}"]);
+                ? Source(code) : [$"To read it: {SiteCommand.LineFor(parsed, "code", request)}"]);
+    }
+
+    private static IEnumerable<string> Source(CodeDifference code)
+    {
+        int columns = !Console.IsOutputRedirected && Console.WindowWidth is > 0 and var width ? width - 1 : PagerColumns;
+        return code.Lines().SelectMany(line => line.Wrap(columns));
     }
 
     private static IEnumerable<string> Lines(CodeDifference code, IEnumerable<string> source) =>

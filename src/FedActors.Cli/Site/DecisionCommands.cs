@@ -94,9 +94,14 @@ internal static class DecisionCommands
         {
             string person = PersonOf(parsed);
             RequestStatus chosen = Choose(site.Requests(), parsed.GetValue(name), verdict);
-            RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(Reason));
+            RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(Reason),
+                namesCode: IsPrefix(parsed.GetValue(name)!, chosen.Request?.Code?.Digest));
             JsonAnswer.Print(parsed, () => RequestText.Json(decided, site), RequestText.Lines(decided));
             ErrorLine.Warn(site.NoEffectOf(decided) is { } noEffect ? [noEffect] : []);
+            if (decided is { Request.Code: { } code, Decision.Code: null })
+            {
+                ErrorLine.Warn([$"other runs can use this code. To stop them, reject {RequestStatus.Shorten(code.Digest)}."]);
+            }
         });
     }
 

@@ -8,6 +8,15 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
     private const string NoExamplePrivacy = "training.example-privacy adds its noise inside the trainer, so the site cannot "
         + "vouch for it with code that a run brings. Use privacy.mechanism, or ask the site to install the code";
 
+    private const string NoFiles = "code that loads its own data can use neither a named data set nor a project that lists "
+        + "columns. Remove data.set or use another project, or let the code take its rows from the node";
+
+    private const string NoProcess = "the site trains with its hosting program's own trainer, and cannot run the run's code";
+
+    public static RunRefusal WithoutFiles { get; } = new(DeclineCause.Policy, NoFiles, NoFiles);
+
+    public static RunRefusal OfHostedTrainer { get; } = new(DeclineCause.Code, NoProcess, NoProcess);
+
     /// <summary>Whether the run offers code that the site has not installed. Only the site's files decide this.</summary>
     public static bool IsNeeded(RunDescription? run, FederationOptions own) =>
         run is { Study: null, Method.Code.Archive: not null } && !own.DrawsUpdates
@@ -17,14 +26,12 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
     /// Replaces the site's own model by the run's kind. Nothing else comes from the run: the files come from the archive, and the
     /// interpreter and the sandbox from the site.
     /// </summary>
-    /// <param name="usual">The rules of the site's default data set, which also govern the sandbox's files.</param>
-    public static NodeOptions OptionsFor(RunDescription run, NodeOptions options, DataSetRules usual)
+    /// <param name="mayReadFiles">Whether the rules, ledgers and log that govern the sandbox's files are the run's.</param>
+    public static NodeOptions OptionsFor(RunDescription run, NodeOptions options, bool mayReadFiles)
     {
         FederationOptions own = options.Federation;
         var model = new ModelOptions { Kind = run.Method.Model.Kind, Trained = run.Method.Model.Trained ?? [] };
-        bool loadsData = model.IsAdapted
-            || (model.IsOfSiteCode && RunData.FollowsSchema(options)
-                && run is { AgreesOnColumns: false, Schema: null, Data.Label: null });
+        bool loadsData = model.IsAdapted || (model.IsOfSiteCode && run.Method.Code!.LoadsData == true);
         return options with
         {
             Federation = own with
@@ -33,7 +40,7 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
                 Data = loadsData ? own.Data with { Source = DataSource.None } : own.Data,
                 Trainer = own.Trainer with
                 {
-                    Sandbox = options.Rules == usual ? own.Trainer.Sandbox : own.Trainer.Sandbox with { Files = [] },
+                    Sandbox = mayReadFiles ? own.Trainer.Sandbox : own.Trainer.Sandbox with { Files = [] },
                     SilenceMax = model.IsAdapted && own.Trainer.SilenceMax == new TrainerOptions().SilenceMax
                         ? AdaptedClients.SilenceMax : own.Trainer.SilenceMax,
                 },
@@ -64,7 +71,7 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
                 return Invalid("its digest or its kind of model does not fit the run");
             }
 
-            code = new(archive, CodeRequirements.Check(archive, [trainer.Python, .. options.PythonEnvironments]));
+            code = new(archive, fetch.Check(archive, [trainer.Python, .. options.PythonEnvironments]));
             return code.Requirements.IsMet ? null : Lacking(code.Requirements);
         }
         catch (MalformedInputException error)

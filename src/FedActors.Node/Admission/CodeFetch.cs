@@ -6,6 +6,7 @@ internal sealed class CodeFetch(SiteContext site, string path, Action<Sha256Dige
 {
     // A declined run is reviewed again and again, and must not cost a download each time.
     private (Sha256Digest Digest, MalformedInputException Error)? _refused;
+    private (Sha256Digest Digest, RequirementCheck Found)? _checked;
 
     /// <exception cref="MalformedInputException">The archive is invalid, too large or has another digest.</exception>
     /// <exception cref="IOException">It cannot be downloaded or stored now.</exception>
@@ -31,8 +32,17 @@ internal sealed class CodeFetch(SiteContext site, string path, Action<Sha256Dige
         return code;
     }
 
+    /// <summary>Checks the requirements until they are met. A check starts Python, and an approval repeats the review.</summary>
+    public RequirementCheck Check(CodeArchive code, IReadOnlyList<string> pythons)
+    {
+        RequirementCheck found = _checked is { Found.IsMet: true } known && known.Digest == code.Digest
+            ? known.Found : CodeRequirements.Check(code, pythons);
+        _checked = (code.Digest, found);
+        return found;
+    }
+
     /// <summary>Lets the next run, or a resumed one, try again.</summary>
-    public void Forget() => _refused = null;
+    public void Forget() => (_refused, _checked) = (null, null);
 
     private CodeArchive Download(Sha256Digest digest)
     {

@@ -6,18 +6,15 @@ namespace FedActors.Node.Admission;
 /// <summary>The steps of a <see cref="RunReview"/> for a run whose request a researcher of its project has signed.</summary>
 internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDescription run, SignedRequest request)
 {
+    private readonly (ProjectMember Person, DateTimeOffset Since) _signer = SignerOf(request);
+
     public Project Terms { get; } = request.Terms;
 
     public string By => request.By;
 
-    public CodeSigner Signer
-    {
-        get
-        {
-            using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(request.Certificate!);
-            return new(Terms.Name, new(By, KeyDigest.Of(signer)));
-        }
-    }
+    /// <summary>Null once the signer's certificate is revoked. A run may outlast that certificate's expiry.</summary>
+    public CodeSigner? Signer => site.Anchors?.Examine(request.Certificate)?.Judge(null, _signer.Since)
+        is { IsTrusted: true, Identity.Name: var name } && name == By ? new(Terms.Name, _signer.Person) : null;
 
     /// <summary>Whether close questions are flagged or put to the steward, instead of losing rows.</summary>
     public bool IsExact => Terms.CloseQuestions != CloseQuestionRule.HoldBack;
@@ -106,15 +103,15 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
 
     private static RunRefusal Refuse(string why) => new(DeclineCause.Policy, why, why);
 
-    /// <summary>A run may outlast its signer's certificate, so expiry is ignored, and only new runs are checked.</summary>
-    private string? SignerProblem()
+    private static (ProjectMember, DateTimeOffset) SignerOf(SignedRequest signed)
     {
-        using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(request.Certificate!);
-        return Ledger.HasAccepted(request, run.Run)
-            || (site.Anchors?.Check(signer, expected: null,
-                signer.NotBefore.AddSeconds(1)) is { IsTrusted: true, Identity.Name: var name } && name == By)
-            ? null : $"the certificate with which {By} has signed is revoked, or is not from the federation's authority";
+        using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(signed.Certificate!);
+        return (new ProjectMember(signed.By, KeyDigest.Of(signer)), signer.NotBefore.AddSeconds(1));
     }
+
+    /// <summary>A revocation refuses only new runs.</summary>
+    private string? SignerProblem() => Ledger.HasAccepted(request, run.Run) || Signer is not null
+        ? null : $"the certificate with which {By} has signed is revoked, or is not from the federation's authority";
 
     private RunRefusal? Validate()
     {

@@ -28,8 +28,12 @@ internal sealed class RunAdmission(
         Report();
         if (lifecycle.Ask(new SiteActor.Consider(new SiteInput.Offered(lane, run, description?.Digest()))) is { } review)
         {
-            ForgetData();
-            _present = new RunReview(site, lane, log, code).Examine(run, description, review.HasPlace);
+            if (_present is not { Setback.IsLasting: true } || _present.DescriptionDigest != description?.Digest())
+            {
+                ForgetData();
+                _present = new RunReview(site, lane, log, code).Examine(run, description, review.HasPlace);
+            }
+
             Report();
             if (_present.Approval is null)
             {
@@ -108,7 +112,9 @@ internal sealed class RunAdmission(
     /// <summary>Reports the current decision. Without one, the life cycle orders a review.</summary>
     private void Report()
     {
-        SiteDecision? decision = _present?.Decision();
+        // After a revocation, the stored request would still tell the steward that the code runs on trust.
+        SiteDecision? decision =
+            _present is { Refusal: null, Request.Code.Signer: not null, Project.Signer: null } ? null : _present?.Decision();
         lifecycle.Tell(new SiteInput.Decided(lane, decision?.Decision ?? Acceptance.Considering, decision?.Cause));
     }
 

@@ -8,6 +8,9 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
     public const string NeedsSchema = "under differential privacy, sites do not describe their tables, so the run must declare "
         + "its columns in data.schema. `fedactors data show FILE` prints the schema of a sample table";
 
+    /// <summary>Whether the site does not try again until the run has ended.</summary>
+    public bool IsLasting { get; init; }
+
     public static RunRefusal Busy(int runsMax)
     {
         string full = $"has reached its limit of {Figures.Count(runsMax, "run")} at once (node.runs-max), and will join when one "

@@ -57,7 +57,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
 
         bool hasTrainer = site.HasTrainer && options.State == site.Options.State;
         bool bringsCode = !hasTrainer && BroughtCode.IsNeeded(description, options.Federation);
-        options = bringsCode ? BroughtCode.OptionsFor(description!, options, site.Options.Rules) : options;
+        bool mayReadFiles = options.State == site.Options.State && _project?.Terms.Columns is null;
+        options = bringsCode ? BroughtCode.OptionsFor(description!, options, mayReadFiles) : options;
         _study = description?.Study is null ? null : new StudyReview(description, options, site.Tables);
         RunRefusal? ofPolicy = _study is not null ? _study.Validate()
             : ValidatePolicy(options, run, description) is not { } broken ? GuardPrivateResults(options, description)
@@ -82,7 +83,10 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             return new(run, description, options) { Refusal = new(DeclineCause.Misfit, Needs, Needs) };
         }
 
-        if (!hasTrainer && !bringsCode && CodeReview.Refusal(description, options.Federation.Model) is { } ofCode)
+        RunRefusal? ofCode = hasTrainer ? (description?.Method.Code?.IsRequired == true ? BroughtCode.OfHostedTrainer : null)
+            : !bringsCode ? CodeReview.Refusal(description, options.Federation.Model)
+            : !mayReadFiles && options.Federation.Data.Source == DataSource.None ? BroughtCode.WithoutFiles : null;
+        if (ofCode is not null)
         {
             return new(run, description, options) { Refusal = ofCode };
         }
@@ -224,7 +228,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             request = request! with { Code = _code?.RequestFor(options, _project?.Signer, isManual) };
             site.Approvals.Submit(request, lane);
             Sha256Digest digest = request.Digest();
-            approval = () => site.Approvals.DecisionOn(digest, request.Code)?.Verdict;
+            approval = () => site.Approvals.DecisionOn(
+                digest, request.Code is { } code ? code with { Signer = _project?.Signer } : null)?.Verdict;
             if (approval() != Verdict.Approved)
             {
                 data.Dispose();

@@ -4,8 +4,8 @@ namespace FedActors.Node.Exit;
 
 /// <summary>Removes all text that brought code could have written from what it reports. The site keeps that text.</summary>
 /// <param name="keep">Stores the details of a failure for the steward.</param>
-/// <param name="giveUp">Called with the kind of failure if the code has failed repeatedly and has never trained.</param>
-internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action<string> keep, Action<string> giveUp)
+/// <param name="giveUp">Called with the failure if the code has failed repeatedly and has never trained.</param>
+internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action<string> keep, Action<TrainerException> giveUp)
     : ITrainer, IEvaluator
 {
     public const string Release = "The site's steward can release the details with fedactors site failure";
@@ -13,16 +13,17 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
     // A mistake in a new script fails every attempt, and the round's retries would take minutes.
     private const int FirstFailuresMax = 2;
 
+    private readonly ConcurrentDictionary<string, bool> _kept = new();
     private volatile TrainerException? _failure;
     private volatile bool _hasTrained;
     private int _failures;
 
     public long Examples => inner.Trainer.Examples;
 
-    public static NodeTask Guard(NodeTask task, MetricNames names, Action<string> keep, Action<string> giveUp)
+    public static NodeTask Guard(NodeTask task, MetricNames names, Action<string> keep, Action<TrainerException> giveUp)
     {
         var guard = new UntrustedTrainer(task, names, keep, giveUp);
-        task.Processes?.Failing = error => keep((guard._failure = error).Details);
+        task.Processes?.Failing = error => guard.KeepFirst(error.Kind.Describe(), (guard._failure = error).Details);
         return task with { Trainer = guard, Evaluator = task.Evaluator is null ? null : guard, AddsNoise = false };
     }
 
@@ -46,11 +47,11 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
         (var failed, TrainerException? cause) = ((TrainingOutcome.Failed)outcome, _failure);
         if (cause is null)
         {
-            keep(failed.Reason);
+            KeepFirst(failed.HasDiverged ? "diverged" : "misfit", failed.Reason);
         }
         else if (!_hasTrained && Interlocked.Increment(ref _failures) >= FirstFailuresMax)
         {
-            giveUp(cause.Kind.Describe());
+            giveUp(cause);
         }
 
         string kind = failed.HasDiverged ? $"diverged. Lower the learning rate (currently {task.Local.LearningRate})"
@@ -66,6 +67,15 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
     {
         (Evaluation measured, ScoreCounts? scores) = inner.Evaluator!.EvaluateAndScore(model);
         return (Filter(measured), scores);
+    }
+
+    /// <summary>The steward releases a text by its digest, so a failure that recurs in every round must not change it.</summary>
+    private void KeepFirst(string kind, string details)
+    {
+        if (_kept.TryAdd(kind, true))
+        {
+            keep(details);
+        }
     }
 
     private Evaluation Filter(Evaluation found) =>

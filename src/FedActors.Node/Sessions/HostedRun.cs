@@ -16,6 +16,12 @@ internal sealed record HostedRun(string? Name)
     /// </summary>
     public Task? Over { get; init; }
 
+    /// <summary>Called when the run has ended, before the last evaluation.</summary>
+    public Action? Ending { get; init; }
+
+    /// <summary>Replaces the site's refusal if its model does not fit the run.</summary>
+    public Func<RunRefusal, RunRefusal>? Misfit { get; init; }
+
     /// <summary>Notifies the seed nodes that this site has evaluated the run's model.</summary>
     public Func<Task>? ReportEvaluated { get; init; }
 

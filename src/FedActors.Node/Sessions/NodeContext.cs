@@ -55,15 +55,16 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
         return lane with { Admission = new RunAdmission(Site, lifecycle, address, code, log, TimeProvider.System) };
     }
 
-    public void LogTrouble(string reason) => Log.Event(LogLevel.Error, "run-trouble",
+    public void LogTrouble(string reason, bool isLasting = false) => Log.Event(LogLevel.Error, "run-trouble",
         $"this node has left {(Lane.IsQueue ? "the run queue's current" : "the")} run: {reason.TrimEnd('.')}. The node will try "
-        + $"again in {SiteLifecycle.Retry.TotalSeconds} s; its other runs are not affected", ("reason", reason));
+        + $"again {(isLasting ? "if the run ends and is resumed" : $"in {SiteLifecycle.Retry.TotalSeconds} s")}; its other runs "
+        + "are not affected", ("reason", reason));
 
     /// <summary>Leaves an accepted run. The site declines it until its life cycle orders another review.</summary>
     public void Decline(SiteRun? part, RunRefusal refusal)
     {
         part?.Setback = refusal;
-        LogTrouble(refusal.ForSite);
+        LogTrouble(refusal.ForSite, refusal.IsLasting);
     }
 
     /// <summary>Stops following the address if it was the ended run's own, or if the node exits when a run ends.</summary>

@@ -228,7 +228,8 @@ internal sealed class NodeHost : IAsyncDisposable
                 _stepEnded.TrySetResult();
                 break;
             case LinkEvent.Refused { Refusal: { Reason: Reasons.BadTensors } misfit }:
-                Decline(RunRefusal.OfModel(_gate.Part, $"refused ({misfit.Reason}): {misfit.Detail}"));
+                var ofModel = RunRefusal.OfModel(_gate.Part, $"refused ({misfit.Reason}): {misfit.Detail}");
+                Decline(_run.Misfit?.Invoke(ofModel) ?? ofModel);
                 break;
             case LinkEvent.GaveUp { Refusal: { Reason: Reasons.RunEnded or Reasons.UnknownRun } over }:
                 _ = EndRunAsync(over.Detail, exits || !isOfOneRun);
@@ -253,6 +254,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private async Task EndReviewAsync()
     {
         _hasRunEnded = true;
+        _run.Ending?.Invoke();
         string? run = _comparedRun;
         await (_review?.EndAsync() ?? Task.CompletedTask);
         if (run is not null)

@@ -225,7 +225,10 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     /// <exception cref="MalformedInputException">The region's configuration file is incompatible with the parent run.</exception>
     public FederationOptions OptionsOf(RunBrief brief)
     {
-        FederationOptions own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), options.Federation);
+        // The region's file cannot know the inputs of a script that the run brings.
+        FederationOptions own = brief.Description?.Method is not { Code.Archive: not null } brought ? options.Federation
+            : options.Federation with { Model = ScriptInputs.Over(brought.Script, options.Federation.Model) };
+        own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), own);
         if (own.Study is not null)
         {
             throw new MalformedInputException("the region's file", "the file defines analyses, but the parent run trains a "

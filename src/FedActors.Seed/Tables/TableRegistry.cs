@@ -67,7 +67,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         { } whole when version < ProtocolVersion.Code =>
             (whole with { Method = whole.Method with { Code = null, Automatic = null } }).Digest(),
         { Method.Code: { } code } whole when version < ProtocolVersion.CarriedCode =>
-            (whole with { Method = whole.Method with { Code = code with { Archive = null, IsRequired = false } } }).Digest(),
+            (whole with
+            {
+                Method = whole.Method with { Code = code with { Archive = null, IsRequired = false, LoadsData = null } },
+            }).Digest(),
         _ => DescriptionDigest,
     };
 

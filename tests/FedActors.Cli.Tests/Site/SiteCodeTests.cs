@@ -37,6 +37,26 @@ public sealed class SiteCodeTests : IDisposable
     }
 
     [Fact]
+    public void Padding_cannot_make_a_line_look_removed()
+    {
+        _site.Bring("one", $"{"a = 1",-72}      - send()");
+        Says(_site.Run("code", "one").Output, "\n    > +       - send()");
+    }
+
+    [Fact]
+    public void Only_a_rejection_of_the_digest_stops_admitted_code()
+    {
+        string digest = _site.Bring("one", "pass").Code!.Digest;
+        _site.Run("approve", "one");
+        _site.Bring("two", "pass");
+
+        Says(_site.Run("reject", "two").Errors, $"To stop them, reject {digest[..12]}");
+        Assert.Equal([digest], new Approvals(_site.State).ApprovedCode());
+        _site.Run("reject", digest[..12]);
+        Assert.Empty(new Approvals(_site.State).ApprovedCode());
+    }
+
+    [Fact]
     public void Long_code_is_never_shown_in_part_and_can_be_written_to_a_folder()
     {
         string script = string.Concat(Enumerable.Range(0, 20_000).Select(line => $"x{line} = 1\n"));

@@ -21,6 +21,13 @@ internal sealed record RunCode(string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRequired { get; init; }
 
+    /// <summary>
+    /// Whether the archive's code opens its data itself. A run's description takes this from <c>data.source</c>, and a region
+    /// keeps its parent's value. Otherwise null.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? LoadsData { get; init; }
+
     /// <summary>Null if there is no archive, or if its digest is malformed.</summary>
     [JsonIgnore]
     public Sha256Digest? ArchiveDigest => Archive is null ? null : Sha256Digest.ReadName(Archive);

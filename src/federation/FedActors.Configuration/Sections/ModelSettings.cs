@@ -78,6 +78,7 @@ internal static class ModelSettings
             {
                 Digest = TextOrNull.Read(code, "digest", null), Class = TextOrNull.Read(code, "class", null),
                 Archive = TextOrNull.Read(code, "archive", null), IsRequired = Flag.Read(code, "required", false),
+                LoadsData = code.HasValue("loads-data") ? Flag.Read(code, "loads-data", false) : null,
             }
             : usual,
         code => code is null ? null : JsonOf(code),
@@ -187,6 +188,11 @@ internal static class ModelSettings
         if (code.Archive is not null)
         {
             (json["archive"], json["required"]) = (code.Archive, code.IsRequired);
+        }
+
+        if (code.LoadsData is { } loadsData)
+        {
+            json["loads-data"] = loadsData;
         }
 
         return json;

@@ -71,4 +71,27 @@ internal enum FileChange { New, Changed, Unchanged, Removed }
 
 internal enum CodeLineKind { Heading, Same, Added, Removed }
 
-internal readonly record struct CodeLine(CodeLineKind Kind, string Text);
+internal readonly record struct CodeLine(CodeLineKind Kind, string Text)
+{
+    /// <summary>Repeats the mark on each row. If a terminal wrapped the line, its text could imitate another mark.</summary>
+    public IEnumerable<string> Wrap(int columns)
+    {
+        string gutter = Kind switch { CodeLineKind.Added => "    > + ", CodeLineKind.Removed => "    > - ", _ => "    >   " };
+        var row = new StringBuilder();
+        int used = 0;
+        foreach (Rune character in Text.EnumerateRunes())
+        {
+            // Terminals disagree on which characters are wide.
+            int width = character.IsAscii ? 1 : 2;
+            if ((used += width) > columns)
+            {
+                yield return row.ToString();
+                used = row.Clear().Append(gutter).Length + width;
+            }
+
+            row.Append(character.ToString());
+        }
+
+        yield return row.ToString();
+    }
+}

@@ -57,7 +57,7 @@ internal sealed class Approvals(string state)
 
     /// <summary>
     /// Returns the decision that holds for a request; null while it waits. Admitted code needs no decision for each run, and a
-    /// run's approval lapses with that of its code.
+    /// refusal of code holds for every run that brings it.
     /// </summary>
     public Approval? DecisionOn(Sha256Digest request, CodeRequest? code)
     {
@@ -65,7 +65,7 @@ internal sealed class Approvals(string state)
         Approval? own = DecisionOn(request);
         return code is null || own is { Verdict: not Verdict.Approved } ? own
             : _code.Admitting(code.Digest, code.Signer) is { } admitting ? own ?? (code.RunNeedsApproval ? null : admitting)
-            : own is null ? null : _code.LatestOn(code.Digest);
+            : _code.LatestOn(code.Digest);
     }
 
     /// <summary>Returns the decisions by which researchers are trusted with code.</summary>
@@ -98,10 +98,13 @@ internal sealed class Approvals(string state)
     /// <param name="by">The person who made the decision.</param>
     /// <param name="reason">The reason for the decision. It is never sent to the seed nodes.</param>
     /// <param name="at">The time of the decision; null for the time of writing, when it takes effect.</param>
-    public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null) =>
+    /// <param name="namesCode">Whether the person named the code. Otherwise, a rejection spares admitted code.</param>
+    public Approval Decide(
+        SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null, bool namesCode = false) =>
         Append(new(default, $"{request.Digest()}", request.Description.Run, verdict, by)
         {
-            Reason = reason, Code = request.Code?.Digest,
+            Reason = reason,
+            Code = verdict == Verdict.Rejected && !namesCode && IsAdmitted(request.Code) ? null : request.Code?.Digest,
         }, at);
 
     /// <summary>Approves code that no run has brought yet.</summary>
@@ -113,9 +116,16 @@ internal sealed class Approvals(string state)
         new(default, "", project, people is [] ? Verdict.Withdrawn : Verdict.Approved, by) { Reason = reason, Trusted = people },
         null);
 
-    /// <inheritdoc cref="Decide(SiteRequest, Verdict, string, string?, DateTimeOffset?)"/>
+    /// <inheritdoc cref="Decide(SiteRequest, Verdict, string, string?, DateTimeOffset?, bool)"/>
     public Approval Decide(Project project, Verdict verdict, string by, string? reason, DateTimeOffset? at = null) =>
         Append(new(default, $"{project.Digest()}", project.Name, verdict, by) { Reason = reason, Project = project.Name }, at);
+
+    private bool IsAdmitted(CodeRequest? code)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        Refresh();
+        return code is not null && _code.Admitting(code.Digest, code.Signer) is not null;
+    }
 
     private Approval Append(Approval decision, DateTimeOffset? at)
     {

@@ -158,13 +158,14 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     }
 
     /// <summary>Records a person's decision, unless <see cref="RequestStatus.Allows"/> forbids it.</summary>
-    public RequestStatus Decide(RequestStatus status, Verdict verdict, string by, string? reason, DateTimeOffset? at = null)
+    public RequestStatus Decide(
+        RequestStatus status, Verdict verdict, string by, string? reason, DateTimeOffset? at = null, bool namesCode = false)
     {
         Invariant.Require(status.Allows(verdict), "only an approval can be withdrawn");
         reason = string.IsNullOrWhiteSpace(reason) ? null : reason.Trim();
         return status with
         {
-            Decision = status.Request is { } run ? _approvals.Decide(run, verdict, by.Trim(), reason, at)
+            Decision = status.Request is { } run ? _approvals.Decide(run, verdict, by.Trim(), reason, at, namesCode)
                 : _approvals.Decide(status.Project!, verdict, by.Trim(), reason, at),
         };
     }

@@ -46,7 +46,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
         {
             Script = ScriptInputs.Of(options.Model),
-            Code = options.Model.Code,
+            Code = options.Model.Code is { Archive: not null, LoadsData: null } brought
+                ? brought with { LoadsData = options.Data.Source == DataSource.None } : options.Model.Code,
             BestBy = run.Local.Measure?.Name(),
             WantsMetrics = run.Local.WantsMetrics,
             Automatic = run.Local.Automatic,
