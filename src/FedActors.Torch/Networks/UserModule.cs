@@ -60,6 +60,8 @@ internal static class UserModule
             // Resolve dependencies from the assembly's directory. TorchSharp resolves to the copy that is already loaded.
             var resolver = new AssemblyDependencyResolver(path);
             AssemblyLoadContext.Default.Resolving += (context, wanted) => resolver.ResolveAssemblyToPath(wanted) is { } found ? context.LoadFromAssemblyPath(found) : null;
+            AssemblyLoadContext.Default.ResolvingUnmanagedDll += (_, name) =>
+                resolver.ResolveUnmanagedDllToPath(name) is { } found ? NativeLibrary.Load(found) : 0;
             return AssemblyLoadContext.Default.LoadFromAssemblyPath(path);
         }
         catch (Exception error) when (error is IOException or BadImageFormatException or InvalidOperationException)

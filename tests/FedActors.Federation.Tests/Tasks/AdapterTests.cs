@@ -63,6 +63,16 @@ public sealed class AdapterTests : IDisposable
     }
 
     [Fact]
+    public void A_server_that_is_recorded_for_the_sites_does_not_see_the_settings_of_this_machine()
+    {
+        string app = AdaptedApps.Flower.Replace("    first = [", "    assert context.run_config['path'] == 'run'\n    first = [");
+        FederationOptions options = OptionsOf(app, "model.settings.path = run, trainer.settings.path = private");
+        using var code = new PreparedCode(CodePacker.Pack(options.Model));
+
+        Assert.NotEqual(0, code.Run(options, shape: null, _ => { }));
+    }
+
+    [Fact]
     public void A_site_enforces_the_filter_of_a_job_that_was_not_sent_although_the_researcher_waives_it()
     {
         File.WriteAllText(Path.Combine(_directory, "job.py"),

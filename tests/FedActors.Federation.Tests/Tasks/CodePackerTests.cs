@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Federation.Code;
+using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Tasks;
 
@@ -42,6 +43,62 @@ public sealed class CodePackerTests : IDisposable
         Assert.Equal(CodePacker.Pack(Model).Digest, CodePacker.Pack(Model with { Script = _directory["other/train.py"] }).Digest);
         Assert.NotEqual(CodePacker.Pack(flare).Digest, CodePacker.Pack(flare with { Class = "model.Net(3)" }).Digest);
         Assert.Equal("model.py train.py", Names(flare));
+    }
+
+    [Fact]
+    public void Added_folders_and_further_files_are_followed_and_files_beside_a_module_are_noticed()
+    {
+        Write("train.py", "import paths, util, pkg.net");
+        Write("paths.py", "sys.path.insert(0, os.path.join(here, 'lib', 'own'))\nsys.path.append('..')");
+        Write("pkg/net.py", "Path(__file__).parent / 'conf' / 'net.yaml'");
+        Write("more/a.py", "import shared");
+        Array.ForEach(
+            ["lib/own/util.py", "pkg/conf/net.yaml", "shared.py", "more/secrets.yaml", "more/db_credentials.toml"],
+            name => Write(name, ""));
+        Write("more/tokenizer.yaml", "a: 1\r\n");
+        ModelOptions model = Model with { Files = ["more"] };
+
+        Assert.Equal("lib/own/util.py more/a.py more/tokenizer.yaml paths.py pkg/net.py shared.py train.py", Names(model));
+        Assert.Equal("pkg/conf/net.yaml", Assert.Single(CodePacker.LeftOut(model, CodePacker.Pack(model))));
+        Assert.Equal("a: 1\n", CodePacker.Pack(model).Find("more/tokenizer.yaml")!.Text);
+    }
+
+    [Fact]
+    public void A_Flower_app_is_sent_without_its_server()
+    {
+        Write("pyproject.toml", "serverapp = 'server:app'\nclientapp = 'client:app'");
+        Write("server.py", "import net, scoring");
+        Array.ForEach(["client.py", "net.py", "scoring.py"], name => Write(name, "import net"));
+
+        Assert.Equal("client.py net.py pyproject.toml", Names(new() { Kind = ModelKind.Flower, Script = _directory.Path }));
+    }
+
+    [Fact]
+    public void An_assembly_brings_its_own_references_and_native_files_but_not_those_of_the_product()
+    {
+        Array.ForEach(["Net.dll", "runtimes/linux-x64/fast.so", "runtimes/linux-x64/torch.so"], name => Write(name, ""));
+        Write("Net.deps.json", """
+            {"runtimeTarget": {"name": "net"}, "targets": {"net": {
+              "Net/1": {"runtime": {"Net.dll": {}}, "dependencies": {"FedActors.MyLayers": "2", "TorchSharp": "3"}},
+              "FedActors.MyLayers/2": {"runtimeTargets": {"runtimes/linux-x64/fast.so": {}}},
+              "TorchSharp/3": {"runtimeTargets": {"runtimes/linux-x64/torch.so": {}}}}}}
+            """);
+        ModelOptions model = new() { Kind = ModelKind.Module, Assembly = _directory["Net.dll"] };
+
+        Assert.Equal("Net.deps.json Net.dll runtimes/linux-x64/fast.so", Names(model));
+        Assert.DoesNotContain(AssemblyReferences.Of(typeof(CodePacker).Assembly.Location),
+            file => Path.GetFileName(file).StartsWith("FedActors.", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_syntax_error_is_found_without_running_the_code()
+    {
+        Write("train.py", "def later():\n    import net");
+        Write("net.py", "a = 1\nb = = 2");
+        using var code = new PreparedCode(CodePacker.Pack(Model));
+        FederationOptions run = Texts.Options("") with { Model = Model, Trainer = new() { Python = Python.With("sys") } };
+
+        Assert.Contains("net.py, line 2", Assert.Throws<MalformedInputException>(() => code.RequireSyntax(run)).Message);
     }
 
     [Theory]

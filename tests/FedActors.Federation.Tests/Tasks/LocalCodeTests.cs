@@ -158,7 +158,7 @@ public sealed class LocalCodeTests : IDisposable
         ModelOptions stored = Texts.Options(EffectiveConfiguration.Json(run)).Model;
 
         Assert.Equal(plain.Configuration, run.Configuration);
-        Assert.DoesNotContain("code\"", EffectiveConfiguration.Json(plain), StringComparison.Ordinal);
+        Assert.DoesNotMatch("\"(named-)?code\"", EffectiveConfiguration.Json(plain));
         Assert.Equal(Read("kind = python, script = train.py").Code, stored.WithCode(stored.Code).Code);
         Assert.Equal(new RunCode("better.py"), (stored with { Script = @"C:\work\better.py" }).WithCode(stored.Code).Code);
         Assert.Null((stored with { CodeDemand = CodeDemand.Any }).WithCode(stored.Code).Code);

@@ -36,6 +36,9 @@ class App:
         self._weight_scale: int = options["weight_scale"]
         self._node_config = flattened(options["own_settings"])
         self._run_config = project.run_config(flattened(session.settings), self._node_config)
+        # Every site receives what the server passes on, so the server must not see this machine's own settings.
+        is_sent = (options.get("record_to") or "").endswith(_record.SENT)
+        self._server_config = project.run_config(flattened(options["run_settings"]), {}) if is_sent else self._run_config
         # Newer Flower releases cannot create messages without the identity that their runtime sets.
         with contextlib.suppress(ImportError, AttributeError):
             identity = importlib.import_module("flwr.supercore.task_identity").TaskIdentity
@@ -104,7 +107,7 @@ class App:
 
     def _plan_of(self, server: Any) -> Plan:
         if server is not None:
-            context = Context(run_id=RUN_ID, node_id=1, node_config={}, state=RecordDict(), run_config=dict(self._run_config))
+            context = Context(run_id=RUN_ID, node_id=1, node_config={}, state=RecordDict(), run_config=dict(self._server_config))
             return plan_of(server, context)
         if getattr(self._client, "_registered_funcs", None):
             raise AdapterError('the initial arrays come from the server app, but there is none. Add serverapp = "module:app" to '

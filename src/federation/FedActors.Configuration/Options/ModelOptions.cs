@@ -56,6 +56,9 @@ internal sealed record ModelOptions
     /// <summary>The <see cref="InputShape"/> for which the initial model was made, as text; null if it is unknown.</summary>
     public string? MadeFor { get; init; }
 
+    /// <summary>In settings that reuse an earlier run's packed code, the digest of those with which it was prepared.</summary>
+    public string? PreparedWith { get; init; }
+
     /// <summary>Whether the run ends when its sites have agreed on an <see cref="InputShape"/>.</summary>
     public bool IsShapeOnly { get; init; }
 

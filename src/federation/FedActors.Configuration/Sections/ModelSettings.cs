@@ -126,6 +126,9 @@ internal static class ModelSettings
         .Set("made-for", TextOrNull, o => o.MadeFor,
             "Written by \"fedactors start\": the inputs and outputs for which it has made the initial model.")
             .CountsNever().OmittedIfUsual().In(Stored)
+        .Set("prepared-with", TextOrNull, o => o.PreparedWith,
+            "Written by the dashboard: a digest of the settings for which the reused code was prepared.")
+            .CountsNever().OmittedIfUsual().In(Stored)
         .Set("shape-only", Flag, o => o.IsShapeOnly,
             "Written by \"fedactors start\": the run trains nothing, and ends when its sites have agreed on their columns.")
             .CountsNever().OmittedIfUsual().In(Stored)

@@ -44,6 +44,7 @@ internal static class AdaptedClients
         ["weight_scale"] = options.Trainer.WeightScale,
         ["protection"] = (options.Protection ?? ProtectionOffer.Of(options.Run)).ToJson(),
         ["waived"] = new JsonArray([.. options.Trainer.WaivedProtections.Select(name => (JsonNode)name)]),
+        ["run_settings"] = options.Trainer.RecordsServer ? JsonNode.Parse(options.Model.Settings) : null,
         ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
 }

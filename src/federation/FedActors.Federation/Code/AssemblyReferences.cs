@@ -1,11 +1,20 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
+using System.Text.Json.Nodes;
 
 namespace FedActors.Federation.Code;
 
 /// <summary>Finds the assemblies beside an assembly that it references, directly or not, without loading any.</summary>
 internal static class AssemblyReferences
 {
+    private static readonly string[] Platforms = ["linux", "unix", "osx", "win"];
+    private static readonly string[] Product =
+    [
+        "Actors", "Analyses", "Cli", "Cluster", "Computations", "Configuration", "Core", "Daemon", "Data", "Export", "Federation",
+        "Hocon", "Hosting", "Kernel", "Learning", "Network", "Node", "Reports", "Security", "Seed", "Simulation", "Sites",
+        "Storage", "Torch", "Torch.Weaver",
+    ];
+
     public static IEnumerable<string> Of(string assembly)
     {
         List<string> found = [assembly];
@@ -18,8 +27,49 @@ internal static class AssemblyReferences
         return found.Skip(1);
     }
 
+    /// <summary>
+    /// Returns the native and platform-specific files of an assembly's packages, with the deps.json that locates them. Returns
+    /// nothing if there are none.
+    /// </summary>
+    public static string[] PlatformFiles(string assembly)
+    {
+        string manifest = Path.ChangeExtension(assembly, ".deps.json"), folder = Path.GetDirectoryName(assembly)!;
+        try
+        {
+            IEnumerable<string> assets = File.Exists(manifest)
+                ? Libraries(JsonNode.Parse(File.ReadAllText(manifest)), Path.GetFileName(assembly)).SelectMany(Assets) : [];
+            return assets.Select(name => Path.Combine(folder, name)).Where(File.Exists).ToArray() is [_, ..] files
+                ? [manifest, .. files] : [];
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
+        {
+            throw new MalformedInputException(manifest, "the file is damaged. Build the project again.");
+        }
+    }
+
+    private static List<JsonNode?> Libraries(JsonNode? manifest, string assembly)
+    {
+        JsonObject all = Section(manifest?["targets"], $"{manifest?["runtimeTarget"]?["name"]}");
+        List<JsonNode?> found = [.. all.Select(each => each.Value).Where(each => Section(each, "runtime").ContainsKey(assembly))];
+        for (int next = 0; next < found.Count; next++)
+        {
+            found.AddRange([.. Section(found[next], "dependencies").Where(each => !IsSupplied(each.Key))
+                .Select(each => all[$"{each.Key}/{each.Value}"]).Except(found)]);
+        }
+
+        return found;
+    }
+
+    /// <summary>A build for one platform puts the native files beside the assembly.</summary>
+    private static IEnumerable<string> Assets(JsonNode? library) => Section(library, "runtimeTargets").Select(each => each.Key)
+        .Where(path => Platforms.Any(platform => path.StartsWith($"runtimes/{platform}", StringComparison.Ordinal)))
+        .Concat(Section(library, "native").Select(each => Path.GetFileName(each.Key)));
+
+    private static JsonObject Section(JsonNode? parent, string name) => parent?[name] as JsonObject ?? new JsonObject();
+
     /// <summary>The trainer uses its own copies of these, whatever lies beside the assembly.</summary>
-    private static bool IsSupplied(string name) => name == "TorchSharp" || name.StartsWith("FedActors.", StringComparison.Ordinal);
+    private static bool IsSupplied(string name) =>
+        name.Split('-')[0] is "TorchSharp" or "libtorch" || Product.Any(part => name == $"FedActors.{part}");
 
     private static string[] NamesIn(string assembly)
     {

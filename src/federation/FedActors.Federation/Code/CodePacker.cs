@@ -8,6 +8,8 @@ namespace FedActors.Federation.Code;
 /// </summary>
 internal static partial class CodePacker
 {
+    private static readonly string[] Texts = [".yaml", ".yml", ".json", ".txt", ".cfg", ".ini", ".conf", ".csv", ".tsv", ".xml"];
+
     /// <exception cref="MalformedInputException">A file is missing, unreadable or a key, or a limit is exceeded.</exception>
     public static CodeArchive Pack(ModelOptions model)
     {
@@ -23,8 +25,7 @@ internal static partial class CodePacker
             string folder = FolderOf(model);
             (string Name, string Path)[] files =
             [
-                .. code.Files.Select(file => file.Name).Union(Companions(model)).Union(ExtraFiles.In(folder, model.Files))
-                    .Select(name => (name, Path.Combine(folder, name))),
+                .. Names(model, code).Select(name => (name, Path.Combine(folder, name))),
                 .. entry.Checkpoint is null ? [] : new[] { (entry.Checkpoint, model.Checkpoint!) },
             ];
             CodeArchive.RequireSize(files.Sum(file => new FileInfo(file.Path).Length), files.Length);
@@ -39,12 +40,52 @@ internal static partial class CodePacker
     /// <summary>Returns the files beside the code that its source names in quotes, but that the archive lacks.</summary>
     public static IEnumerable<string> LeftOut(ModelOptions model, CodeArchive code) => code.Files
         .Where(file => file.Name.EndsWith(".py", StringComparison.Ordinal))
-        .SelectMany(file => QuotedPath().Matches(file.Text ?? "")).Select(found => found.Groups["path"].Value).Distinct()
-        .Where(name => code.Find(name) is null && File.Exists(Path.Combine(FolderOf(model), name)));
+        .SelectMany(file => QuotedPath().Matches(file.Text ?? "")
+            .Select(found => string.Join('/', found.Groups["part"].Captures.Select(part => part.Value)))
+            .SelectMany(path => Suffixes(path).SelectMany(end => Folders(file.Name).Select(start => start + end))))
+        .Distinct().Select(path => Path.GetFullPath(path, FolderOf(model))).Where(File.Exists)
+        .Select(path => NameOf(model, path)).Distinct().Where(name => code.Find(name) is null);
+
+    /// <summary>Whether the files on this machine have the digest that a model file names, packed or as installed code.</summary>
+    public static bool HasDigest(ModelOptions model, string digest)
+    {
+        try
+        {
+            return LocalCode.Of(model)?.Code.Digest == digest || $"{Pack(model).Digest}" == digest;
+        }
+        catch (MalformedInputException)
+        {
+            return false;
+        }
+    }
 
     public static string FolderOf(ModelOptions model) => Path.GetDirectoryName(LocalCode.PathOf(model))!;
 
-    /// <summary>Returns the files that a script needs without importing them: its requirements and its model's class.</summary>
+    private static string NameOf(ModelOptions model, string path) =>
+        Path.GetRelativePath(FolderOf(model), path).Replace('\\', '/');
+
+    /// <summary>Returns "", "a/" and "a/b/" for a/b/c.</summary>
+    private static IEnumerable<string> Folders(string path) =>
+        Enumerable.Range(0, path.Length).Where(at => at == 0 || path[at - 1] == '/').Select(at => path[..at]);
+
+    private static IEnumerable<string> Suffixes(string path) => Folders(path).Select(folder => path[folder.Length..]);
+
+    private static IEnumerable<string> Names(ModelOptions model, LocalCode code)
+    {
+        (string folder, string entry) = (FolderOf(model), LocalCode.PathOf(model)!);
+        bool isFlower = model.Kind == ModelKind.Flower;
+
+        // Sites replay a Flower server's record, so they do not need its code.
+        IEnumerable<string> own = !isFlower ? code.Files.Select(file => file.Name)
+            : PythonImports.OfFlowerApp(entry, withServer: false).Prepend(entry).Select(file => NameOf(model, file));
+        string[] names = [.. own.Union(Companions(model)).Union(ExtraFiles.In(folder, model.Files))];
+        IEnumerable<string> sources =
+            names.Where(name => Path.GetExtension(name) == ".py").Select(name => Path.GetFullPath(name, folder));
+        return model.Files is [] ? names : names.Union(PythonImports
+            .OfFiles(isFlower ? PythonImports.FlowerRoots(folder) : [folder], sources).Select(file => NameOf(model, file)));
+    }
+
+    /// <summary>Returns what code needs without importing it: requirements, its model's class, or native libraries.</summary>
     private static IEnumerable<string> Companions(ModelOptions model)
     {
         string folder = FolderOf(model);
@@ -52,21 +93,27 @@ internal static partial class CodePacker
             && File.Exists(Path.Combine(folder, RunCode.FlowerProject))
             && CodeRequirements.InlineMetadata(PythonImports.SourceOf(model.Script!)) is null;
         IEnumerable<string> modules = model is { Kind: ModelKind.Nvflare, Class: { } made }
-            ? PythonImports.OfModule(folder, made.Split('(')[0].Trim().Replace(':', '.')) : [];
-        return modules.Select(file => Path.GetRelativePath(folder, file).Replace('\\', '/'))
-            .Concat(hasProject ? [RunCode.FlowerProject] : []);
+            ? PythonImports.OfModule(folder, made.Split('(')[0].Trim().Replace(':', '.'))
+            : model.Kind == ModelKind.Module ? AssemblyReferences.PlatformFiles(model.Assembly!) : [];
+        return modules.Select(file => NameOf(model, file)).Concat(hasProject ? [RunCode.FlowerProject] : []);
     }
 
     private static CodeFile Read(string name, string path)
     {
         var file = new CodeFile(name, Path.GetExtension(name) is ".py" or ".toml"
             ? Encoding.Latin1.GetBytes(PythonImports.SourceOf(path)) : File.ReadAllBytes(path));
+        if (Texts.Contains(Path.GetExtension(name), StringComparer.OrdinalIgnoreCase) && file.Text is { } text)
+        {
+            file = new(name, Encoding.UTF8.GetBytes(text.Replace("\r\n", "\n", StringComparison.Ordinal)));
+        }
+
         return !ExtraFiles.IsKey(name) && !PrivateKey().IsMatch(file.Text ?? "") ? file : throw new MalformedInputException(
             path, "this file holds a key or other secrets, which every site would receive. Remove it from the code. A site can "
             + "pass its own secrets in trainer.settings.");
     }
 
-    [GeneratedRegex("""["'](\./)?(?<path>\w[\w./-]{0,200}\.\w{1,12})["']""")]
+    // A path may be joined from several strings, as in "conf" / "net.yaml".
+    [GeneratedRegex("""(["'](?<part>[\w-]{1,100})["']\s*[/,]\s*){0,4}["'](\./)?(?<part>\w[\w./-]{0,200}\.\w{1,12})["']""")]
     private static partial Regex QuotedPath();
 
     [GeneratedRegex(@"-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(\s|\\n)+[\w+/]")]

@@ -54,6 +54,12 @@ internal sealed record LocalCode(RunCode Code, IReadOnlyList<(string Name, Sha25
         {
             CodeArchive code = File.Exists(packed) ? CodeArchive.Open(packed, digest: null)
                 : throw new MalformedInputException("model.archive", $"{packed} does not exist. Copy the whole kit.");
+            if (RunCode.NamedBy(run.Model) is { } named && named.Name != code.Entry.File)
+            {
+                throw new MalformedInputException("model.archive", $"it holds {code.Entry.File}, but the run names {named.Name}. "
+                    + "Restore that setting, and send other code in a new run with `fedactors start`.");
+            }
+
             string digest = $"{code.Digest}";
             var sent = new RunCode(code.Entry.File) { Digest = digest, Archive = digest, IsRequired = true };
             return run with { Model = run.Model.WithCode(sent) };

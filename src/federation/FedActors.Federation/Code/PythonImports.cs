@@ -12,28 +12,34 @@ internal sealed partial class PythonImports(params string[] roots)
     private const string Package = "__init__.py", ByteOrderMark = "\xEF\xBB\xBF";
 
     private const int ScannedMax = 1 << 16;
-    private readonly List<string> _files = [];
+    private readonly List<string> _files = [], _roots = [.. roots];
     private readonly HashSet<string> _packages = [];
 
-    public static IEnumerable<string> OfScript(string script)
+    public static IEnumerable<string> OfScript(string script) => OfFiles([Path.GetDirectoryName(script)!], [script]).Skip(1);
+
+    /// <summary>Returns the given files, and the modules that they import.</summary>
+    public static IEnumerable<string> OfFiles(string[] folders, IEnumerable<string> files)
     {
-        var imports = new PythonImports(Path.GetDirectoryName(script)!);
-        imports._files.Add(script);
-        return imports.Follow().Skip(1);
+        var imports = new PythonImports(folders);
+        imports._files.AddRange(files);
+        return imports.Follow();
     }
 
     /// <param name="project">The app's pyproject.toml, whose components are where the imports begin.</param>
-    public static IEnumerable<string> OfFlowerApp(string project)
+    public static IEnumerable<string> OfFlowerApp(string project, bool withServer = true)
     {
         string folder = Path.GetDirectoryName(project)!;
-        var imports = new PythonImports(folder, Path.Combine(folder, "src"));
-        foreach (Match component in Component().Matches(Decode(SourceOf(project))))
+        var imports = new PythonImports(FlowerRoots(folder));
+        foreach (Match component in Component().Matches(Decode(SourceOf(project)))
+            .Where(each => withServer || each.Groups["role"].Value == "client"))
         {
             imports.Import(component.Groups["module"].Value, [], folder);
         }
 
         return imports.Follow();
     }
+
+    public static string[] FlowerRoots(string folder) => [folder, Path.Combine(folder, "src")];
 
     /// <summary>Returns the top-level names that a script or its local modules import.</summary>
     public static IReadOnlySet<string> PackagesOf(string script)
@@ -77,11 +83,26 @@ internal sealed partial class PythonImports(params string[] roots)
     {
         for (int next = 0; next < _files.Count; next++)
         {
-            Scan(Decode(SourceOf(_files[next])), Path.GetDirectoryName(_files[next])!);
+            (string source, string folder) = (Decode(SourceOf(_files[next])), Path.GetDirectoryName(_files[next])!);
+            if (AddedFolders(source, folder).Except(_roots).ToArray() is [_, ..] added)
+            {
+                // Earlier files may import from these folders too.
+                _roots.AddRange(added);
+                next = -1;
+            }
+
+            Scan(source, folder);
         }
 
         return _files;
     }
+
+    /// <summary>Returns the subfolders that a file names in quotes where it extends sys.path.</summary>
+    private IEnumerable<string> AddedFolders(string source, string folder) => PathChange().Matches(source)
+        .Select(call => Path.Combine([.. call.Groups["part"].Captures.Select(part => part.Value)]))
+        .SelectMany(path => new[] { Path.Combine(folder, path), Path.Combine(_roots[0], path) }).Where(Directory.Exists)
+        .Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
+        .Where(path => ExtraFiles.IsInside(_roots[0], path) && !ExtraFiles.IsEnvironment(new(path)));
 
     private void Scan(string source, string folder)
     {
@@ -120,7 +141,7 @@ internal sealed partial class PythonImports(params string[] roots)
 
         // The trainer imports its own fedactors package, even if a copy lies beside the script.
         string? package = dots > 0 ? Path.GetFullPath(Path.Combine([folder, .. Enumerable.Repeat("..", dots - 1)]))
-            : parts is [not "fedactors" and var top, ..] ? Array.Find(roots, root => Has(root, top)) : null;
+            : parts is [not "fedactors" and var top, ..] ? _roots.Find(root => Has(root, top)) : null;
         foreach (string part in parts)
         {
             package = package is null ? null : Enter(package, part);
@@ -153,8 +174,11 @@ internal sealed partial class PythonImports(params string[] roots)
         return file != $"{package}.py" && Directory.Exists(package) ? package : null;
     }
 
-    [GeneratedRegex("""^[^#\n]*\b(client|server)app["']?\s*=\s*["'](?<module>[\w.]+):""", RegexOptions.Multiline)]
+    [GeneratedRegex("""^[^#\n]*\b(?<role>client|server)app["']?\s*=\s*["'](?<module>[\w.]+):""", RegexOptions.Multiline)]
     private static partial Regex Component();
+
+    [GeneratedRegex("""^[^#\n]*\bsys\.path\.(append|insert)\(([^"'#;\n]*["'](?<part>[\w./-]+)["'])+""", RegexOptions.Multiline)]
+    private static partial Regex PathChange();
 
     [GeneratedRegex(""""
         \b(import_module|__import__)\(\s*(?<quote>["'])(?<module>[\w.]+)\k<quote>

@@ -7,6 +7,7 @@ namespace FedActors.Federation.Tasks;
 internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
 {
     private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("fedactors-code-");
+    private Task _exited = Task.CompletedTask;
 
     /// <summary>The code to send. For a Flower app or an NVFlare script, <see cref="Run"/> adds the server's record.</summary>
     public CodeArchive? Archive { get; private set; } = packed;
@@ -14,8 +15,39 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     /// <summary>The file that <see cref="Run"/> writes.</summary>
     public string InitialModel => Path.Combine(_scratch.FullName, "first.safetensors");
 
+    /// <summary>Identifies the settings from which the archive, the initial model and the server's record follow.</summary>
+    public static string DigestOfInputs(FederationOptions run)
+    {
+        ModelOptions model = run.Model;
+        string?[] inputs =
+        [
+            $"{model.Kind}", RunCode.NamedBy(model)?.Name, model.Class, model.Settings, string.Join('\0', model.Arguments),
+            string.Join('\0', model.Files),
+            model.Kind == ModelKind.Flower ? $"{run.Run.RoundsMax} {run.Run.Privacy is null}" : "",
+        ];
+        return Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Join('\n', inputs))).Short;
+    }
+
+    /// <summary>Whether nodes supply the rows. Otherwise the code loads data, and may need the rest of its folder.</summary>
+    public static bool GetsRows(FederationOptions run) => run is { Model.IsAdapted: false, Data.Source: not DataSource.None };
+
+    /// <summary>Checks a packed copy that cannot be run here.</summary>
+    /// <exception cref="MalformedInputException">A Python file is invalid.</exception>
+    public void RequireSyntax(FederationOptions run)
+    {
+        if (Archive is not null && run.Model.IsOfScript)
+        {
+            string copy = Path.Combine(_scratch.FullName, "syntax");
+            Archive.ExtractTo(copy);
+            if (PythonSyntax.FlawIn(copy, run.Trainer.Python) is { } flaw)
+            {
+                throw new MalformedInputException("the code", $"{flaw}. Correct it, or set trainer.python to a later Python.");
+            }
+        }
+    }
+
     /// <summary>Whether the model can depend on the shape of the rows that nodes supply. In doubt, it can.</summary>
-    public bool NeedsShape(FederationOptions run) => run is { Model.IsAdapted: false, Data.Source: not DataSource.None }
+    public bool NeedsShape(FederationOptions run) => GetsRows(run)
         && (Archive is not { Entry.Kind: ModelKind.Python } || Archive.Files.Any(
             file => file.Name.EndsWith(".py", StringComparison.Ordinal)
                 && (file.Text is not { } text || ReadsShape().IsMatch(text))));
@@ -28,11 +60,15 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     {
         string copy = Path.Combine(_scratch.FullName, "code"), record = Path.Combine(_scratch.FullName, ServerRecord.FileName);
         ModelOptions model = run.Model with { From = null };
-        // Running the packed copy shows now whether a file is missing. Code with its own data needs the rest of its folder.
-        if (Archive is not null && run is { Model.IsAdapted: false, Data.Source: not DataSource.None })
+        // Running the packed copy shows now whether a file is missing.
+        if (Archive is not null && GetsRows(run))
         {
             Archive.ExtractTo(copy);
             model = Archive.Over(model, copy);
+        }
+        else
+        {
+            RequireSyntax(run);
         }
 
         int parameters = Write(run with { Model = model, Trainer = ServerRecord.Writing(run.Trainer, record) }, shape, heard);
@@ -50,20 +86,33 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     public string InOwnFolder(string message, ModelOptions model) =>
         message.Replace(Path.Combine(_scratch.FullName, "code"), CodePacker.FolderOf(model), StringComparison.Ordinal);
 
-    public void Dispose() => _scratch.Delete(recursive: true);
+    public void Dispose()
+    {
+        _exited.GetAwaiter().GetResult();
+        _scratch.Delete(recursive: true);
+    }
 
     private int Write(FederationOptions run, InputShape? shape, Action<string> heard)
     {
-        using TrainerProcesses processes = ProcessTask.Start(run, new TrainerMessage.Start
+        TrainerProcesses processes = ProcessTask.Start(run, new TrainerMessage.Start
         {
             Seed = ProcessTask.FirstSeedOf(run), Centres = 1, IsAlone = true, Features = shape?.Features ?? 0,
             Picture = shape?.Picture?.ToArray(), Classes = shape?.Classes ?? 0, Targets = shape?.Targets ?? 0,
         });
-        processes.Output.Heard = heard;
-        (ModelVector first, _, ModelRest? rest) = ProcessModel.Of(processes, run.Model);
-        (rest ?? new ModelRest(() => [])).Join(TensorFile.Of(first), new ModelCard().ToNotes(), everyName: false)
-            .Save(InitialModel);
-        return first.Dimension;
+        try
+        {
+            processes.Output.Heard = heard;
+            (ModelVector first, _, ModelRest? rest) = ProcessModel.Of(processes, run.Model);
+            (rest ?? new ModelRest(() => [])).Join(TensorFile.Of(first), new ModelCard().ToNotes(), everyName: false)
+                .Save(InitialModel);
+            return first.Dimension;
+        }
+        finally
+        {
+            // PyTorch is slow to exit, and the run can be submitted meanwhile.
+            _exited = Task.Factory.StartNew(
+                processes.Dispose, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
     }
 
     [GeneratedRegex(@"fedactors\s*\.\s*(features|classes|targets|picture|_)|from\s+fedactors|fedactors\s+as\b"
