@@ -19,6 +19,8 @@ internal static class NextRun
         Model = present.Model with
         {
             Whole = null, Archive = null, Code = present.Model.Code?.Archive is null ? null : present.Model.Code,
+            PreparedWith = present.Model is { Code.IsRequired: true } or { IsAdapted: true, Code.Archive: not null }
+                ? PreparedCode.DigestOfInputs(present) : null,
         },
         Export = new ExportOptions(),
     });

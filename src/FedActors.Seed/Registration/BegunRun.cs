@@ -74,7 +74,7 @@ internal static class BegunRun
     /// <summary>
     /// Returns the options with what a run keeps outside its identity: its train/test split, and the lack of named code if an
     /// earlier release began it. Naming code now would void the sites' approvals, and so would a seed node that lacks the file
-    /// and dropped its digest.
+    /// and dropped its digest. A run also keeps the code that it brought, which is in the store.
     /// </summary>
     private static SeedOptions WithKept(SeedOptions options, FederationStore store)
     {
@@ -90,6 +90,7 @@ internal static class BegunRun
         {
             Data = run.Data with { Split = begun.Data.Split },
             Model = lacksCode ? run.Model with { Code = null }
+                : begun.Model.Code is { Archive: not null } sent ? run.Model with { Code = sent, Archive = null }
                 : run.Model.WithCode(run.Model.Code is { Digest: not null } own ? own : begun.Model.Code),
         };
         return options with

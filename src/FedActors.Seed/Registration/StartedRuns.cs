@@ -18,13 +18,17 @@ internal static class StartedRuns
             : SubRuns.FromName(options.Name) is not null
             ? $"the name {options.Name} has a form that is reserved for the internal runs that compute column sums or scores; "
                 + "give this run another name."
+            : options.Model is { CodeFile: not null, PreparedWith: { } made } && made != PreparedCode.DigestOfInputs(options)
+            ? "its code and initial model were prepared for another file, class, model.settings, model.arguments or model.files, "
+                + "or for a Flower app's other rounds or noise. Restore them, or submit the run with `fedactors start`."
             : null;
         if (flaw is not null)
         {
             throw new MalformedInputException("the run", flaw);
         }
 
-        options = options with { Run = options.Run with { StartedBy = by }, Model = options.Model.WithCode(options.Model.Code) };
+        ModelOptions model = options.Model.WithCode(options.Model.Code) with { PreparedWith = null };
+        options = options with { Run = options.Run with { StartedBy = by }, Model = model };
 
         // Reject invalid settings now instead of when the run reaches the front of the queue.
         if (options.Model.Code is { Archive: not null } code

@@ -35,7 +35,8 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
         }
 
         own = TableTraining.AsBegun(own, known);
-        bool isChanged = own.Configuration != known.Configuration, hasRounds = _store.LastEntry(own.Name) is not null;
+        bool isSetAlike = own.Configuration == known.Configuration, hasRounds = _store.LastEntry(own.Name) is not null;
+        bool isChanged = !isSetAlike || (!hasRounds && own.Model.Code?.ArchiveDigest != known.CodeArchive);
         RunRecord record = _store.Records.Find(own.Name)!;
         ReopenCause? cause = record.End switch
         {
@@ -52,8 +53,9 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             Reopen(record, cause.Value, by: null);
         }
 
-        if (isChanged && !hasRounds && ChangedSettings.Between(known, own) is var before)
+        if (isChanged && !hasRounds)
         {
+            string before = isSetAlike ? "the same, with other code" : ChangedSettings.Between(known, own);
             _store.Runs.Correct(StartedRuns.Registration(own), _seed.Self, term.Epoch);
             log.Event(
                 LogLevel.Warning, "corrected", "the run has no committed round yet, so its settings are replaced by this seed "

@@ -7,6 +7,7 @@ using FedActors.Configuration.Sections;
 using FedActors.Core;
 using FedActors.Hocon.Values;
 using FedActors.Reports.Summaries;
+using FedActors.Seed.Operations;
 using FedActors.Seed.Registration;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
@@ -122,6 +123,23 @@ public sealed class SubmittedRunTests : IDisposable
 
         Assert.Contains("cannot be loaded as an assembly", Refusal(settings), StringComparison.Ordinal);
         Assert.Contains("only for the run in their own", Refusal($"{settings}, run.started-by = anna"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("python", "run.rounds = 7", false)]
+    [InlineData("python", "model.settings.width = 8", true)]
+    [InlineData("python", "model.script = better.py", true)]
+    [InlineData("flower", "", false)]
+    [InlineData("flower", "run.rounds = 7", true)]
+    public void The_next_run_reuses_code_only_with_the_settings_for_which_it_was_prepared(string kind, string edit, bool differs)
+    {
+        FederationOptions present = FederationReader.ReadText($$"""
+            data.source = none, model { kind = {{kind}}, script = a.toml, settings { width = 4, depth.max = 2.0 } }
+            model.named-code { name = a.toml, archive = absent, required = true }
+            """, "the run");
+
+        Assert.Contains(differs ? "were prepared for" : "has this code",
+            Assert.Throws<MalformedInputException>(() => Check(NextRun.Settings(present, _ => false) + edit)).Message);
     }
 
     private FederationOptions Check(string settings) => StartedRuns.Check(_store.Blobs, settings, "olga");
