@@ -33,7 +33,9 @@ public sealed class PackedCodeTests : IDisposable
         Array.ForEach([0, 1], site => _cluster.Decide(site, "approve", "own"));
 
         Assert.Equal(2 * 3, LastWeight());
-        Assert.Equal(["shape-of-own finished", "own finished"], _cluster.Listed());
+        Assert.Matches(@"^shape-\w+ finished,own finished$", string.Join(',', _cluster.Listed()));
+        _cluster.Ask("model", "export", "--run", "own", "--format", "code", "--to", _cluster.PathOf("fetched"));
+        Assert.Equal("3", File.ReadAllText(_cluster.PathOf("fetched/step.txt")));
         Assert.Contains($"code: {digest}", OperatorCommand.Run("model", "show", _cluster.PathOf("own.safetensors")));
         _cluster.Try("audit", "--csv", _cluster.PathOf("audit.csv"));
         Assert.Contains($"with code {digest}", File.ReadAllText(_cluster.PathOf("audit.csv")));
@@ -43,6 +45,9 @@ public sealed class PackedCodeTests : IDisposable
             "--label", "died", "--set", "model.files=[step.txt]", "--set", "data.declared.features=3", "--set", "name=other",
             "--wait");
         Assert.True(code == 3 && errors.Contains("the sites now have 2 features", StringComparison.Ordinal), errors);
+
+        (code, errors) = Start("--label", "died", "--set", $"model.from=\"{_cluster.PathOf("own.safetensors")}\"");
+        Assert.True(code == 3 && errors.Contains("error: trying the code", StringComparison.Ordinal), errors);
     }
 
     [Fact]

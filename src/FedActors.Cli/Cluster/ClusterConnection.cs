@@ -169,8 +169,10 @@ internal sealed class ClusterConnection : IDisposable
                 + "Upgrade the seed nodes, or remove --now to queue the run.");
         }
 
-        run = new RunUpload(this, Python).Send(run);
+        using var upload = new RunUpload(this, Python);
+        run = upload.Prepare(run);
         FederationOptions signed = Signer.Sign(run, this);
+        upload.Send(run);
         return RunSubmission.Send(
             signed, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)),
             withoutCode: () => Signer.Sign(run with { Model = run.Model with { Code = null } }, this));

@@ -30,23 +30,42 @@ internal static class OwnCode
     {
         if (run.Model.From is not null)
         {
-            if (run.Model.IsAdapted && code.Archive is not null)
-            {
-                // Each site compares the recorded protections with the run, under its own waivers.
-                TrainerOptions waiving = run.Trainer with { WaivedProtections = TrainerSettings.Protections };
-                code.Run(run with { Trainer = waiving }, shape: null, _ => { });
-            }
-
+            Try(code, run);
             return run;
         }
 
-        InputShape? shape = !code.NeedsShape(run) ? null
-            : run.Data.Source == DataSource.Declared ? InputShape.StatedBy(run.Data) ?? agreed() : Generated(run);
+        InputShape? shape = code.NeedsShape(run) ? KnownShape(run) ?? agreed() : null;
+        string size = Figures.Count(Run(code, run, shape), "parameter");
+        output.WriteLine($"Made the initial model{(shape is null ? "" : $" for {shape}")}: {size}.");
+        StartingModel first = new StartingModel(code.InitialModel).Identified(out _);
+        return run with { Model = run.Model with { From = first, MadeFor = shape?.ToString() } };
+    }
+
+    /// <summary>Checks code whose initial model is given, as far as that needs neither data nor the sites.</summary>
+    private static void Try(PreparedCode code, FederationOptions run)
+    {
+        if (run.Model.IsAdapted)
+        {
+            // Each site compares the recorded protections with the run, under its own waivers.
+            TrainerOptions waiving = run.Trainer with { WaivedProtections = TrainerSettings.Protections };
+            code.Run(run with { Trainer = waiving }, shape: null, _ => { });
+        }
+        else if (run.Model.Code is not { IsRequired: false } && PreparedCode.GetsRows(run)
+            && KnownShape(run) is var shape && (shape is not null || !code.NeedsShape(run)))
+        {
+            Run(code, run, shape);
+        }
+        else
+        {
+            code.RequireSyntax(run);
+        }
+    }
+
+    private static int Run(PreparedCode code, FederationOptions run, InputShape? shape)
+    {
         try
         {
-            int parameters = code.Run(run, shape, line => Console.Error.WriteLine(Screen.Printable(line)));
-            output.WriteLine(
-                $"Made the initial model{(shape is null ? "" : $" for {shape}")}: {Figures.Count(parameters, "parameter")}.");
+            return code.Run(run, shape, line => Console.Error.WriteLine(Screen.Printable(line)));
         }
         catch (MalformedInputException error)
         {
@@ -54,12 +73,13 @@ internal static class OwnCode
                 : run.Data.Source == DataSource.None && !run.Model.IsAdapted
                     ? " If the code needs a site's data to start, give it a sample here, or set model.from." : "";
             throw new MalformedInputException(
-                "making the initial model on this machine", code.InOwnFolder(error.Message, run.Model) + advice);
+                $"{(run.Model.From is null ? "making the initial model" : "trying the code")} on this machine",
+                code.InOwnFolder(error.Message, run.Model) + advice);
         }
-
-        StartingModel first = new StartingModel(code.InitialModel).Identified(out _);
-        return run with { Model = run.Model with { From = first, MadeFor = shape?.ToString() } };
     }
+
+    private static InputShape? KnownShape(FederationOptions run) =>
+        run.Data.Source == DataSource.Declared ? InputShape.StatedBy(run.Data) : Generated(run);
 
     private static InputShape Generated(FederationOptions run)
     {

@@ -2,40 +2,75 @@ namespace FedActors.Cli.Cluster;
 
 /// <summary>Uploads a run's code and initial model, because seed nodes cannot read this machine's files.</summary>
 /// <param name="python">The kit's default for <c>trainer.python</c>, or null.</param>
-internal sealed class RunUpload(ClusterConnection cluster, string? python)
+internal sealed class RunUpload(ClusterConnection cluster, string? python) : IDisposable
 {
-    /// <summary>Returns the run with the digests of what was uploaded.</summary>
-    public FederationOptions Send(FederationOptions run)
+    private PreparedCode? _code;
+    private Task? _earlyUpload;
+
+    /// <summary>Returns the run with the digests of its code and initial model.</summary>
+    public FederationOptions Prepare(FederationOptions run)
     {
-        run = run with { Model = run.Model with { Archive = null } };
+        bool isRequired = run.Model.Code is { IsRequired: true };
+        run = run with { Model = run.Model with { Archive = null, PreparedWith = null } };
         if (run.Model.CodeFile is null || run.Data.IsOfFiles)
         {
-            return WithModel(Named(run));
+            return Named(run);
         }
 
         var usual = new TrainerOptions();
         run = run.Trainer.Python != usual.Python || python is null
             ? run : run with { Trainer = run.Trainer with { Python = python } };
+        run = run.Model.From is not { } from ? WithRequiredCode(run)
+            : run.Model.CodeDemand != CodeDemand.Same ? Named(run)
+            : isRequired || run.Model.Files is not [] || NamesCode(from) ? WithRequiredCode(run) : WithOfferedCode(Named(run));
+
         // The trainer's settings describe this machine.
-        return (run.Model.From is null ? WithNewModel(run) : WithModel(WithOfferedCode(Named(run)))) with { Trainer = usual };
+        return run with { Trainer = usual };
     }
+
+    /// <summary>Uploads what a prepared run names.</summary>
+    public void Send(FederationOptions run)
+    {
+        if (run.Model.From is { Digest: { } first } from)
+        {
+            cluster.Ask(client => client.KeepAsync(first, run.Study is null ? from.Open().Stored : EarlierTrees.BlobOf(from)));
+        }
+
+        if (run.Model.Code is { Archive: not null })
+        {
+            (_earlyUpload ?? UploadAsync(_code!.Archive!, after: Task.CompletedTask)).GetAwaiter().GetResult();
+        }
+    }
+
+    public void Dispose() => _code?.Dispose();
 
     private static FederationOptions Named(FederationOptions run) => LocalCode.NameIn(run, warning => ErrorLine.Warn([warning]));
 
-    private FederationOptions WithNewModel(FederationOptions run)
+    private static bool NamesCode(StartingModel from) =>
+        !from.IsStored && ModelCard.Read(from.Open().Notes, from.Path).Code is not null;
+
+    /// <summary>While the code starts, checks the run against the leader and its project, and then uploads the code.</summary>
+    private FederationOptions WithRequiredCode(FederationOptions run)
     {
-        using var code = new PreparedCode(run.Model.CodeDemand == CodeDemand.Same ? CodePacker.Pack(run.Model) : null);
-        RequireSupport(cluster);
-        run = OwnCode.Initialise(code, Named(run), () => SiteShape.Of(run, cluster), Console.Error);
-        return WithModel(code.Archive is { } archive ? WithCode(run, archive, isRequired: true) : run);
+        _code = new PreparedCode(run.Model.CodeDemand == CodeDemand.Same ? CodePacker.Pack(run.Model) : null);
+        FederationOptions named = WithArchive(Named(run), isRequired: true);
+        var allowed = Task.Run(() =>
+        {
+            RequireSupport(cluster);
+            cluster.Signer.Sign(named with { Trainer = new() }, cluster);
+        });
+
+        // An adapter has yet to add its server's record.
+        _earlyUpload = _code.Archive is { } archive && !run.Model.IsAdapted ? UploadAsync(archive, after: allowed) : null;
+        FederationOptions ready = Initialise(named, allowed);
+        allowed.GetAwaiter().GetResult();
+        return WithArchive(ready, isRequired: true);
     }
 
-    /// <summary>
-    /// A run with its own initial model may be for code that the sites have installed, so it does not depend on the upload.
-    /// </summary>
+    /// <summary>A run file of release 0.4.0 is for code that the sites have installed, so it can do without the upload.</summary>
     private FederationOptions WithOfferedCode(FederationOptions run)
     {
-        if (run.Model is not { CodeDemand: CodeDemand.Same, Code.Digest: not null })
+        if (run.Model.Code?.Digest is null)
         {
             return run;
         }
@@ -43,36 +78,51 @@ internal sealed class RunUpload(ClusterConnection cluster, string? python)
         try
         {
             RequireSupport(cluster);
-            using var code = new PreparedCode(CodePacker.Pack(run.Model));
-            run = OwnCode.Initialise(code, run, () => SiteShape.Of(run, cluster), Console.Error);
-            return WithCode(run, code.Archive!, isRequired: false);
+            _code = new PreparedCode(CodePacker.Pack(run.Model));
+            return WithArchive(Initialise(run, allowed: Task.CompletedTask), isRequired: false);
         }
-        catch (MalformedInputException error) when (run.Model.Files is [])
+        catch (MalformedInputException error)
         {
             ErrorLine.Warn([$"the code is not sent, so only sites that have installed it can take part. {error.Message}"]);
             return run;
         }
     }
 
-    private FederationOptions WithCode(FederationOptions run, CodeArchive archive, bool isRequired)
+    private FederationOptions Initialise(FederationOptions run, Task allowed)
     {
-        OwnCode.List(run.Model, archive, Console.Error);
-        cluster.Ask(client => client.KeepCodeAsync(archive.Digest, archive.Bytes));
+        FederationOptions ready = OwnCode.Initialise(_code!, run, Agreed, Console.Error);
+        if (_code!.Archive is { } archive)
+        {
+            OwnCode.List(run.Model, archive, Console.Error);
+        }
+
+        return ready;
+
+        InputShape Agreed()
+        {
+            allowed.GetAwaiter().GetResult();
+            return SiteShape.Of(run, cluster);
+        }
+    }
+
+    private FederationOptions WithArchive(FederationOptions run, bool isRequired)
+    {
+        if (_code?.Archive is not { } archive)
+        {
+            return run;
+        }
+
         RunCode named = run.Model.Code! with { Archive = $"{archive.Digest}", IsRequired = isRequired };
 
         // The digest of installed code does not cover further files, so no installed copy may stand in for them.
-        named = run.Model.Files is [] ? named : named with { Digest = named.Archive, IsRequired = true };
+        named = run.Model.Files is [] ? named : named with { Digest = named.Archive };
         return run with { Model = run.Model with { Code = named } };
     }
 
-    private FederationOptions WithModel(FederationOptions run)
+    private async Task UploadAsync(CodeArchive archive, Task after)
     {
-        if (run.Model.From is { Digest: { } first } from)
-        {
-            cluster.Ask(client => client.KeepAsync(first, run.Study is null ? from.Open().Stored : EarlierTrees.BlobOf(from)));
-        }
-
-        return run;
+        await after.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        cluster.Ask(client => client.KeepCodeAsync(archive.Digest, archive.Bytes));
     }
 
     /// <exception cref="MalformedInputException">The leader cannot pass code on.</exception>

@@ -8,18 +8,18 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors model export</c>: exports a model from a running cluster or from a file.</summary>
 internal static class ModelExportCommand
 {
-    private const string Safetensors = "safetensors", Onnx = "onnx", Peft = "peft", XGBoost = "xgboost";
+    private const string Safetensors = "safetensors", Onnx = "onnx", Peft = "peft", XGBoost = "xgboost", Code = "code";
 
     public static Command Build()
     {
         Option<int?> round = new("--round") { Description = "The round whose model is exported; 0 is the initial model. Only "
             + "recent models are kept. Default: the best round if run.best-by is set, otherwise the last "
             + "round.", HelpName = "N" };
-        Option<string> to = Options.Required("--to", "FILE", "The output file, or the output folder if --format is peft.");
+        Option<string> to = Options.Required("--to", "FILE", "The output file, or the output folder for peft and code.");
         Option<string?> format = Options.Text("--format", "FORMAT", "The output format: \"safetensors\", \"onnx\" (takes a "
             + "table's raw columns as inputs), \"xgboost\" (XGBoost's JSON, for boosted trees) or \"peft\" (the adapter of a "
-            + "peft model). Default: inferred from the file extension.");
-        format.AcceptOnlyFromAmong(Safetensors, Onnx, XGBoost, Peft);
+            + "peft model). \"code\" fetches the code that the run brought. Default: inferred from the file extension.");
+        format.AcceptOnlyFromAmong(Safetensors, Onnx, XGBoost, Peft, Code);
         return new DocumentedCommand("export", "Export a committed model from a running cluster, or convert a model file. An "
             + "interrupted download resumes.",
             "fedactors model export --kit kits/olga --to model.safetensors",
@@ -31,6 +31,13 @@ internal static class ModelExportCommand
         }.Does(parsed =>
         {
             string file = parsed.GetValue(to)!;
+            if (parsed.GetValue(format) == Code)
+            {
+                CodeExport.Write(parsed, !ModelSource.IsNamed(parsed) && parsed.GetValue(round) is null ? file
+                    : throw new UsageException("--format code fetches a whole run's code. Use --run, not --model or --round."));
+                return;
+            }
+
             if (ModelSource.IsNamed(parsed) && parsed.GetValue(round) is not null && parsed.GetValue(format) == Peft)
             {
                 throw new UsageException("--round selects a round of a cluster run, but --model specifies a model file. Remove "

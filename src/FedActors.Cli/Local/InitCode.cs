@@ -4,30 +4,55 @@ namespace FedActors.Cli.Local;
 internal sealed class InitCode(LocalFederation federation)
 {
     public const string FirstModel = "first.safetensors";
-    private const string Archive = "code.tar";
+    private const string Archive = "code.tar", Inputs = "code-inputs.txt", Shape = "code-shape.json";
 
     /// <summary>Puts the packed code and its initial model into the seed node's kit, which submits them when it starts.</summary>
-    public CodeArchive Pack(FederationOptions run, Func<InputShape> agreed)
+    /// <param name="agreed">The shape of the sites' examples; null if init has read none.</param>
+    public CodeArchive Pack(FederationOptions run, InputShape? agreed)
     {
         if (run.Model.CodeDemand != CodeDemand.Same)
         {
             throw new UsageException("model.code says that the sites have their own code, but --model sends it. Remove one.");
         }
 
-        string kit = federation.KitOf(LocalFederation.SeedName);
-        using var code = new PreparedCode(CodePacker.Pack(run.Model));
-        OwnCode.Initialise(code, run, agreed, Console.Out);
-        OwnCode.List(run.Model, code.Archive!, Console.Out);
-        File.WriteAllBytes(Path.Combine(kit, Archive), code.Archive!.Bytes.Span);
-        File.AppendAllText(federation.SeedFile, "\n# The first run's code, which this seed node passes on and never loads.\n"
-            + $"model.archive = {Archive}\n");
-        if (run.Model.From is null)
+        if (agreed is not null)
         {
-            File.Copy(code.InitialModel, Path.Combine(kit, FirstModel));
-            File.AppendAllText(federation.SeedFile, $"model.from = {FirstModel}\n");
+            File.WriteAllText(InKit(Shape), JsonSerializer.Serialize(agreed, AgreementJson.Default.InputShape));
         }
 
-        return code.Archive;
+        File.AppendAllText(federation.SeedFile, "\n# The first run's code, which this seed node passes on and never loads.\n"
+            + $"model.archive = {Archive}\nmodel.from = {FirstModel}\n");
+        return Write(run, CodePacker.Pack(run.Model));
+    }
+
+    /// <summary>Packs the code of run.conf again if it or its settings have changed, unless the run has begun.</summary>
+    public void Refresh(IReadOnlyList<NodeOptions> nodes)
+    {
+        if (!File.Exists(InKit(Inputs)) || !File.Exists(federation.RunFile) || nodes is [])
+        {
+            return;
+        }
+
+        FederationOptions run = FederationReader.ReadAlone(ConfigurationLoader.Load(federation.RunFile, []));
+        if (run.Model.CodeDemand != CodeDemand.Same || !File.Exists(LocalCode.PathOf(run.Model)))
+        {
+            return;
+        }
+
+        string before = File.ReadAllText(InKit(Inputs));
+        if (HasBegun(run.Name))
+        {
+            ErrorLine.Warn(CodePacker.HasDigest(run.Model, before.Split(' ')[0]) ? [] : [$"{run.Model.CodeFile} has changed, but "
+                + $"run {run.Name} keeps its first code. To train the new code, change name in {federation.RunFile}."]);
+        }
+        else if (CodePacker.Pack(run.Model) is var packed && InputsOf(run, packed) != before)
+        {
+            CodeArchive code = Write(run with { Trainer = nodes[0].Federation.Trainer }, packed);
+            foreach (SiteRecords site in InitProject.Trusting(federation))
+            {
+                site.Approve(code, run.Name, LocalFederation.OperatorName, "fedactors up was given this code");
+            }
+        }
     }
 
     /// <summary>Lets later commands make initial models with the Python that was given to <c>init</c>.</summary>
@@ -51,5 +76,42 @@ internal sealed class InitCode(LocalFederation federation)
             records is [] ? site : site with { Trainer = ServerRecord.Writing(site.Trainer, records[0]) }, model);
         records.Skip(1).ToList().ForEach(copy => File.Copy(records[0], copy));
         Console.Out.WriteLine(Screen.Printable($"The sites run your files in place, as their own: {code}."));
+    }
+
+    private static string InputsOf(FederationOptions run, CodeArchive packed) =>
+        $"{packed.Digest} {PreparedCode.DigestOfInputs(run)} {run.Seed} {run.Model.From} {InputShape.StatedBy(run.Data)}";
+
+    private string InKit(string name) => Path.Combine(federation.KitOf(LocalFederation.SeedName), name);
+
+    private CodeArchive Write(FederationOptions run, CodeArchive packed)
+    {
+        using var code = new PreparedCode(packed);
+        StartingModel first = OwnCode.Initialise(code, run, AgreedShape, Console.Out).Model.From!;
+        OwnCode.List(run.Model, code.Archive!, Console.Out);
+
+        // If this is interrupted, the next start packs again.
+        File.WriteAllText(InKit(Inputs), "");
+        File.WriteAllBytes(InKit(Archive), code.Archive!.Bytes.Span);
+        using FileStream weights = File.OpenRead(first.Open().Path);
+        DurableFile.Replace(InKit(FirstModel), weights.CopyTo, isDurable: false);
+        File.WriteAllText(InKit(Inputs), InputsOf(run, packed));
+        return code.Archive;
+    }
+
+    private InputShape AgreedShape() => File.Exists(InKit(Shape))
+        ? JsonSerializer.Deserialize(File.ReadAllText(InKit(Shape)), AgreementJson.Default.InputShape)!
+        : throw new UsageException("init has read no data, so the network's inputs and outputs are unknown. Pass --model to "
+            + $"`fedactors start` when the sites have joined, or add {InputShape.HowToState}.");
+
+    private bool HasBegun(string run)
+    {
+        StoreAddress address = Options.Store(SeedReader.Read(ConfigurationLoader.Load(federation.SeedFile, [])).Store);
+        if (address is StoreAddress.Sqlite local && !File.Exists(local.DatabasePath))
+        {
+            return false;
+        }
+
+        using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
+        return store.LastEntry(run) is not null;
     }
 }

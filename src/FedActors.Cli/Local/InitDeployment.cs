@@ -54,8 +54,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
     {
         var code = new InitCode(federation);
         code.RememberPython(run.Trainer);
-        code.Pack(run, () => throw new UsageException("with --host, init reads no data, so the network's inputs and outputs are "
-            + $"unknown. Pass --model to `fedactors start` when the sites have joined, or add {InputShape.HowToState}."));
+        code.Pack(run, agreed: null);
         File.AppendAllText(
             federation.SeedFile, HoconText.Lines(network.Settings(Path.GetDirectoryName(Path.GetFullPath(network.File))!)));
     }

@@ -13,12 +13,20 @@ internal static class InitProject
     public static string FileOf(LocalFederation federation) => Path.Combine(federation.OperatorKit, RunSigner.DefaultFile);
 
     public static string Notice(DataSetRules rules) =>
-        $"Because you hold these files, their sites have approved the project {Name}" + (rules.RequiresPrivacy
+        $"Because you hold these data, their sites have approved the project {Name}" + (rules.RequiresPrivacy
             ? ". They still require differential privacy in every run."
             : ": runs that you start get exact answers, and close questions are only logged. "
                 + $"A run with project = {Project.None} holds back rows instead.")
         + " The sites also trust you with code: what you send runs in their sandbox without review, until "
         + $"`fedactors site distrust {Name}`.";
+
+    /// <summary>Returns the sites that still trust the operator with code.</summary>
+    public static IEnumerable<SiteRecords> Trusting(LocalFederation federation)
+    {
+        ProjectMember owner = OwnerOf(federation);
+        return federation.Sites.Select(name => SiteRecords.Read(federation.NodeFileOf(name), []))
+            .Where(site => site.Trusts().Any(trust => trust.Run == Name && trust.Trusted?.Contains(owner) == true));
+    }
 
     public static void Write(LocalFederation federation, string[] sites)
     {
@@ -27,7 +35,7 @@ internal static class InitProject
             return;
         }
 
-        ProjectMember owner = new RunSigner(SiteKit.Load(federation.OperatorKit), Name).Member;
+        ProjectMember owner = OwnerOf(federation);
         DurableFile.Write(FileOf(federation), $"""
             # After a change, register this file with `fedactors project add`.
             name = {Name}
@@ -50,4 +58,7 @@ internal static class InitProject
             site.Trust(Name, [owner], owner.Name, "fedactors init was given this site's data");
         }
     }
+
+    private static ProjectMember OwnerOf(LocalFederation federation) =>
+        new RunSigner(SiteKit.Load(federation.OperatorKit), Name).Member;
 }

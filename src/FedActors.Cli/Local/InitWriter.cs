@@ -42,9 +42,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         }
 
         federation.Validate();
-        bool codeHasData = plan is { UsesSiteData: false, Run.Model.IsKnownToSites: true };
         InitProject.Write(
-            federation, [.. plan.Sites.Where(site => site.File is not null || codeHasData).Select(site => site.Name)]);
+            federation, [.. plan.Sites.Where(site => site.File is not null || !plan.UsesSiteData).Select(site => site.Name)]);
     });
 
     private void WriteAll(CancellationToken stop)
@@ -84,7 +83,10 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             return;
         }
 
-        DurableFile.Write(federation.NetworkFile, network.Text(federation.Root) + (network.Kind != ModelKind.Python ? ""
+        string model = !plan.SendsCode ? network.Text(federation.Root)
+            : "# `fedactors predict --config` reads this file: the run's script and settings, with this machine's Python.\n"
+                + $"include required({HoconText.Quoted(LocalFederation.RunFileName)})\n";
+        DurableFile.Write(federation.NetworkFile, model + (network.Kind != ModelKind.Python ? ""
             : HoconText.Lines(plan.NodeSettings.Where(setting => setting.StartsWith("trainer.", StringComparison.Ordinal)))));
         foreach (InitSite site in plan.SendsCode || plan.NodesIncludeRun ? [] : plan.Sites)
         {
@@ -103,7 +105,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             return;
         }
 
-        CodeArchive code = _code.Pack(plan.Run with { Trainer = FirstSite().Trainer }, () => InputShape.Of(schema!));
+        InputShape? shape = schema is null ? null : InputShape.Of(schema);
+        CodeArchive code = _code.Pack(plan.Run with { Trainer = FirstSite().Trainer }, shape);
         foreach (SiteRecords site in plan.Sites.Select(each => SiteRecords.Read(federation.NodeFileOf(each.Name), [])))
         {
             site.Approve(code, plan.Run.Name, LocalFederation.OperatorName, "fedactors init was given this code");

@@ -127,6 +127,7 @@ internal static class UpCommand
         }
 
         RequireFree(federation, newPort ?? port);
+        new InitCode(federation).Refresh(nodes);
         if (newPort is { } other && other != port)
         {
             federation.ChangePort(port, other);

@@ -65,11 +65,15 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         if (card.Schema is { } schema)
         {
             string data = schema.Picture is null ? "TABLE" : "IMAGE";
-            string[] code = card.Architecture is not null ? []
-                : ["--config", File.Exists(federation.NetworkFile) ? federation.NetworkFile : federation.RunFile];
+            string[] code = card.Architecture is not null ? [] : ["--config", FileOfCode()];
             Print([$"Use it: {CommandText.Of(["predict", "--model", model, .. code, "--data", data])}"]);
         }
     }
+
+    /// <summary>Nodes include the file of an installed assembly, so that file cannot hold the run's model.settings.</summary>
+    private string FileOfCode() => !File.Exists(federation.NetworkFile) || (File.Exists(federation.RunFile)
+        && ConfigurationLoader.Load(federation.RunFile, []) is var run
+        && run.HasValue("model.assembly") && run.HasValue("model.settings")) ? federation.RunFile : federation.NetworkFile;
 
     /// <summary>Runs a command as a user would, so that it produces the same files and messages as a manual invocation.</summary>
     private static void Execute(Command command, string[] arguments) =>

@@ -13,8 +13,8 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings)
     public string Kind => _stated.String("analysis.kind", _stated.String("model.kind", "run"));
 
     /// <summary>Whether the run cannot do without sending its code.</summary>
-    public bool BringsCode =>
-        (_stated.HasValue("model.script") || _stated.HasValue("model.assembly")) && !_stated.HasValue("model.from");
+    public bool BringsCode => (_stated.HasValue("model.script") || _stated.HasValue("model.assembly"))
+        && (!_stated.HasValue("model.from") || _stated.String("model.code", "same") == "same");
 
     public string? Project => _stated.HasValue("project") ? _stated.String("project", "") : null;
 

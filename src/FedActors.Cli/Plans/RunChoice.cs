@@ -14,7 +14,8 @@ internal static class RunChoice
         + "regression), logistic (the same for two classes), "
         + "linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
         + "resnet18, softmax or mlp. With either: your own network, as a .py script, a .dll (TorchSharp) or a .pt file "
-        + "(TorchScript). Alone: a Flower app's folder or an NVFlare script. Your code is sent to the sites. "
+        + "(TorchScript). Alone: a Flower app's folder or an NVFlare script. Your code is sent to the sites, except that init "
+        + "for one machine sends only a script for tables or images, and lets the sites run other code in place. "
         + "Default: softmax, linear with --regression, or cnn for images.");
 
     private static readonly Option<string?> Class = Options.Text("--class", "NAME",

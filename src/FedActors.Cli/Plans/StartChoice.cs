@@ -46,7 +46,8 @@ internal static class StartChoice
                         + (run.Model.IsOfSiteCode ? " If your code loads its own data, add --set data.source=none." : "")));
         }
 
-        return run;
+        return plan.BringsCode && RunCode.NamedBy(run.Model) is { } code
+            ? run with { Model = run.Model with { Code = code with { IsRequired = true } } } : run;
     }
 
     private static int KnownSites(ClusterConnection cluster)

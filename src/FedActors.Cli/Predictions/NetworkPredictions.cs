@@ -9,6 +9,15 @@ internal static class NetworkPredictions
     {
         if (config is not null && Read(config) is { Model.IsOfProcess: true } run)
         {
+            if (card.Code is { } digest && run.Model is { IsAdapted: false, CodeFile: { } file }
+                && !CodePacker.HasDigest(run.Model, digest))
+            {
+                string export =
+                    CommandText.Of("model", "export", "--run", card.RunId ?? "NAME", "--format", "code", "--to", "DIR");
+                ErrorLine.Warn([$"{file} with its modules, model.files and model.class is not the code that trained this model "
+                    + $"({ShownText.Shorten(digest, 12, "")}), so the predictions may be wrong. To get that code: {export}"]);
+            }
+
             return run;
         }
 
