@@ -98,7 +98,10 @@ class InFolder(unittest.TestCase):
         self.wait_for("seed.log", "this seed leads")
 
         # The client polls a cluster with dozens of commands, so they share a process too.
-        shared = mock.patch("fedactors.client._program.subprocess", run=lambda words, **_: attempt(*words[2:]))
+        def run(words: list[str], *_: object, **__: object) -> subprocess.CompletedProcess:
+            return attempt(*words[2:])
+
+        shared = mock.patch.multiple("fedactors.client._program", subprocess=mock.Mock(run=run), _run_aloud=run)
         shared.start()
         self.addCleanup(shared.stop)
 

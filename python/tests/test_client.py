@@ -14,6 +14,8 @@ from unittest import mock
 from built_program import PROGRAM, ROOT, InFolder, command, needs, needs_program, records, write_table
 
 import fedactors
+from fedactors.client._cluster import Cluster
+from fedactors.client._program import Program
 
 TABLE = "model.kind = softmax, data { source = csv, centres = 3, csv { file = rows.csv, label = y } }, run.rounds = 3"
 
@@ -22,6 +24,14 @@ def weights(path: object) -> bytes:
     """The weights of a model file, without its metadata."""
     content = Path(str(path)).read_bytes()
     return content[8 + int.from_bytes(content[:8], "little") :]
+
+
+class StartTests(InFolder):
+    def test_start_shows_what_the_command_says(self) -> None:
+        Path("start").write_text("""import sys; print("Left out: a.txt", file=sys.stderr); print('{"runId": "own"}')""")
+        with contextlib.redirect_stderr(io.StringIO()) as shown:
+            run = Cluster(Program(sys.executable), []).start("run.conf")
+        self.assertEqual(("own", "Left out: a.txt\n"), (run.name, shown.getvalue()))
 
 
 @needs_program

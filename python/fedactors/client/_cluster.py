@@ -44,10 +44,10 @@ class Cluster:
     def start(self, config: FilePath, settings: Mapping[str, Any] | None = None, *, now: bool = False) -> ClusterRun:
         """Starts a run. It begins when the runs ahead of it have ended, or concurrently with now=True.
 
-        Each run needs a new name: settings={"name": ...}.
+        Each run needs a new name: settings={"name": ...}. This prints the files that are sent, and whom it waits for.
         """
-        options = [*set_options(settings), *(["--now"] if now else [])]
-        return ClusterRun(self, self._ask("start", os.fspath(config), *options)["runId"])
+        options = [*set_options(settings), *(["--now"] if now else []), *self._options]
+        return ClusterRun(self, self._program.ask("start", os.fspath(config), *options, shows_progress=True)["runId"])
 
     def get_run(self, name: str | None = None) -> ClusterRun:
         """Returns an existing run; by default the queue's current run."""

@@ -41,20 +41,31 @@ class Program:
         path_variable = os.pathsep.join([os.path.dirname(sys.executable), os.environ.get("PATH", os.defpath)])
         self.environment = {**os.environ, "PATH": path_variable, "NO_COLOR": "1"}
 
-    def ask(self, *arguments: str, accepted: tuple[int, ...] = (0,)) -> Any:
+    def ask(self, *arguments: str, accepted: tuple[int, ...] = (0,), shows_progress: bool = False) -> Any:
         """Runs a command with --json and returns its parsed output."""
-        done = subprocess.run(
-            [*self.command, *arguments, "--json"],
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            encoding="utf-8",
-            errors="replace",
-            env=self.environment,
-        )
+        words = [*self.command, *arguments, "--json"]
+        options: dict[str, Any] = {"stdin": subprocess.DEVNULL, "encoding": "utf-8", "errors": "replace", "env": self.environment}
+        done = _run_aloud(words, options) if shows_progress else subprocess.run(words, capture_output=True, **options)
         warn_of(done.stderr)
         if done.returncode not in accepted or not done.stdout.strip():
             raise failure(done.stderr, done.returncode)
         return json.loads(done.stdout)
+
+
+def _run_aloud(words: list[str], options: dict[str, Any]) -> subprocess.CompletedProcess[str]:
+    """Prints a command's notices as they come. Its standard output is read afterwards, so it must be short."""
+    lines = []
+    with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options) as process:
+        assert process.stdout is not None and process.stderr is not None
+        try:
+            for line in process.stderr:
+                lines.append(line)
+                if not line.startswith((ERROR, WARNING)):
+                    print(line, end="", file=sys.stderr, flush=True)
+            output = process.stdout.read()
+            return subprocess.CompletedProcess(words, process.wait(), output, "".join(lines))
+        finally:
+            process.kill()
 
 
 def failure(output: str, exit_code: int) -> FedActorsError:
