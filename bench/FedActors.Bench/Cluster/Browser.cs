@@ -55,6 +55,7 @@ internal sealed class Browser : IDisposable
     /// <returns>The number of seconds until the element is rendered.</returns>
     public double SecondsTo(string address, string picture)
     {
+        _patience.CancelAfter(Patience);
         Say("Page.navigate", new JsonObject { ["url"] = address });
         Hear(message => (string?)message["method"] == "Page.loadEventFired");
         string seen = $$"""

@@ -24,6 +24,8 @@ internal sealed class NoOpGround(long examples, TimeSpan duration) : ITrainingSe
     private LocalUpdate.Ready? _update;
     private long _started;
 
+    public TimeSpan Duration { get; set; } = duration;
+
     public long Started => Interlocked.Read(ref _started);
 
     public Action<RoundNumber, ClientId>? OnStart { get; init; }
@@ -36,7 +38,7 @@ internal sealed class NoOpGround(long examples, TimeSpan duration) : ITrainingSe
         Interlocked.Increment(ref _started);
         OnStart?.Invoke(task.Round, task.Client);
         var answer = new ClientInput.Trained(key, UpdateOf(model.Dimension, task.Round));
-        if (duration == TimeSpan.Zero)
+        if (Duration == TimeSpan.Zero)
         {
             replyTo.Tell(answer);
             return;
@@ -70,7 +72,7 @@ internal sealed class NoOpGround(long examples, TimeSpan duration) : ITrainingSe
 
     private async Task LastAsync(TaskKey key, ClientInput answer, IInbox<ClientInput> replyTo, CancellationTokenSource cancellation)
     {
-        await Task.Delay(duration, cancellation.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(Duration, cancellation.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _open.TryRemove(key, out _);
         if (!cancellation.IsCancellationRequested)
         {

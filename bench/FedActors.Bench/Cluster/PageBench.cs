@@ -39,40 +39,55 @@ internal static class PageBench
         string kit = cluster.Operator();
         using var operators = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
         Transfer(report, operators, seed);
-        FirstPicture(report, kit, seed, Sites, RoundsOf(report), atMost: 0.5);
+        FirstPicture(report, kit, seed, Sites, RoundsOf(report), report.IsQuick ? 3 : Looks, atMost: 0.5);
         OpenPages(report, operators, seed, TimeSpan.FromSeconds(report.IsQuick ? 6 : 20));
     }
 
-    /// <summary>Measures the dashboard of 1,000 sites. In a full run, their tasks and scores exceed what is kept.</summary>
+    /// <summary>Measures the dashboard of 1,000 connected sites after 1,000 rounds, each of which selects some of them.</summary>
     public static void RunLarge(BenchReport report)
     {
-        (int sites, int rounds, int cohort, int reports) = report.IsQuick ? (1000, 1000, 10, 2) : (1000, 1000, 100, 13);
+        const int sites = 1000, rounds = 1000, roundsPerStep = 200;
+        (int cohort, int reports, int looks) = report.IsQuick ? (10, 1, 3) : (30, 3, 5);
+        report.Progress($"connecting {sites:#,0} sites");
         using var cluster = new BenchCluster();
         IReadOnlyList<string> kits = cluster.Kits(sites);
-        var plan = new SeedPlan { Cohort = cohort, MembersMin = sites, Settings = ["run.receipts = off"] };
-        using SeedProcess seed = SeedProcess.Start("seed-1", cluster.Configure(plan));
-        using (var fast = new Fleet(kits, seed, TimeSpan.Zero))
+        string[] settings = ["run.receipts = off", $"data.centres = {sites}", "clients.heartbeat = 10 s"];
+        using SeedProcess seed =
+            SeedProcess.Start("seed-1", cluster.Configure(new SeedPlan { Cohort = cohort, Settings = settings }));
+
+        // Rounds take a second while the sites connect and while the dashboard is measured.
+        using var fleet = new Fleet(kits, seed, TimeSpan.FromSeconds(1));
+        fleet.Nodes.Ground.Duration = TimeSpan.Zero;
+        for (int round = roundsPerStep; round <= rounds; round += roundsPerStep)
         {
-            fast.Nodes.AwaitPast(rounds, Patience);
+            report.Progress($"training until round {round:#,0}");
+            fleet.Nodes.AwaitPast(round, Patience);
         }
 
+        fleet.Nodes.Ground.Duration = TimeSpan.FromSeconds(1);
+        report.Progress("reporting the sites' scores");
         Judge(kits, seed, rounds, reports);
-        using var slow = new Fleet(kits, seed, TimeSpan.FromSeconds(1));
         string kit = cluster.Operator();
         using var operators = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
         var client = new SeedClient(operators, [seed.Address]);
         long began = Stopwatch.GetTimestamp();
-        int bytes = Ask(client, AdminPaths.PageData).Length;
-        report.Ours("the seed node's first answer to a dashboard", Stopwatch.GetElapsedTime(began).TotalSeconds, "s", atMost: 1);
-        FirstPicture(report, kit, seed, sites, rounds, atMost: 1);
-        bytes = Math.Max(bytes, Ask(client, $"{AdminPaths.PageData}?last=50").Length);
-        report.Ours($"largest refresh of {sites:#,0} sites, with the whole history", bytes / 1e3, "kB", atMost: 1000);
+        byte[] first = Ask(client, AdminPaths.PageData);
+        double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        JsonNode shown = JsonNode.Parse(first)!;
+        string size = $"{shown["siteCount"]} sites, {shown["run"]!["committed"]} rounds of {cohort} sites each; "
+            + $"scores per site: {reports}";
+        report.Ours("the seed node's first answer to a dashboard", seconds, "s", atMost: 1, note: size);
+        int bytes = Math.Max(first.Length, Ask(client, $"{AdminPaths.PageData}?last=50").Length);
+        report.Ours("largest refresh, with the whole history", bytes / 1e3, "kB", atMost: 1000, note: size);
+        report.Progress("opening the dashboard in Chromium");
+        FirstPicture(report, kit, seed, sites, rounds, looks, atMost: 1);
     }
 
     private static int RoundsOf(BenchReport report) => report.IsQuick ? 200 : 1000;
 
     /// <summary>Makes each site report evaluation scores for models throughout the run.</summary>
-    private static void Judge(IReadOnlyList<string> kits, SeedProcess seed, int rounds, int reports) => Parallel.ForEachAsync(kits.Index(), async (site, _) =>
+    private static void Judge(IReadOnlyList<string> kits, SeedProcess seed, int rounds, int reports) =>
+        Parallel.ForEachAsync(kits.Index(), new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (site, _) =>
     {
         using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(site.Item)));
         var client = new SeedClient(transport, [seed.Address]);
@@ -109,7 +124,8 @@ internal static class PageBench
     /// <summary>
     /// Measures the first render as an operator sees it: through <c>fedactors page</c>, in a browser that is already running.
     /// </summary>
-    private static void FirstPicture(BenchReport report, string kit, SeedProcess seed, int sites, int rounds, double atMost)
+    private static void FirstPicture(
+        BenchReport report, string kit, SeedProcess seed, int sites, int rounds, int looks, double atMost)
     {
         string what = $"first render of {sites:#,0} sites and {rounds:#,0} rounds in Chromium";
         using Browser? browser = Browser.Start();
@@ -119,7 +135,6 @@ internal static class PageBench
             return;
         }
 
-        int looks = report.IsQuick ? 3 : Looks;
         double[] seconds = [.. Enumerable.Range(0, looks).Select(_ => FirstVisit(browser, kit, seed))];
         report.Ours(what, seconds.Order().ElementAt(looks / 2), "s", atMost: atMost, note: string.Create(
             CultureInfo.InvariantCulture, $"median of {looks} new links, longest {seconds.Max():0.00} s, first load "
@@ -183,7 +198,12 @@ internal static class PageBench
         return (ProcessFacts.ProcessorSeconds(seed.Id) - before) / Stopwatch.GetElapsedTime(began).TotalSeconds;
     }
 
-    private static byte[] Ask(SeedClient client, string path) => client.PassOnAsync(HttpMethod.Get, path, null).GetAwaiter().GetResult().Body;
+    private static byte[] Ask(SeedClient client, string path)
+    {
+        SeedAnswer answer = client.PassOnAsync(HttpMethod.Get, path, null).GetAwaiter().GetResult();
+        return answer.Status == 200 ? answer.Body
+            : throw new InvalidOperationException($"{path} was answered with status {answer.Status}; expected 200.");
+    }
 
     private sealed class Fleet : IDisposable
     {

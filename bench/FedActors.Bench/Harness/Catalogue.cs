@@ -109,7 +109,8 @@ internal static class Catalogue
             AnalysisClusterBench.StartToResult, AnalysisClusterBench.MaskedRound) { QuickParts = 1 },
         new("cluster-page", "the dashboard with 100 sites and 1,000 rounds, and the seed node's load from 100 open "
             + "dashboards", PageBench.Run),
-        new("cluster-timeline", "the dashboard and its timeline with 1,000 sites and 1,000 rounds", PageBench.RunLarge),
+        new("cluster-timeline", "the dashboard and its timeline with 1,000 sites and 1,000 rounds of 30 sites each",
+            PageBench.RunLarge),
         new("cluster-smoke", "smoke test of the cluster benchmarks: three rounds with two nodes, and three cluster "
             + "members", SmokeBench.Run, MembersBench.Few),
         new("networks", "ten sites behind NAT on slow, distant and lossy lines, with cuts and new addresses; needs root",
@@ -137,8 +138,8 @@ internal static class Catalogue
         new("private-curves", "error of private survival curves", PrivateResultsBench.Curves),
         new("private-time", "time of private trees, compared with noiseless and exact ones", PrivateResultsBench.Time),
         new("hocon", "parsing a 1 MB configuration", HoconBench.Run),
-        new("first-build", "the first build of the command line in a fresh clone, plain and precompiled",
-            FirstBuildBench.Plain, FirstBuildBench.Precompiled) { StartsOtherClone = true, QuickParts = 1 },
+        new("first-build", "the first build in a fresh clone, and the time through every README command except test",
+            FirstBuildBench.Run) { StartsOtherClone = true },
     ];
 
     /// <summary>Returns the benchmark with this name or, if there is none, all whose names start with it and a hyphen.</summary>

@@ -1,37 +1,52 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using FedActors.Bench.Harness;
+using Shared;
 
 namespace FedActors.Bench.Precompilation;
 
-/// <summary>Times the launcher's first command in a fresh clone of the last commit. The packages are already downloaded.</summary>
+/// <summary>
+/// Follows the README in a fresh clone of the last commit, and times the first build and the whole. The packages are already
+/// downloaded.
+/// </summary>
 internal static class FirstBuildBench
 {
-    public static void Plain(BenchReport report) => Compare(report, "plain build", "demo");
+    private const string StopJobs = "kill $(jobs -p)";
 
-    public static void Precompiled(BenchReport report) => Compare(report, "precompiled build", "run");
+    // Without a display, no command opens a browser.
+    private const string Prologue =
+        $"set -e\nexec 2>&1 </dev/null\nunset DISPLAY WAYLAND_DISPLAY\ntrap '{StopJobs} 2>/dev/null || true; wait' EXIT\n";
 
-    private static void Compare(BenchReport report, string build, string command)
+    public static void Run(BenchReport report)
     {
         string? other = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
-        double own = Seconds(Path.GetFullPath("../../../..", AppContext.BaseDirectory), command);
-        report.Ours(build, own, "s");
-        double? earlier = other is null ? null : Seconds(Path.GetFullPath(other), command);
-        report.Peer($"{build}: another clone", earlier, "s", other is null ? "--beside names its folder" : null);
-        if (earlier is not null)
+        (double Build, double Whole) own = Measure(report, Path.GetFullPath("../../../..", AppContext.BaseDirectory));
+        report.Ours("first build", own.Build, "s");
+        report.Ours("README with its builds", own.Whole, "s");
+        if (other is null)
         {
-            report.Ours($"{build}: over the other clone", own / earlier, "times");
+            report.Peer("another clone", null, "s", "--beside names its folder");
+            return;
         }
+
+        (double Build, double Whole) earlier = Measure(report, other);
+        report.Peer("first build: another clone", earlier.Build, "s");
+        report.Peer("README with its builds: another clone", earlier.Whole, "s");
+        report.Ours("first build: over the other clone", own.Build / earlier.Build, "times");
+        report.Ours("README with its builds: over the other clone", own.Whole / earlier.Whole, "times", atMost: 0.6);
     }
 
-    private static double Seconds(string repository, string command)
+    private static (double Build, double Whole) Measure(BenchReport report, string repository)
     {
         string clone = Directory.CreateTempSubdirectory("fedactors-build-").FullName;
         try
         {
-            Execute("git", "clone", "--quiet", "--config", "advice.detachedHead=false", repository, clone);
-            long began = Stopwatch.GetTimestamp();
-            Execute(Path.Combine(clone, "fedactors"), command, "--help");
-            return Stopwatch.GetElapsedTime(began).TotalSeconds;
+            Execute(clone, "git clone --quiet \"$1\" .", Path.GetFullPath(repository));
+            WriteTables(clone);
+            report.Progress($"building a clone of {repository}");
+            double build = Execute(clone, "./fedactors demo --help");
+            report.Progress($"built in {build:0} s; following its README");
+            return (build, build + Execute(clone, CommandsOf(File.ReadAllText(Path.Combine(clone, "README.md")))));
         }
         finally
         {
@@ -39,14 +54,43 @@ internal static class FirstBuildBench
         }
     }
 
-    private static void Execute(string program, params string[] arguments)
+    /// <summary>Returns every command except <c>test</c>, changed only where the reader would press Ctrl-C.</summary>
+    private static string CommandsOf(string readme)
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-        process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        if (process.ExitCode != 0)
+        string[] blocks = [.. Regex.Matches(readme, @"(?ms)^```(?:ba)?sh\n(.*?)^```$").Select(block => block.Groups[1].Value)];
+
+        // If no block stops the cluster, it is stopped after its first round.
+        bool stopsItself = blocks.Any(block => block.Contains(StopJobs, StringComparison.Ordinal));
+        string script = string.Concat(blocks.Select(block => stopsItself || !block.Contains(" &\n", StringComparison.Ordinal)
+            ? block
+            : $"{{\n{block}}} >cluster.log\nuntil grep -q 'counted [0-9]' cluster.log; do sleep 1; done\n{StopJobs}; wait\n"));
+        return Regex.Replace(script, @"(?m)^\./fedactors test\b.*\n", "")
+            .Replace(" init ", $" init --port {FreePorts.Take()} ", StringComparison.Ordinal)
+            .Replace(" up study", " up study --exit-when-run-ends", StringComparison.Ordinal);
+    }
+
+    /// <summary>Writes the reader's own files, with the rows that the README's test uses.</summary>
+    private static void WriteTables(string clone)
+    {
+        var random = new Random(1);
+        foreach (string file in (string[])["north", "south", "east", "new"])
         {
-            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} ended with code {process.ExitCode}.");
+            IEnumerable<string> rows = Enumerable.Range(0, 300).Select(row => 20 + (row % 60))
+                .Select(age => $"{age},{random.Next(50, 110)},{(age + random.Next(-12, 13) < 50 ? "no" : "yes")}");
+            File.WriteAllLines(Path.Combine(clone, $"{file}.csv"), ["age,weight,outcome", .. rows]);
         }
+    }
+
+    /// <returns>The seconds that the script took.</returns>
+    private static double Execute(string directory, string script, string argument = "")
+    {
+        string[] arguments = ["--foreground", "20m", "bash", "-c", Prologue + script, "bash", argument];
+        long began = Stopwatch.GetTimestamp();
+        using Process process = Process.Start(
+            new ProcessStartInfo("timeout", arguments) { RedirectStandardOutput = true, WorkingDirectory = directory })!;
+        string output = process.StandardOutput.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode == 0 ? Stopwatch.GetElapsedTime(began).TotalSeconds
+            : throw new InvalidOperationException($"These commands ended with code {process.ExitCode}:\n{script}\n{output}");
     }
 }
