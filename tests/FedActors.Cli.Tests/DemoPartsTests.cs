@@ -28,6 +28,31 @@ public sealed class DemoPartsTests : IDisposable
     }
 
     [Fact]
+    public void The_demo_fails_if_its_closing_prediction_is_wrong()
+    {
+        int[] labels = [.. Enumerable.Range(0, 100).Select(image => image % 10)];
+        var scores = new DemoScores(ExampleSet.Classification(new float[100], 1, labels, 10),
+            [.. labels.Select((digit, image) => Knowing(10).Probabilities[image == 8 ? 3 : digit])]);
+        Assert.EndsWith("image of 8 for 3", (Result(8, 10, 3) with { Federation = scores }).Validate(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("model.safetensors", false)]
+    [InlineData("north.log", false)]
+    [InlineData(".demo training.log", false)]
+    [InlineData("model.safetensors seed-1.log node-a.log", false)]
+    [InlineData("model.safetensors seed-1.log node-a.log node-b.log node-c.log node-d.log node-e.log", true)]
+    public void A_model_or_log_is_deleted_only_if_a_demo_wrote_it(string names, bool isOfDemo)
+    {
+        Directory.CreateDirectory(_directory["out"]);
+        string[] files = [.. names.Split(' ').Select(name => _directory[$"out/{name}"])];
+        Array.ForEach(files, file => File.WriteAllText(file, ""));
+
+        Assert.Equal(!isOfDemo, Record.Exception(() => new DemoFolder(_directory["out"]).Dispose()) is UsageException);
+        Assert.All(files, file => Assert.Equal(!isOfDemo, File.Exists(file)));
+    }
+
+    [Fact]
     public void The_json_has_the_released_keys_and_the_measured_figures()
     {
         using var folder = new DemoFolder(_directory["out"]);

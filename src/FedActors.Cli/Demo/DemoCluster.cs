@@ -69,6 +69,10 @@ internal sealed class DemoCluster : IDisposable
                     return answer;
                 }
             }
+            catch (ProblemException error) when (error.Problem.Reason == Reasons.UnknownBlob)
+            {
+                // The rounds have outrun the download of a model. The next pass asks for the current one.
+            }
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
             {
                 // The seed node is starting, or has exited, which the next pass reports.

@@ -40,9 +40,14 @@ internal static class DemoCommand
             using PageRelay? dashboard = parsed.WantsJson ? null : PageRelay.Start(cluster.Connection.Page(), null, port: 0);
             DemoResult result =
                 new DemoStory(cluster, models, folder, display).Play(() => Offer(dashboard, parsed, display), stop);
+            if (result.Validate() is { } reason)
+            {
+                throw cluster.Failure(reason);
+            }
+
             var summary = new DemoSummary(result, folder, display.Seconds);
             DemoReport.Write(folder, summary, result.Events, cluster.ReadTimeline());
-            return result.Validate() is { } reason ? throw cluster.Failure(reason) : summary;
+            return summary;
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {

@@ -8,13 +8,13 @@ internal static class DemoFederation
 
     /// <remarks>
     /// The schema lists all digits, because the model needs outputs for those that only the late site has. The number of rounds
-    /// is out of reach, so that the run cannot end before its story on a slow machine.
+    /// is out of reach, so that the run cannot end before its story on a slow machine, and the dashboard predicts no end.
     /// </remarks>
     public static string[] RunSettings(string model) =>
     [
         $"name={Run}",
         $"description={HoconText.Quoted(Description)}",
-        "run={ rounds = 10000, cohort = all, members-min = 4, uploads-min = 3, deadline = auto, deadline-min = 250 ms }",
+        "run={ rounds = 1000000, cohort = all, members-min = 4, uploads-min = 3, deadline = auto, deadline-min = 250 ms }",
         "training.automatic=true",
         model == Cnn ? "model={ kind = cnn, layers = [conv 8 3x3, pool 2, dense 64] }" : "model={ kind = mlp, hidden = [64] }",
         $"data={{ source = declared, centres = {DemoSite.All.Count} }}",

@@ -11,6 +11,9 @@ internal sealed class DemoFolder : IDisposable
     private const int SiteImagesPerDigit = 200, TestImagesPerDigit = 100;
     private const string ImagePrefix = "drawn-";
 
+    // The demo of earlier releases left no lock file. It is recognised by the logs of these processes.
+    private static readonly string[] EarlierProcesses = [DemoCluster.Seed, "node-a", "node-b", "node-c", "node-d", "node-e"];
+
     private readonly FileStream _held;
 
     /// <summary>Deletes the logs, the model and the report of an earlier demo.</summary>
@@ -90,12 +93,26 @@ internal sealed class DemoFolder : IDisposable
 
     public void Dispose() => _held.Dispose();
 
-    // An interrupted download leaves a file whose name begins with the model's.
-    private bool IsOwn(string entry) => !Directory.Exists(entry)
-        ? entry == Model || Path.GetExtension(entry) == ".log"
-            || (entry.StartsWith(Model, StringComparison.Ordinal) && Path.GetExtension(entry) is ".part" or ".tmp")
-        : File.Exists(LockFile) && (entry == Report ? ReportWriter.ObstacleAt(entry) is null
-            : entry == Images && ImageFiles().All(file => Path.GetFileName(file).StartsWith(ImagePrefix, StringComparison.Ordinal)));
+    private string LogOf(string process) => Path.Combine(Root, $"{process}.log");
+
+    private bool IsOwn(string entry)
+    {
+        if (Directory.Exists(entry))
+        {
+            return File.Exists(LockFile) && (entry == Report ? ReportWriter.ObstacleAt(entry) is null : entry == Images
+                && ImageFiles().All(file => Path.GetFileName(file).StartsWith(ImagePrefix, StringComparison.Ordinal)));
+        }
+
+        string[] earlier = [.. EarlierProcesses.Select(LogOf)];
+        if (!File.Exists(LockFile))
+        {
+            return entry == Model ? earlier.All(File.Exists) : earlier.Contains(entry) && earlier[..2].All(File.Exists);
+        }
+
+        // An interrupted download leaves a file whose name begins with the model's.
+        return entry == Model || earlier.Contains(entry) || DemoSite.All.Any(site => entry == LogOf(site.Name))
+            || (entry.StartsWith(Model, StringComparison.Ordinal) && Path.GetExtension(entry) is ".part" or ".tmp");
+    }
 
     private string[] ImageFiles() => Directory.GetFiles(Images, "*", new EnumerationOptions { RecurseSubdirectories = true });
 

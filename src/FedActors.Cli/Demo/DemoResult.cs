@@ -7,6 +7,12 @@ internal sealed record DemoResult(
 {
     private const double AccuracyMin = 0.95, LeadMin = 0.2;
 
+    /// <summary>The digit of the closing prediction, which only the late site has.</summary>
+    public static int ShownDigit => DemoSite.Newcomer.Digits[0];
+
+    /// <summary>The first test image of <see cref="ShownDigit"/>.</summary>
+    public int ShownImage => Federation.Images.Labels.IndexOf(ShownDigit);
+
     public IReadOnlyList<DemoEvent> Events { get; init; } = [];
 
     public int Rounds { get; init; }
@@ -29,6 +35,8 @@ internal sealed record DemoResult(
                 ? $"{reads}, but {best.Name} alone already reads {Figures.Percent(alone.Overall.Accuracy)}"
             : Federation.On(late).Accuracy - BeforeJoin.On(late).Accuracy < LeadMin
                 ? $"the model has not learnt its digits from {DemoSite.Newcomer.Name}"
+            : Federation.Predict(ShownImage).Digit is var predicted && predicted != ShownDigit
+                ? $"the federation's model takes the first test image of {ShownDigit} for {predicted}"
             : null;
     }
 }

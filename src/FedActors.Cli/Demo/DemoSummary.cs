@@ -5,12 +5,11 @@ namespace FedActors.Cli.Demo;
 /// <summary>The demo's closing lines, and the same facts as JSON.</summary>
 internal sealed class DemoSummary(DemoResult result, DemoFolder folder, double seconds)
 {
-    // The prediction is for the first test image of a digit that only the late site has.
-    private static int Digit => DemoSite.Newcomer.Digits[0];
+    private static int Digit => DemoResult.ShownDigit;
 
     private ExampleSet Images => result.Federation.Images;
 
-    private int Image => Images.Labels.IndexOf(Digit);
+    private int Image => result.ShownImage;
 
     private string ImageFile => folder.ImageOf(DemoFolder.Test, Digit, number: 1);
 

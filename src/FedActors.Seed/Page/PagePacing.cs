@@ -9,5 +9,5 @@ internal sealed record PagePacing(string Kind, double? Seconds, bool MayEndEarly
     /// <param name="isFixed">Whether the rounds belong to a study or to a region, which only have deadlines.</param>
     public static PagePacing Of(RunOptions run, OpenRound? round, bool isFixed) => new(
         isFixed ? "deadline" : run.Versions is not null ? "asynchronous" : run.IsAutoPaced ? "automatic" : "deadline",
-        round?.PaceSeconds, run.Automatic is not null);
+        round?.PaceSeconds, run.Automatic is { ChoosesEnd: true } || run.Patience > 0);
 }

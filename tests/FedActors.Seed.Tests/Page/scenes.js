@@ -90,6 +90,9 @@ const scenes = {
     seed.pacing = { kind: 'deadline' };
     await look();
     says('#detail', 'the deadline is in 60 min');
+    seed.run.roundsMax = 1e6;
+    await look();
+    for (const words of ['left', '12 of']) lacks('#facts', words);
     seed.pacing = { kind: 'asynchronous' };
     await look();
     lacks('#rounds', 'of 4');

@@ -12,12 +12,14 @@ function statusOf(each) {
 }
 
 // A run of analyses has no fixed number of rounds.
-const roundsOf = each => `${grouped(each.committed)}${each.roundsMax ? ` of ${grouped(each.roundsMax)}` : ''}`;
+// A run with a million rounds or more is meant to be stopped, so its limit says nothing about its end.
+const hasLimit = each => each?.roundsMax > 0 && each.roundsMax < 1e6;
+const roundsOf = each => `${grouped(each.committed)}${hasLimit(each) ? ` of ${grouped(each.roundsMax)}` : ''}`;
 
 function runCard(each) {
   const [label, colour] = statusOf(each), isActive = !['ended', 'queued'].includes(each.phase);
   const facts = [
-    each.phase !== 'queued' && (each.roundsMax ? `${roundsOf(each)} rounds` : counted(each.committed, 'round')),
+    each.phase !== 'queued' && (hasLimit(each) ? `${roundsOf(each)} rounds` : counted(each.committed, 'round')),
     each.isConcurrent && isActive && 'concurrent',
   ];
   const added = each.createdAt && new Date(each.createdAt).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
@@ -25,7 +27,7 @@ function runCard(each) {
   return holding(
     element('button', null, { type: 'button', 'data-run': each.runId, 'aria-current': each.runId === run }),
     holding(element('span', null, { class: 'top' }), element('strong', each.runId), badge),
-    isActive && each.roundsMax ? element('progress', null, { value: each.committed / each.roundsMax, 'aria-hidden': true }) : '',
+    isActive && hasLimit(each) ? element('progress', null, { value: each.committed / each.roundsMax, 'aria-hidden': true }) : '',
     element('small', facts.filter(Boolean).join(', ')), added ? element('small', added) : '');
 }
 
@@ -45,7 +47,7 @@ function drawBar() {
   $('viewer').textContent = data.reader ? `Site ${data.reader}` : 'Operator view';
   const isTroubled = data.alarms.length || (data.run?.isFailing && !data.isInactive)
     || data.runs?.some(each => each.isFailing && each.phase !== 'ended') || (data.standing === 'no-leader' && data.mayWish);
-  const progress = data.run?.roundsMax ? `${data.run.committed}/${data.run.roundsMax} ` : '';
+  const progress = hasLimit(data.run) ? `${data.run.committed}/${data.run.roundsMax} ` : '';
   const site = data.reader ? ` – site ${data.reader}` : '';
   document.title = `${isTroubled ? '⚠ ' : ''}${progress}${run ?? data.federation}${site}`;
 }
@@ -89,8 +91,8 @@ function drawHead() {
   $('title').textContent = run ?? data.federation;
   filled($('state'), label, { class: `state ${colour}` }).hidden = false;
   $('as-of').textContent = `Updated ${new Date().toLocaleTimeString()}`;
-  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!shown.roundsMax && !shown.treesMax && label !== 'Running');
-  const share = shown?.roundsMax ? shown.committed / shown.roundsMax : shown?.treesMax ? shown.trees / shown.treesMax : null;
+  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!hasLimit(shown) && !shown.treesMax && label !== 'Running');
+  const share = hasLimit(shown) ? shown.committed / shown.roundsMax : shown?.treesMax ? shown.trees / shown.treesMax : null;
   if (share === null) $('progress').removeAttribute('value'); else $('progress').value = share;
   $('detail').replaceChildren(...(data.leaderAddress
     ? ['This seed node is a standby. The leader is at ', data.leaderAddress.startsWith('wss:')
@@ -116,7 +118,7 @@ function* roundFacts() {
   // The longest wait between rounds is left out, because a pause or a change of leader will not recur.
   const waits = rounds.waits.slice(-100).toSorted((a, b) => b - a).slice(1);
   const mean = [...seconds, ...waits].reduce((sum, each) => sum + each, 0) / seconds.length;
-  const left = data.run.roundsMax - data.run.committed;
+  const left = hasLimit(data.run) ? data.run.roundsMax - data.run.committed : 0;
   const isRunning = recent.length && statusOf(data.run)[0] === 'Running';
   const { trees, treesMax, committed } = data.run;
   if (treesMax) {
