@@ -40,7 +40,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
         for (int i = 0; i < runs.Count && _reports is not null; i++)
         {
             var contents =
-                ReportContents.Of(logs[i], summaries[i], runs[i].Options.Description, repeat, true, runs[i].PartitionSvg);
+                ReportContents.Of(
+                    runs[i].Options.Run, logs[i], summaries[i], runs[i].Options.Description, repeat, true, runs[i].PartitionSvg);
             Say($"report {ReportWriter.Write(ReportDirectoryOf(runs[i]), contents)}");
         }
 

@@ -55,7 +55,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         try
         {
             return ReportWriter.Write(ReportDirectory, ReportContents.Of(
-                log, summary, job.Description, job.RepeatCommand(summary), job.IsVirtualTime, job.PartitionSvg));
+                job.Options.Run, log, summary, job.Description, job.RepeatCommand(summary), job.IsVirtualTime, job.PartitionSvg));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

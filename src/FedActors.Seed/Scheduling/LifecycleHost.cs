@@ -167,7 +167,7 @@ internal sealed class LifecycleHost : IRunKeeper
 
         run.Scope?.Stalls.Refresh();
         run.Scope?.Progress.Meter?.Save();
-        run.Scope?.Progress.Timeline?.Save();
+        _ = run.Scope?.Progress.Timeline?.SaveAsync();
     }
 
     private void Maintain()

@@ -1,20 +1,28 @@
 namespace FedActors.Seed.State;
 
-/// <summary>Records a training run's timeline on the leader, and keeps it in the store for the next one. Thread-safe.</summary>
+/// <summary>
+/// Records a training run's timeline on the leader, and keeps it in the store for the next one. Saving neither blocks nor
+/// throws, because a run must not suffer for its chart. Thread-safe.
+/// </summary>
 internal sealed class LeaderTimeline(string run, FederationStore store, Epoch epoch, Func<Instant> clock)
 {
     // A larger timeline is stored less often, so that it takes little of the store's time from the commits.
     private const double StoredBytesPerSecond = 20_000;
-    private const int RecalledMax = 5000, ReadMax = 100;
+    private const int RecalledMax = 5000, ReadMax = 100, EarlyMax = 200_000;
 
-    private readonly Lock _gate = new(), _storing = new();
+    private readonly Lock _gate = new(), _loading = new();
     private readonly Instant _began = clock();
 
     // Events wait here until the first save or view has read the earlier timeline, so that a takeover does not wait for it.
     private readonly List<(Instant At, RunEvent? Event, TaskSignal Signal)> _early = [];
     private volatile TimelineRecorder? _recorder;
-    private volatile bool _isChanged, _hasEnded;
+    private Task _saving = Task.CompletedTask;
+    private bool _isChanged, _isFailing;
     private Instant _saveDue;
+    private Instant? _endedAt;
+
+    /// <summary>Called for the first of consecutive saves that fail.</summary>
+    public Action<Exception>? Failed { get; init; }
 
     /// <inheritdoc cref="TimelineRecorder.Bytes"/>
     public (double Download, double Upload) Bytes { get; init; }
@@ -25,23 +33,39 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
 
     public RunTimeline Snapshot()
     {
-        TimelineRecorder recorder = _recorder ?? Load();
-        return _gate.Read(() => recorder.Snapshot(_hasEnded ? default : clock()));
+        TimelineRecorder recorder = _loading.Read(() => _recorder ?? Load());
+        return _gate.Read(() => recorder.Snapshot(_endedAt ?? clock()));
     }
 
     /// <summary>Stores the timeline if that is due. The next leader takes any later rounds from the journal.</summary>
-    public void Save(bool isFinal = false)
+    /// <param name="isFinal">Whether the timeline ends now.</param>
+    public Task SaveAsync(bool isFinal = false)
     {
-        lock (_storing)
+        lock (_gate)
         {
-            _hasEnded |= isFinal;
-            if (isFinal || (_isChanged && clock() >= _saveDue))
+            _endedAt ??= isFinal ? clock() : null;
+            if (isFinal || (_saving.IsCompleted && (_isChanged || _isFailing) && clock() >= _saveDue))
             {
-                _isChanged = false;
-                string text = TimelineCodec.Write(Snapshot());
-                store.Timelines.Save(run, epoch, text);
-                _saveDue = clock() + TimeSpan.FromSeconds(text.Length / StoredBytesPerSecond);
+                (_isChanged, _saving) = (false, _saving.ContinueWith(_ => Store(), TaskScheduler.Default));
             }
+
+            return _saving;
+        }
+    }
+
+    private void Store()
+    {
+        try
+        {
+            string text = TimelineCodec.Write(Snapshot());
+            _saveDue = clock() + TimeSpan.FromSeconds(text.Length / StoredBytesPerSecond);
+            store.Timelines.Save(run, epoch, text);
+            _isFailing = false;
+        }
+        catch (Exception error)
+        {
+            (_isFailing ? null : Failed)?.Invoke(error);
+            _isFailing = true;
         }
     }
 
@@ -49,16 +73,20 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
     {
         lock (_gate)
         {
-            if (_recorder is not { } recorder)
+            if (_endedAt is not null)
             {
-                _early.Add((now, happened, signal));
+                return;
             }
-            else if (!_hasEnded)
+
+            _isChanged = true;
+            if (_recorder is { } recorder)
             {
                 Record(recorder, now, happened, signal);
             }
-
-            _isChanged = !_hasEnded;
+            else if (_early.Count < EarlyMax)
+            {
+                _early.Add((now, happened, signal));
+            }
         }
     }
 
@@ -89,7 +117,7 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
         {
             _early.ForEach(each => Record(recorder, each.At, each.Event, each.Signal));
             _early.Clear();
-            return _recorder ??= recorder;
+            return _recorder = recorder;
         }
     }
 
@@ -99,7 +127,11 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
         {
             foreach (JournalEntry entry in entries)
             {
-                yield return entry.Open(store.Name);
+                // A damaged round is left out. `fedactors verify` reports it.
+                if (entry.Read(store.Name) is ({ } record, var hash, _) && hash == entry.Hash)
+                {
+                    yield return record;
+                }
             }
         }
     }

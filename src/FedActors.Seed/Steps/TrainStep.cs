@@ -8,6 +8,8 @@ namespace FedActors.Seed.Steps;
 /// <param name="brief">The description of this step for nodes, if it cannot be derived from the run's own options.</param>
 internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) : IRunStep
 {
+    private static readonly TimeSpan TimelineWaitMax = TimeSpan.FromSeconds(5);
+
     /// <summary>Returns the run's options with the schema that its sites agreed on.</summary>
     public static FederationOptions OptionsOf(RunScope run) =>
         run.Columns is { } agreed ? run.Options with { Data = run.Options.Data with { AgreedSchema = agreed.Schema } } : run.Options;
@@ -55,8 +57,11 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             : new LeaderTimeline(run.Name, run.Store, run.Term.Epoch, run.Term.Seed.Clock)
             {
                 Bytes = (BytesOf(options.Run.Download), BytesOf(options.Run.Local.Compression)),
+                Failed = error => run.Log.Event(
+                    LogLevel.Warning, "timeline", $"the timeline of run {run.Name} could not be stored: {error.Message}",
+                    ("run", run.Name)),
             };
-        await MainRounds.LeadAsync(run, () =>
+        Task rounds = MainRounds.LeadAsync(run, () =>
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);
             AggregatorHostOptions observed = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, task), (now, happened) =>
@@ -74,8 +79,19 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             });
             return LeadAsync(run, observed, cancellation);
         }, cancellation);
+        try
+        {
+            await rounds;
+        }
+        finally
+        {
+            // Reports read the stored timeline as soon as the run has ended.
+            await (timeline?.SaveAsync(isFinal: true) ?? Task.CompletedTask)
+                .WaitAsync(TimelineWaitMax, TimeProvider.System, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         code.Save();
-        timeline?.Save(isFinal: true);
         if (meter is not null)
         {
             meter.Saved = null;

@@ -1,16 +1,21 @@
 using System.Text.Json;
 using System.Xml.Linq;
 using Contracts;
+using FedActors.Configuration;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
+using FedActors.Core.Training;
 using FedActors.Network.Identity;
 using FedActors.Network.Server;
+using FedActors.Reports.Pages;
+using FedActors.Reports.Summaries;
 using FedActors.Reports.Timeline;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
+using Microsoft.Data.Sqlite;
 using static FedActors.Seed.Tests.Page.ScriptedRounds;
 
 namespace FedActors.Seed.Tests.Page;
@@ -119,7 +124,7 @@ public sealed class TimelineTests
     }
 
     [Fact]
-    public void A_new_leader_continues_the_stored_timeline_and_takes_the_missing_rounds_from_the_journal()
+    public async Task A_new_leader_continues_the_stored_timeline_and_takes_the_missing_rounds_from_the_journal()
     {
         using var directory = new TemporaryDirectory();
         using FederationStore store = StoreFactory.Open(new StoreAddress.Sqlite(directory["store"]));
@@ -129,7 +134,7 @@ public sealed class TimelineTests
         killed.Hear(now, Started(1, sites: 2));
         killed.Hear(new TaskSignal(new ClientId(1), TaskSignalKind.Accepted));
         Array.ForEach([Ended(1, 0), Ended(1, 1), Committed(1)], happened => killed.Hear(now = At(1), happened));
-        killed.Save();
+        await killed.SaveAsync();
         RoundRecord first = Records.Make(1, epoch, null);
         store.OpenJournal(self).Append(first);
         store.OpenJournal(self).Append(Records.Make(2, epoch, first) with { StartedAt = At(1), ClosedAt = At(3) });
@@ -138,14 +143,117 @@ public sealed class TimelineTests
         var next = new LeaderTimeline(Records.Run, store, new Epoch(epoch.Value + 9), () => now);
         next.Hear(At(5), Joined(1));
         next.Hear(At(8), Joined(7));
-        next.Save(isFinal: true);
-        killed.Save(isFinal: true);
+        await next.SaveAsync(isFinal: true);
+        await killed.SaveAsync(isFinal: true);
 
         RunTimeline timeline = TimelineCodec.Read(store.Timelines.Find(Records.Run))!;
         long Seconds(int site, SiteActivity of) => timeline.Rows.Single(row => row.Site == site).Total()[of] / 1_000_000;
         Assert.Equal((2, new TimelineMark(MarkKind.Leader, 5_000_000, 0, 2_000_000)), (timeline.LastRound, timeline.Marks[^1]));
         Assert.Equal((1, 2), (Seconds(1, SiteActivity.Training), Seconds(1, SiteActivity.Untimed)));
         Assert.Equal([3, 0, 8], ((int[])[0, 1, 7]).Select(site => Seconds(site, SiteActivity.Absent)));
+    }
+
+    [Fact]
+    public async Task Neither_a_damaged_round_nor_a_failing_store_makes_a_save_throw()
+    {
+        using var directory = new TemporaryDirectory();
+        using FederationStore store = StoreFactory.Open(new StoreAddress.Sqlite(directory["store"]));
+        (SeedIncarnation self, List<Exception> failures) = (new("seed-1", Guid.NewGuid()), []);
+        Epoch epoch = store.Lease.Claim(new LeaseClaim(self, "https://localhost:7443", TimeSpan.FromHours(1))).Epoch;
+        RoundRecord first = Records.Make(1, epoch, null);
+        store.OpenJournal(self).Append(first);
+        store.OpenJournal(self).Append(Records.Make(2, epoch, first));
+        void Damage(string sql)
+        {
+            using var connection = new SqliteConnection($"Data Source={directory["store/federation.db"]};Pooling=false");
+            connection.Open();
+            using var command = new SqliteCommand(sql, connection);
+            command.ExecuteNonQuery();
+        }
+
+        Damage("update rounds set record = (select record from rounds where round = 2) where round = 1");
+        var timeline = new LeaderTimeline(Records.Run, store, epoch, () => At(5)) { Failed = failures.Add };
+        timeline.Hear(At(5), Joined(1));
+        await timeline.SaveAsync();
+        Assert.Equal(2, Assert.Single(TimelineCodec.Read(store.Timelines.Find(Records.Run))!.Marks).Round);
+
+        Damage("drop table store");
+        await timeline.SaveAsync(isFinal: true);
+        Assert.Single(failures);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_late_task_is_lost_unless_its_update_counts(bool failsOver)
+    {
+        var recorder = new TimelineRecorder();
+        recorder.Hear(At(0), Started(1, sites: 1));
+        recorder.Hear(At(1), Ended(1, 0, SlotOutcome.Straggler) with { Task = new(0, null, false, MayArrive: true) });
+        recorder = failsOver ? new TimelineRecorder(recorder.Snapshot()) : recorder;
+        recorder.Hear(At(2), Started(2, sites: 1));
+        recorder.Hear(At(3), Ended(2, 0));
+        Assert.Equal((2, 1, 1), Counts(recorder));
+
+        recorder.Hear(At(3), new RunEvent.UpdateLate(Key(1, 0), new ClientId(0), Counted: true));
+        Assert.Equal((2, 1, 0), Counts(recorder));
+    }
+
+    [Fact]
+    public void A_recalled_straggler_counts_once_and_is_lost_unless_a_later_round_has_its_update()
+    {
+        var recorder = new TimelineRecorder();
+        recorder.Hear(At(0), Started(1, sites: 1));
+        recorder.Hear(At(1), Ended(1, 0, SlotOutcome.Straggler) with { Task = new(0, null, false, MayArrive: true) });
+        recorder = new TimelineRecorder(recorder.Snapshot());
+        recorder.Recall(Records.Make(1, default, null) with { Cohort = [new(0)], Stragglers = [0] }, At(0), At(2));
+        Assert.Equal((1, 1, 1), Counts(recorder));
+
+        AcceptedUpdate carried = new(Key(1, 0), new ClientId(0), default, 1, 1, default);
+        recorder.Recall(Records.Make(2, default, null) with { Accepted = [carried] }, At(2), At(3));
+        Assert.Equal((1, 1, 0), Counts(recorder));
+    }
+
+    [Fact]
+    public void A_day_without_work_takes_a_minute_but_a_long_task_keeps_its_length()
+    {
+        var recorder = new TimelineRecorder(Play(sites: 2, rounds: 5).Timeline);
+        Assert.Equal(65_000_000, recorder.Snapshot(At(50_000)).To);
+        recorder.Lead(At(86_000), new Epoch(2));
+        recorder.Hear(At(86_400), Started(6, sites: 1));
+        recorder.Hear(At(87_000), Ended(6, 0));
+        recorder = new TimelineRecorder(TimelineCodec.Read(TimelineCodec.Write(recorder.Snapshot())));
+
+        RunTimeline timeline = recorder.Snapshot(At(87_001));
+        Assert.Equal((666_000_000, 600_000_000), (timeline.To, timeline.Rows[0].Tasks[^1][SiteActivity.Training]));
+        Assert.Contains("The times leave out 23 h", Chart(new(timeline, _ => ""), Operator).Value, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_secret_sample_is_not_drawn_even_if_no_round_was_committed()
+    {
+        RunOptions run = RunOf("run.cohort = 5, data.centres = 10, "
+            + "privacy { mechanism = central, population = trial, noise-multiplier = 3, epsilon = 8, delta = 1e-3 }");
+        var log = new RunLog(() => 0);
+        log.Observe(At(0), Started(1, sites: 2));
+        RunSummary summary = log.Summarise("", run, new RunEnd(RunEndReason.Stopped, 0, default, ""), 0, 1);
+
+        Assert.Same(TimelineView.Secret, ReportContents.Of(run, log, summary, "", "", false, null).Timeline);
+    }
+
+    [Theory]
+    [InlineData("training.automatic = true", true)]
+    [InlineData("training.automatic = true, run.rounds = 50", false)]
+    [InlineData("run { best-by = loss, patience = 3 }", true)]
+    public void The_dashboard_knows_whether_a_run_can_end_before_its_last_round(string settings, bool expected) =>
+        Assert.Equal(expected, PagePacing.Of(RunOf(settings), null, isFixed: false).MayEndEarly);
+
+    private static RunOptions RunOf(string settings) => FederationReader.ReadText($"data.source = blobs, {settings}", "run").Run;
+
+    private static (int Tasks, int Late, int Lost) Counts(TimelineRecorder recorder)
+    {
+        TimelineSpan total = recorder.Snapshot().Rows[0].Total();
+        return (total.Tasks, total.Late, total.Lost);
     }
 
     private static XElement Chart(TimelineView view, PeerIdentity who, TimelineQuery query = default) =>

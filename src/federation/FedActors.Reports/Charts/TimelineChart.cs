@@ -131,6 +131,11 @@ internal sealed class TimelineChart
                 + $"{TimelineText.Duration(last.At - _timeline.From)}.";
         }
 
+        if (_timeline.Skipped > 0)
+        {
+            yield return $"The times leave out {TimelineText.Duration(_timeline.Skipped)} in which the run stood still.";
+        }
+
         if (IsCrowded)
         {
             yield return _sites.Length == 0 ? "No site has such a name."

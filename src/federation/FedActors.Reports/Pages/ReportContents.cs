@@ -33,7 +33,8 @@ internal sealed record ReportContents
 
     /// <summary>Collects the report's contents from the log of a finished run.</summary>
     public static ReportContents Of(
-        RunLog log, RunSummary summary, string description, string command, bool isVirtualTime, string? partitionSvg) => new()
+        RunOptions run, RunLog log, RunSummary summary, string description, string command, bool isVirtualTime,
+        string? partitionSvg) => new()
         {
             Summary = summary,
             Description = description,
@@ -41,7 +42,7 @@ internal sealed record ReportContents
             Command = command,
             Rows = log.Rows,
             Bars = log.Bars,
-            Timeline = log.IsSampleSecret ? TimelineView.Secret
+            Timeline = run.Privacy?.Mechanism == PrivacyMechanism.Central ? TimelineView.Secret
                 : new(log.Timeline.Snapshot(), site => log.HasRegions ? $"region {site}" : NameOf(summary, site)),
             BarsLeftOut = log.BarsLeftOut,
             Failures = log.Failures,

@@ -48,9 +48,6 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Whether the run's members are regions instead of sites.</summary>
     public bool HasRegions { get; set; }
 
-    /// <summary>Whether the privacy guarantee requires that the selection of sites stays secret.</summary>
-    public bool IsSampleSecret => _last?.Privacy?.Mechanism == PrivacyMechanism.Central;
-
     /// <summary>One timeline bar for each task, in order of completion.</summary>
     public IReadOnlyList<TimelineBar> Bars => _bars;
 

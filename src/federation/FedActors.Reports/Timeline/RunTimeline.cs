@@ -1,10 +1,12 @@
 namespace FedActors.Reports.Timeline;
 
-/// <summary>What the sites of a run did over time. Times are in microseconds on the leader's clock.</summary>
+/// <summary>What the sites of a run did over time. Times are in microseconds.</summary>
 /// <param name="From">The start of the first round.</param>
 /// <param name="IsPartial">Whether the run has more than <see cref="TimelineRecorder.SitesMax"/> sites.</param>
+/// <param name="Skipped">The idle time that is left out. The leader's clock is ahead of the timeline's by this much.</param>
 internal sealed record RunTimeline(
-    long From, long To, long Epoch, IReadOnlyList<TimelineRow> Rows, IReadOnlyList<TimelineMark> Marks, bool IsPartial)
+    long From, long To, long Epoch, IReadOnlyList<TimelineRow> Rows, IReadOnlyList<TimelineMark> Marks, bool IsPartial,
+    long Skipped = 0)
 {
     public static RunTimeline Empty { get; } = new(0, 0, 0, [], [], false);
 

@@ -1,11 +1,15 @@
 namespace FedActors.Reports.Timeline;
 
-/// <summary>Records one row of a timeline.</summary>
+/// <summary>Records one row of a timeline. A task that ends without an answer is lost until its update is counted.</summary>
 /// <param name="spansMax">Returns the row's current share of the timeline's size.</param>
 internal sealed class SiteRecorder(Func<int> spansMax)
 {
     private readonly List<TimelineSpan> _tasks = [], _absences = [];
     private long? _absentSince;
+    private OpenTask? _replaced;
+
+    // The round of the task that was in progress when the row was stored.
+    private int? _interruptedRound;
 
     public OpenTask? Open { get; private set; }
 
@@ -18,6 +22,10 @@ internal sealed class SiteRecorder(Func<int> spansMax)
         _tasks.AddRange(row.Tasks);
         _absences.AddRange(isAbsent ? row.Absences[..^1] : row.Absences);
         _absentSince = isAbsent ? row.Absences[^1].From : null;
+        if (_tasks is [.., { Tasks: 0 } open])
+        {
+            (_tasks[^1], _interruptedRound) = (open with { Tasks = 1, Lost = open.Late }, open.Round);
+        }
     }
 
     public void Leave(long now) => _absentSince ??= now;
@@ -35,17 +43,12 @@ internal sealed class SiteRecorder(Func<int> spansMax)
     public void Begin(OpenTask task)
     {
         Return(task.From);
-        if (Open is { IsLate: true })
-        {
-            // A late update that arrives between rounds frees its site before it is counted.
-            Open.Deliver(task.From, Link);
-        }
-
-        End(task.From);
+        _replaced = Open;
+        End(task.From, isLost: Open is { IsLate: true } || Open?.Round != task.Round);
         Open = task;
     }
 
-    public void End(long now, bool isLost = false)
+    public void End(long now, bool isLost)
     {
         if (Open is { } task)
         {
@@ -63,21 +66,44 @@ internal sealed class SiteRecorder(Func<int> spansMax)
             Open.Deliver(now, Link);
             End(now, isLost);
         }
-        else if (isLost && _tasks is [.., { IsMerged: false } last] && last.Round == round)
+        else if (!isLost)
         {
-            _tasks[^1] = last with { Lost = 1 };
+            MarkCounted(round);
         }
+    }
+
+    /// <summary>Notes that the update of a task that has already ended was counted after all.</summary>
+    public void MarkCounted(int round)
+    {
+        int index = _tasks.FindLastIndex(task => task.Round <= round);
+        if (index < 0 || _tasks[index] is not { IsMerged: false, Lost: 1 } span || span.Round != round)
+        {
+            return;
+        }
+
+        if (_replaced?.From == span.From)
+        {
+            _replaced.Deliver(span.To, Link);
+            span = _replaced.Until(span.To);
+        }
+
+        _tasks[index] = span with { Tasks = 1, Lost = 0 };
     }
 
     /// <summary>Adds the part of a committed round's task that the row does not have yet.</summary>
     public void Recall(int round, long from, long to, bool isLate, bool isLost)
     {
         TimelineSpan last = _tasks.LastOrDefault();
+        if (_interruptedRound == round && last.Round == round)
+        {
+            _tasks[^1] = last = last with { Tasks = 0, Late = 0, Lost = 0 };
+        }
+
         if (last.Round != round || last.Tasks == 0)
         {
             Return(from);
             var task = TimelineSpan.Of(isLate ? SiteActivity.Late : SiteActivity.Untimed, Math.Max(from, last.To), to);
-            (task.Round, task.Tasks, task.Late, task.Lost) = (round, 1, isLate ? 1 : 0, isLost ? 1 : 0);
+            (task.Round, task.Tasks, task.Late, task.Lost) = (round, 1, isLate ? 1 : 0, isLate || isLost ? 1 : 0);
             TimelineCompaction.Add(_tasks, task, spansMax());
         }
     }

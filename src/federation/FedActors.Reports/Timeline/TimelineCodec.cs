@@ -17,7 +17,7 @@ internal static class TimelineCodec
             PutSpans(writer, row.Absences);
         }
 
-        Put(writer, timeline.Marks.Count);
+        Put(writer, timeline.Skipped, timeline.Marks.Count);
         foreach (TimelineMark mark in timeline.Marks)
         {
             Put(writer, (long)mark.Kind, mark.At - timeline.From, mark.Round, mark.Gap);
@@ -44,8 +44,9 @@ internal static class TimelineCodec
     {
         (long from, long to, long epoch, bool isPartial) = (next(), next(), next(), next() == 1);
         TimelineRow[] rows = Repeat(next(), () => new TimelineRow((int)next(), ReadSpans(next), ReadSpans(next)));
+        long skipped = next();
         TimelineMark[] marks = Repeat(next(), () => new TimelineMark((MarkKind)next(), from + next(), (int)next(), next()));
-        return new RunTimeline(from, to, epoch, rows, marks, isPartial);
+        return new RunTimeline(from, to, epoch, rows, marks, isPartial, skipped);
     }
 
     private static void PutSpans(BinaryWriter writer, TimelineSpan[] spans)

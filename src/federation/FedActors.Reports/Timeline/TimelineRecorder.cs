@@ -8,12 +8,15 @@ internal sealed class TimelineRecorder
 
     private const int SpansMax = 64_000, RowSpansMin = 48, RowSpansMax = 600;
 
+    // The clock stops after this many microseconds without work, so that a long pause does not squeeze the tasks.
+    private const long IdleMax = 60_000_000;
+
     private readonly Dictionary<int, SiteRecorder> _sites = [];
     private readonly List<TimelineMark> _marks = [];
-    private long? _from, _deadline;
-    private long _now, _epoch;
+    private long? _from, _deadline, _idleSince;
+    private long _now, _epoch, _skipped;
     private int _missing;
-    private bool _isPartial;
+    private bool _isPartial, _isPaused;
 
     /// <param name="earlier">What earlier leaders recorded.</param>
     public TimelineRecorder(RunTimeline? earlier = null)
@@ -21,6 +24,7 @@ internal sealed class TimelineRecorder
         if (earlier is { Rows.Count: > 0 })
         {
             (_from, _now, _epoch, _isPartial) = (earlier.From, earlier.To, earlier.Epoch, earlier.IsPartial);
+            (_idleSince, _skipped) = (_now, earlier.Skipped);
             _marks.AddRange(earlier.Marks);
             foreach (TimelineRow row in earlier.Rows)
             {
@@ -46,10 +50,10 @@ internal sealed class TimelineRecorder
             TimelineCompaction.Add(_marks, new TimelineMark(MarkKind.Leader, _now, 0, _now - before));
         }
 
-        (_epoch, _deadline) = (epoch.Value, null);
+        (_epoch, _deadline, _isPaused) = (epoch.Value, null, false);
         foreach (SiteRecorder site in _sites.Values)
         {
-            site.End(before);
+            site.End(before, isLost: site.Open is { IsLate: true });
             if (sitesRejoin)
             {
                 site.Leave(_now);
@@ -80,7 +84,7 @@ internal sealed class TimelineRecorder
                 site.Leave(_now);
                 break;
             case RunEvent.RoundStarted started:
-                (_missing, _deadline) = (started.Plan.UploadsWanted, null);
+                (_missing, _deadline, _idleSince) = (started.Plan.UploadsWanted, null, null);
                 Ask(started.Plan, 0);
                 break;
             case RunEvent.ClientsInvited invited: Ask(invited.Plan, invited.FirstSlot); break;
@@ -88,6 +92,7 @@ internal sealed class TimelineRecorder
             case RunEvent.SlotReopened again: Ask(again.Client, new OpenTask(_now, again.Key.Round.Value, null)); break;
             case RunEvent.SlotEnded ended: OnEnded(ended); break;
             case RunEvent.UpdateLate late: Site(late.Client)?.EndLate(_now, late.Key.Round.Value, !late.Counted); break;
+            case RunEvent.Paused or RunEvent.Resumed: _isPaused = happened is RunEvent.Paused; break;
             case RunEvent.RoundFailed failed: EndAttempt(MarkKind.Failure, failed.Round); break;
             case RunEvent.RoundCommitted committed: EndAttempt(MarkKind.Commit, committed.Record.Round); break;
         }
@@ -101,14 +106,21 @@ internal sealed class TimelineRecorder
             Lead(started, record.Epoch, sitesRejoin: false);
         }
 
-        _from ??= started.Microseconds;
+        Advance(started);
+        long from = started.Microseconds - _skipped;
+        (_from, _idleSince) = (_from ?? from, null);
         Advance(closed);
+        foreach (AcceptedUpdate carried in record.Accepted.Where(update => update.Key.Round != record.Round))
+        {
+            _sites.GetValueOrDefault(carried.Client.Value)?.MarkCounted(carried.Key.Round.Value);
+        }
+
         HashSet<int> late = [.. record.Stragglers], lost = [.. record.Dropouts, .. record.Refused];
         foreach ((int slot, ClientId client) in record.Cohort.Index())
         {
             // A transport reports every join, so a site without a row had not joined yet.
             Site(client, absentSince: HasTransfers ? _from : null)
-                ?.Recall(record.Round.Value, started.Microseconds, _now, late.Contains(slot), lost.Contains(slot));
+                ?.Recall(record.Round.Value, from, _now, late.Contains(slot), lost.Contains(slot));
         }
 
         EndAttempt(MarkKind.Commit, record.Round);
@@ -117,13 +129,22 @@ internal sealed class TimelineRecorder
     /// <summary>Returns a copy that reaches to the given time, or to the last event if that is later.</summary>
     public RunTimeline Snapshot(Instant now = default)
     {
-        long to = Math.Max(_now, now.Microseconds);
+        long skipped = SkippedAt(now), to = Math.Max(_now, now.Microseconds - skipped);
         return _from is not { } from ? RunTimeline.Empty : new(
-            from, to, _epoch, [.. _sites.Select(site => site.Value.RowOf(site.Key, to))], [.. _marks], _isPartial);
+            from, to, _epoch, [.. _sites.Select(site => site.Value.RowOf(site.Key, to))], [.. _marks], _isPartial, skipped);
     }
 
-    // The clock of a new leader may be behind that of its predecessor.
-    private void Advance(Instant now) => _now = Math.Max(_now, now.Microseconds);
+    private void Advance(Instant now)
+    {
+        // The clock of a new leader may be behind that of its predecessor.
+        _skipped = SkippedAt(now);
+        _now = Math.Max(_now, now.Microseconds - _skipped);
+        _idleSince = _idleSince < _now - IdleMax ? _now - IdleMax : _idleSince;
+    }
+
+    // During a pause, a late task stays open because no round takes its update.
+    private long SkippedAt(Instant now) => now.Microseconds - _idleSince - IdleMax is { } skipped && skipped > _skipped
+        && (_isPaused || _sites.Values.All(site => site.Open is null)) ? skipped : _skipped;
 
     private void Ask(RoundPlan plan, int firstSlot)
     {
@@ -162,6 +183,7 @@ internal sealed class TimelineRecorder
         _deadline ??= isLate && _missing > 0 ? _now : null;
         if (Site(ended.Client) is not { Open: { } task } site || task.Round != ended.Key.Round.Value)
         {
+            (isCounted ? Site(ended.Client) : null)?.MarkCounted(ended.Key.Round.Value);
             return;
         }
 
@@ -172,14 +194,14 @@ internal sealed class TimelineRecorder
 
         task.IsLate = isLate;
         task.IsShortened |= ended.Task is { Steps: > 0 and var steps, TrainUntil: { } limit }
-            && steps < task.FullSteps && _now >= limit.Microseconds;
+            && steps < task.FullSteps && _now + _skipped >= limit.Microseconds;
         if (!ended.Task.MayArrive)
         {
             site.End(_now, isLost: !isCounted);
         }
     }
 
-    // A stopped run also leaves stragglers, so a deadline is marked only when its attempt has an outcome.
+    // A region's abandoned round also leaves stragglers, so a deadline is marked only when its attempt has an outcome.
     private void EndAttempt(MarkKind outcome, RoundNumber round)
     {
         if (_deadline is { } at)
@@ -187,7 +209,7 @@ internal sealed class TimelineRecorder
             TimelineCompaction.Add(_marks, new TimelineMark(MarkKind.Deadline, at, round.Value));
         }
 
-        _deadline = null;
+        (_deadline, _idleSince) = (null, _now);
         TimelineCompaction.Add(_marks, new TimelineMark(outcome, _now, round.Value));
     }
 

@@ -668,7 +668,9 @@ public sealed class RunMachine
             return;
         }
 
+        // A task that the stop interrupts has missed no deadline.
         StepRound(default, new RoundInput.Abandon(reason));
+        Effects.RemoveAll(effect => effect is RoundEffect.Report(RunEvent.SlotEnded { Outcome: SlotOutcome.Straggler }));
         Round = null;
         Stop(RunEndReason.Stopped, reason);
     }
