@@ -16,7 +16,8 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         IReadOnlyList<RegisteredSite> sites = runs.Store.Sites.All();
         DateTimeOffset until = record?.End is null ? DateTimeOffset.MaxValue : RunLife.Moment(record.Since);
         string? command = record?.End is null or { IsResumable: true } ? RunAdvice.SteerCommand(run) : null;
-        return new ParticipationReport(fleet, options, NamesOf(sites)) { SteerCommand = command }.Shares(
+        IReadOnlyList<string> excluded = record?.Excluded ?? [];
+        return new ParticipationReport(fleet, options, NamesOf(sites)) { SteerCommand = command, Excluded = excluded }.Shares(
             sites.Where(site => site.FirstSeen <= until && !directory.Revoked.Contains(site.Site.Name))
                 .Select(site => (site.Site.Client.Value, 0L)));
     }

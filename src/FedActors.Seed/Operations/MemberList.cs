@@ -33,12 +33,18 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
             .UnionBy(seen.Values.Select(node => new RegisteredSite(node.Site, default, node.FirstSeen, node.FirstSeen)),
                 site => site.Site.Client)
             .OrderBy(site => site.Site.Client);
+        SiteDecisions? decisions = asked?.Progress is { HasEnded: false } active ? active.Decisions : null;
+        HashSet<string> declining = [.. decisions?.With(Acceptance.Declined) ?? []],
+            undecided = [.. decisions?.With(Acceptance.Waiting) ?? []];
         bool isOpen = participation.IsOpen(run);
         return participation.Read(run, book => sites.Select(site =>
         {
             Participation? part = isOpen ? book.Of(site.Site.Client.Value) : null;
             string? status = members.GetValueOrDefault(site.Site.Name);
-            MemberRow row = Row(site, asked, lanes, part, StateBetweenRuns(seen.GetValueOrDefault(site.Site.Name), status), sees);
+            string outside = declining.Contains(site.Site.Name) ? "not selected: it has declined the run"
+                : undecided.Contains(site.Site.Name) ? "not selected: it has not approved the run yet"
+                : StateBetweenRuns(seen.GetValueOrDefault(site.Site.Name), status);
+            MemberRow row = Row(site, asked, lanes, part, outside, sees);
             return row with { Cluster = status, Objection = objections.GetValueOrDefault(site.Site.Client) };
         }).ToArray());
     }

@@ -6,6 +6,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Lifecycle;
+using FedActors.Core.Pacing;
 using FedActors.Core.Privacy;
 using FedActors.Core.Rounds;
 using FedActors.Core.Training;
@@ -17,6 +18,7 @@ using FedActors.Seed.Hosting;
 using FedActors.Seed.Operations;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
+using FedActors.Seed.Tables;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -174,6 +176,20 @@ public sealed class SeveralRunsTests : IDisposable
 
         _view.SetWish("done", RunWish.Run, "olga", out Problem? over);
         Assert.Equal(Reasons.RunEnded, over?.Reason);
+    }
+
+    [Fact]
+    public void A_site_that_has_declined_is_called_neither_away_nor_absent()
+    {
+        RunProgress run = Lead("a");
+        _store.Store.Sites.Register(new SiteName("dora", new ClientId(1)), Guid.NewGuid());
+        _store.Store.Steering.Save("a", new FleetEstimate { Opportunities = 5, Sites = { [1] = new() { Absent = 5 } } });
+        (run.Record, run.Decisions) = (run.Record! with { Excluded = ["dora"] }, new SiteDecisions(TimeProvider.System));
+        Enter(run, run.Record.State);
+        Assert.Contains("because it has declined the run", _view.Measured.Shares("a")![0].Finding, StringComparison.Ordinal);
+
+        run.Decisions.Hear(new SiteVerdict("dora", Acceptance.Declined, DeclineCause.Policy, "policy: runs"));
+        Assert.Equal("not selected: it has declined the run", _view.Members("a")![0].State);
     }
 
     [Fact]

@@ -1,6 +1,11 @@
+using System.Text.RegularExpressions;
 using FedActors.Core.Metrics;
 using FedActors.Core.Pacing;
+using FedActors.Core.Rounds;
+using FedActors.Federation.InProcess;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Chaos;
+using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
@@ -111,6 +116,37 @@ public sealed class PacingTests
         Assert.All(recalled.Fleet.Sites.Values.Where(site => site.Presence[0] == 0),
             site => Assert.Equal(30, site.Counted + site.Late + site.Absent));
         Assert.Equal(0, recalled.Fleet.Sites[2].Absent);
+    }
+
+    [Fact]
+    public void Tasks_that_a_stop_interrupts_are_not_late()
+    {
+        using var stop = new CancellationTokenSource();
+        var log = new RunLog(() => 0) { Changed = happened => { if (happened is RunEvent.RoundStarted) { stop.Cancel(); } } };
+        var scenario = Scenario.Load(Played.PathOf("fleet"), new() { Settings = ["training.epochs=1000000"] });
+        RunEnd end = InProcessFederation.Run(
+            scenario.Options, scenario.Federated, new MemoryJournal(), new MemoryModelStore(), log, stop.Token);
+
+        Assert.Equal(0, log.Summarise("", scenario.Run, end, 0, 1).Stragglers);
+        Assert.Equal([0, 0, 0, 0, 0], log.Timeline.Snapshot().Rows.Select(row => row.Total().Late + row.Total().Lost));
+    }
+
+    [Theory]
+    [InlineData("model.kind=mlp", 100)]
+    [InlineData("model.kind=softmax", 30)]
+    public void A_measured_scenario_has_the_true_speeds_under_automatic_training(string model, int rounds)
+    {
+        string[] settings =
+        [
+            Fleet(["speed = 25", .. Enumerable.Repeat("speed = 100", 4)]), "model=null", model, $"run.rounds={rounds}",
+            "training=null", "training.automatic=true",
+        ];
+        var options = Scenario.ReadOptions(Played.PathOf("fleet"), new() { Settings = settings }).Options;
+        string text = MeasuredScenario.Of(options, Played.Of("fleet", settings).Log.Sites.Fleet, site => $"s{site}");
+
+        int[] speeds = [.. Regex.Matches(text, @"speed = (\d+)").Select(speed => int.Parse(speed.Groups[1].Value))];
+        Assert.InRange(speeds[0], 18, 30);
+        Assert.All(speeds[1..], speed => Assert.InRange(speed, 75, 120));
     }
 
     [Fact]

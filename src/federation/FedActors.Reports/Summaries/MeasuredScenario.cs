@@ -11,26 +11,36 @@ internal static class MeasuredScenario
     [
         "seed ", "run.over-selection ", "run.uploads-min ", "run.deadline", "run.adaptive-deadline.",
         "run.task-sizing.", "run.late ", "run.staleness-max ", "run.mode ", "run.fed", "run.time-budget ", "run.attempts-max ",
-        "run.retry-delay ", "training.batch-size ", "training.steps-max ", "compression.", "clients.heartbeat ",
+        "run.retry-delay ", "compression.", "clients.heartbeat ",
     ];
 
     public static string Of(FederationOptions options, FleetEstimate fleet, Func<int, string> nameOf)
     {
         RunOptions run = options.Run with { StartedBy = null, MembersMin = 1, WaitMax = null };
         string[] settings = ChangedSettings.AsText(options with { Run = run }).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        run = run with { Local = TaskOf(run, fleet) };
         bool keepsData = options.Data.Source is DataSource.Synthetic or DataSource.Blobs or DataSource.Linear
             && options.Model.From is null && fleet.Sites.Keys.SequenceEqual(Enumerable.Range(0, options.Data.Centres));
         return string.Join('\n', (IEnumerable<string>)
         [
             $"# Measured in {Figures.Count(fleet.Rounds, "round")}. Each speed includes the site's overhead and network latency.",
-            .. keepsData ? settings : StandIn(options, fleet, settings),
+            .. keepsData ? settings : StandIn(options with { Run = run }, fleet, settings),
             "devices { overhead = 0s, duration-sigma = 0.02, upload.median = 1e12, download.median = 1e12 }",
             "network.latency = 1ms",
             "fleet.sites = [",
-            .. fleet.Sites.Select(site => Line(nameOf(site.Key), site.Value, fleet, run)),
+            .. fleet.Sites.Select(site => Line(nameOf(site.Key), site.Value, fleet, run, keepsData)),
             "]",
             "",
         ]);
+    }
+
+    /// <summary>Returns a site's full task. Automatic training derives it from the size of the site of an average row.</summary>
+    private static LocalTraining TaskOf(RunOptions run, FleetEstimate fleet)
+    {
+        long rows = fleet.Sites.Values.Sum(RowsOf);
+        long siteRows = (long)(fleet.Sites.Values.Sum(site => (double)RowsOf(site) * RowsOf(site)) / rows);
+        TrainingControl control = new(rows, siteRows, []) { AnnealsAfter = run.Automatic?.WhyNotValidated is null ? null : 0 };
+        return run.Automatic is null ? run.Local : new AutomaticRound(run, control, round: 1).Local;
     }
 
     private static IEnumerable<string> StandIn(FederationOptions options, FleetEstimate fleet, string[] settings) =>
@@ -40,6 +50,8 @@ internal static class MeasuredScenario
         $"model {{ kind = none, parameters = {fleet.Dimension} }}",
         $"data {{ source = none, none.sizes = [{string.Join(", ", fleet.Sites.Values.Select(RowsOf))}] }}",
         $"training.epochs = {options.Run.Local.Epochs}",
+        $"training.batch-size = {(options.Run.Local.BatchSize > 0 ? $"{options.Run.Local.BatchSize}" : "full")}",
+        .. options.Run.Local.StepsMax > 0 ? [$"training.steps-max = {options.Run.Local.StepsMax}"] : (string[])[],
         $"run.rounds = {options.Run.RoundsMax}",
         $"run.cohort = {(options.Run.SelectsAll ? "all" : $"{Math.Min(options.Run.CohortSize, fleet.Sites.Count)}")}",
         .. options.Run is { IsAutoPaced: true, Late: LateUpdatePolicy.Refuse } ? ["run.late = refuse"] : (string[])[],
@@ -48,12 +60,16 @@ internal static class MeasuredScenario
 
     private static long RowsOf(SiteEstimate site) => Math.Max(1, site.Examples);
 
-    private static string Line(string name, SiteEstimate site, FleetEstimate fleet, RunOptions run)
+    private static string Line(string name, SiteEstimate site, FleetEstimate fleet, RunOptions run, bool keepsData)
     {
         LocalTraining local = run.Local;
         double examples = Math.Min(
             (double)RowsOf(site) * local.Epochs,
             local is { StepsMax: > 0, BatchSize: > 0 } ? (double)local.StepsMax * local.BatchSize : double.MaxValue);
+
+        // The simulator counts validation as a third of a training pass over those rows. Random updates need none.
+        examples += keepsData && local.Automatic is { Validates: true }
+            ? RowsOf(site) / (3.0 * AutomaticTask.FoldsFor(RowsOf(site))) : 0;
         bool isTimed = site.TimedTasks > 0;
         double seconds = !isTimed ? 2 * Math.Max(0.5, site.OverdueSeconds)
             : Math.Max(0.01 * site.MeanSeconds,

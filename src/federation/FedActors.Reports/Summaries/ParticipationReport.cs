@@ -6,10 +6,13 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 {
     private const int NamedMax = 3;
 
-    private enum Cause { Computing, Link, Outage, Absence, Refusal }
+    private enum Cause { Computing, Link, Outage, Absence, Refusal, Objection }
 
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
+
+    /// <summary>The names of the sites that have declined the run or have not approved it.</summary>
+    public IReadOnlyList<string> Excluded { get; init; } = [];
 
     /// <summary>Returns the lines for the sites with most data that are left out or do little of their work.</summary>
     public static IEnumerable<string> Lines(IReadOnlyList<SiteShare>? shares)
@@ -82,6 +85,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         Cause cause = !share.IsLeftOut || site.Late >= Math.Max(site.Absent, site.Refused) ? isOnLink
             ? Cause.Link : Cause.Computing
             : site.Absent < site.Refused ? Cause.Refusal
+            : Excluded.Contains(share.Name) ? Cause.Objection
             : 2 * site.Unreachable > site.Absent ? Cause.Outage : Cause.Absence;
         string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
         string unit = missed + site.Counted > fleet.Rounds ? "attempt" : "round";
@@ -89,13 +93,15 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             : $"its tasks were shortened to {Figures.Percent(share.TaskShare)}";
         return share with
         {
-            Cause = (cause == Cause.Outage ? Cause.Link : cause).ToString().ToLowerInvariant(),
+            Cause = (cause switch { Cause.Outage => Cause.Link, Cause.Objection => Cause.Refusal, _ => cause })
+                .ToString().ToLowerInvariant(),
             Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because " + cause switch
             {
                 Cause.Computing => "its training is too slow",
                 Cause.Link => "its link is too slow",
                 Cause.Outage => "its link was silent or interrupted",
                 Cause.Absence => "it was absent",
+                Cause.Objection => "it has declined the run or has not approved it",
                 _ => "it declined its tasks or sent invalid updates",
             },
             Fix = FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
@@ -108,6 +114,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             ? "It has returned since, so more rounds raise its share." : "Start its node, and check that it accepts the run.",
         Cause.Outage => isBack ? "Its node kept running, so check the site's network."
             : "Check the site's network, and that its machine is running.",
+        Cause.Objection => "Ask the site's steward; the node's log has the details.",
         Cause.Refusal => "The log has the reason for each refusal.",
         _ when run.Versions is not null => "To count it more often, use run.mode = rounds with run.deadline = auto.",
         _ when !share.IsLeftOut => $"To give it more time, raise {(run.IsAutoPaced ? "run.deadline-min" : "run.deadline")}.",
