@@ -46,8 +46,8 @@ internal static class PageBench
     /// <summary>Measures the dashboard of 1,000 connected sites after 1,000 rounds, each of which selects some of them.</summary>
     public static void RunLarge(BenchReport report)
     {
-        const int sites = 1000, rounds = 1000, roundsPerStep = 200;
-        (int cohort, int reports, int looks) = report.IsQuick ? (10, 1, 3) : (30, 3, 5);
+        const int sites = 1000, rounds = 1000, roundsPerStep = 200, reports = 1;
+        (int cohort, int looks) = report.IsQuick ? (10, 3) : (20, 5);
         report.Progress($"connecting {sites:#,0} sites");
         using var cluster = new BenchCluster();
         IReadOnlyList<string> kits = cluster.Kits(sites);

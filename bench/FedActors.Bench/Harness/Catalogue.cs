@@ -109,7 +109,7 @@ internal static class Catalogue
             AnalysisClusterBench.StartToResult, AnalysisClusterBench.MaskedRound) { QuickParts = 1 },
         new("cluster-page", "the dashboard with 100 sites and 1,000 rounds, and the seed node's load from 100 open "
             + "dashboards", PageBench.Run),
-        new("cluster-timeline", "the dashboard and its timeline with 1,000 sites and 1,000 rounds of 30 sites each",
+        new("cluster-timeline", "the dashboard and its timeline with 1,000 sites and 1,000 rounds of 20 sites each",
             PageBench.RunLarge),
         new("cluster-smoke", "smoke test of the cluster benchmarks: three rounds with two nodes, and three cluster "
             + "members", SmokeBench.Run, MembersBench.Few),
