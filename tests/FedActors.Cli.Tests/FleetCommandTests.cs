@@ -53,7 +53,7 @@ public sealed class FleetCommandTests : IDisposable
             "sweep", "fleet.sites = [{ name = a, speed = 10 }, { name = b, speed = 500 }, { name = c, speed = 500 }]",
             "--policy", "auto", "--policy", "wait", "--policy", "<b>:run.deadline=1s", "--seeds", "2", "--report", "report");
         Assert.Equal((0, ""), (run.Code, run.Errors));
-        Assert.Equal(6, run.Output.Split('\n').Count(line => line.StartsWith("seed ", StringComparison.Ordinal)));
+        Assert.Equal(6, run.Output.Split('\n').Count(line => line.StartsWith("random seed ", StringComparison.Ordinal)));
         string page = File.ReadAllText(_directory["report/index.html"]);
         Assert.All((string[])["<svg", "&lt;b&gt;", "worst site", "wasted"], part => Assert.Contains(part, page));
     }

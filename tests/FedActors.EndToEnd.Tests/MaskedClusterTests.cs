@@ -30,6 +30,18 @@ public sealed class MaskedClusterTests
     }
 
     [Fact]
+    public void Narrow_masks_give_the_model_of_one_process_with_a_third_of_the_bits()
+    {
+        using var cluster = new Cluster($"{Run(rounds: 3)}\ntraining.clip-norm = null\nmodel {{ kind = mlp, hidden = [150, 150] }}");
+        Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
+        Site[] nodes = [.. Enumerable.Range(0, Nodes).Select(node => cluster.Node(node, "node.exit-when-run-ends=true"))];
+        string model = seed.Until("run-ended").GetProperty("model").GetString()!;
+        Assert.All(nodes.Append(seed), site => Assert.Equal((0, ""), site.End()));
+        Assert.Equal(cluster.InProcess().Model.ToString(), model);
+        Assert.InRange(AssertSound(cluster, 3)[^1].Encoding!.UploadBits, 8, 11);
+    }
+
+    [Fact]
     public void A_node_that_is_killed_after_sharing_its_secrets_costs_the_round_only_its_own_update()
     {
         using var cluster = new Cluster(Run(rounds: 4));

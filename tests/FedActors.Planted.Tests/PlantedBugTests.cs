@@ -61,6 +61,12 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     public void A_planted_bug_is_found_in_follow_up_queries(string bug, string invariant) =>
         Find(bug, invariant, seed => ChaosRun.Of(FollowUpWorlds.Draw(seed)));
 
+    [Theory]
+    [InlineData("WrappedSumCommitted", "sum-within-rounding")]
+    [InlineData("RepetitionLosesSites", "repetition-has-same-sites")]
+    public void A_planted_bug_is_found_in_narrow_masks(string bug, string invariant) =>
+        Find(bug, invariant, seed => ChaosRun.Of(NarrowWorlds.Draw(seed)));
+
     [Fact]
     public void Without_a_bug_the_same_build_finds_nothing()
     {

@@ -18,18 +18,24 @@ internal sealed class DelayLine : IAsyncDisposable
     private readonly TimeSpan _delay;
     private readonly int _target;
     private readonly Task _accepting;
+    private readonly double _bytesPerSecond;
+    private long _delivered;
 
     /// <summary>Starts the proxy, which accepts any number of connections.</summary>
     /// <param name="delay">The one-way delay, applied in both directions.</param>
-    public DelayLine(int target, TimeSpan delay)
+    /// <param name="bytesPerSecond">The rate of each connection in each direction.</param>
+    public DelayLine(int target, TimeSpan delay, double bytesPerSecond = double.PositiveInfinity)
     {
-        (_target, _delay) = (target, delay);
+        (_target, _delay, _bytesPerSecond) = (target, delay, bytesPerSecond);
         _listener.Start();
         Port = ((IPEndPoint)_listener.LocalEndpoint).Port;
         _accepting = AcceptAsync();
     }
 
     public int Port { get; }
+
+    /// <summary>The bytes that have arrived in either direction.</summary>
+    public long Delivered => Interlocked.Read(ref _delivered);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -81,9 +87,11 @@ internal sealed class DelayLine : IAsyncDisposable
         Task arriving = ArriveAsync(onTheWay.Reader, to);
         var buffer = new byte[PieceBytes];
         int count;
+        long sentAt = 0;
         while ((count = await from.ReceiveAsync(buffer, _stopping.Token)) > 0)
         {
-            onTheWay.Writer.TryWrite((Stopwatch.GetTimestamp() + (long)(_delay.TotalSeconds * Stopwatch.Frequency), buffer[..count]));
+            sentAt = Math.Max(sentAt, Stopwatch.GetTimestamp()) + (long)(count / _bytesPerSecond * Stopwatch.Frequency);
+            onTheWay.Writer.TryWrite((sentAt + (long)(_delay.TotalSeconds * Stopwatch.Frequency), buffer[..count]));
         }
 
         onTheWay.Writer.Complete();
@@ -100,6 +108,7 @@ internal sealed class DelayLine : IAsyncDisposable
                 await Task.Delay(left, _stopping.Token);
             }
 
+            Interlocked.Add(ref _delivered, bytes.Length);
             for (int sent = 0; sent < bytes.Length;)
             {
                 sent += await to.SendAsync(bytes.AsMemory(sent), _stopping.Token);

@@ -69,6 +69,10 @@ internal static class Catalogue
         new("cohort-masks", "time that masking adds to an analysis round of 10 sites in one process", CohortMasksBench.Run),
         new("paillier", "a round of 10 nodes with 1,000 Paillier-encrypted parameters", PaillierBench.Run),
         new("compression", "compressing and decompressing an update of 10 million floats, on one core", CompressionBench.Run),
+        new("links-scenario", "bytes, time and accuracy of narrow masks at 2 Mbit/s, compared with float32",
+            LinkScenarioBench.Traffic, LinkScenarioBench.FewSites, LinkScenarioBench.ManySites) { QuickParts = 2 },
+        new("links-cluster", "a masked round of 45 MB on real processes at 50 Mbit/s; automatic compression on loopback",
+            LinksBench.Masked, LinksBench.Loopback) { QuickParts = 1 },
         new("safetensors", "writing and reading a model of 25 million floats", SafetensorsBench.Run),
         new("accounting", "epsilon of 14,062 steps with both accountants; sampling discrete "
             + "noise", AccountingBench.Accountants, AccountingBench.Samplers),

@@ -43,7 +43,11 @@ internal static partial class RunSubmission
                 }
 
                 JsonNode defaults = JsonNode.Parse(EffectiveConfiguration.Json(FederationSettings.Defaults))!;
-                if (!Dispensable.Contains(path) && !JsonNode.DeepEquals(At(settings, names), At(defaults, names)))
+                if (path == "compression.automatic")
+                {
+                    ErrorLine.Warn(["the seed node runs an earlier release, so models and updates are not compressed."]);
+                }
+                else if (!Dispensable.Contains(path) && !JsonNode.DeepEquals(At(settings, names), At(defaults, names)))
                 {
                     throw new MalformedInputException(
                         path, "the seed node runs an earlier release, which does not support this setting. Upgrade the seed "

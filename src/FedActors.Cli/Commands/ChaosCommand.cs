@@ -28,10 +28,11 @@ internal static class ChaosCommand
             Options.Flag("--pacing", "Use run.deadline = auto, and change deadline, quorum and pacing during each run.");
         Option<bool> followUps =
             Options.Flag("--follow-ups", "Run a computation that sends follow-up queries, as boosted trees do on a cluster.");
+        Option<bool> masks = Options.Flag("--masks", "Train with narrow masks, and with updates that sometimes wrap the sum.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, runs, analyses, lifecycle, pacing, followUps, Options.Json,
+            seeds, seed, runs, analyses, lifecycle, pacing, followUps, masks, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -72,19 +73,25 @@ internal static class ChaosCommand
                     "--follow-ups simulates one computation; remove --pacing, --lifecycle, --runs and --analyses.");
             }
 
+            if (parsed.GetValue(masks)
+                && (Array.Exists([followUps, pacing, lifecycle, analyses], parsed.GetValue) || parsed.GetValue(runs) is not null))
+            {
+                throw new UsageException("--masks chooses its own run; give only --seed or --seeds with it.");
+            }
+
             return Run(
                 first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.GetValue(lifecycle),
-                parsed.GetValue(pacing), parsed.GetValue(followUps), parsed.WantsJson);
+                parsed.GetValue(pacing), parsed.GetValue(followUps), parsed.GetValue(masks), parsed.WantsJson);
         });
     }
 
     private static int Run(
-        ulong first, int count, int? runs, bool computes, bool lifecycle, bool pacing, bool followUps,
+        ulong first, int count, int? runs, bool computes, bool lifecycle, bool pacing, bool followUps, bool masks,
         bool wantsJson) => Session.Interruptible(stop =>
     {
         Screen screen = Screen.For(wantsJson);
         int done = 0;
-        string[] sameRuns = followUps ? ["--follow-ups"]
+        string[] sameRuns = masks ? ["--masks"] : followUps ? ["--follow-ups"]
             : pacing ? ["--pacing"] : lifecycle ? ["--lifecycle"] : computes ? ["--analyses"] : runs is null
             ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
@@ -106,7 +113,7 @@ internal static class ChaosCommand
         Action<string>? describe = count == 1 && !wantsJson ? text => Console.Out.WriteLine(Screen.Printable(text)) : null;
         ChaosSummary summary = ChaosRunner.Run(
             first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes, lifecycle: lifecycle,
-            pacing: pacing, followUps: followUps);
+            pacing: pacing, followUps: followUps, masks: masks);
         if (wantsJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(summary, ChaosJson.Default.ChaosSummary));

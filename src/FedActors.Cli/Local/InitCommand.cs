@@ -37,7 +37,7 @@ internal static class InitCommand
             "fedactors init --to trial north south east",
             "fedactors init --to hospitals --host seed.example.org north south")
         {
-            sites, to, host, RunChoice.Chosen, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
+            sites, to, host, RunChoice.Chosen, RunChoice.Masks, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
@@ -45,13 +45,14 @@ internal static class InitCommand
             RequireEmpty(federation.Root);
             IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
             TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
+            string[] changes = RunChoice.Changes(parsed, parsed.GetValue(set)!);
             if (parsed.GetValue(host) is { } address)
             {
                 return parsed.GetValue(noRun) && RunChoice.FirstGiven(parsed) is { } idle
                     ? throw new UsageException(
                         $"with --host and --no-run, {idle.Name} has no effect. Pass it to `fedactors start`.")
                     : Print(new InitDeployment(federation, InitHost.Parse(address, parsed.GetValue(port)), named)
-                        .Create(parsed, parsed.GetValue(set)!, lifetime));
+                        .Create(parsed, changes, lifetime));
             }
 
             if (named is [])
@@ -64,7 +65,7 @@ internal static class InitCommand
                 && named.Any(site => site.File is not null);
             var plan = new InitPlan(
                 federation.Name, named, RunChoice.FileOf(parsed), RunChoice.NetworkOf(parsed),
-                [.. needsExample ? ["analysis.kind=describe"] : chosen, .. parsed.GetValue(set)!])
+                [.. needsExample ? ["analysis.kind=describe"] : chosen, .. changes])
             {
                 HasRun = !parsed.GetValue(noRun),
             };
@@ -126,6 +127,11 @@ internal static class InitCommand
                 + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "");
         yield return plan.HasRun ? $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}."
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
+        foreach (string line in RunChoice.Visibility(plan.Run))
+        {
+            yield return line;
+        }
+
         if (plan.Run.Study is not null && plan.Sites.Count < SecAggSetting.CohortMin)
         {
             yield return $"Secure aggregation is off because it needs at least {SecAggSetting.CohortMin} sites. The seed node "

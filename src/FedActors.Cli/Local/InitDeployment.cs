@@ -25,6 +25,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         [
             $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.MembersMin), "site")} to join.",
             .. PermissionNotice.OfRun(run, sites.Count),
+            .. RunChoice.Visibility(run),
         ];
         InitWriter.AllOrNothing(federation, () =>
         {

@@ -45,7 +45,19 @@ internal static class RunChoice
         Family.AcceptOnlyFromAmong("binomial", "gaussian", "poisson");
     }
 
+    public static Option<bool> Masks { get; } = Options.Flag("--masks",
+        "Use secure aggregation, so that the seed node sees only the sum of the sites' updates. It needs three sites.");
+
     public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Class, Regression, Analysis, Formula, Family, RunFile];
+
+    /// <summary>Returns the setting of <c>--masks</c>, followed by those of <c>--set</c>.</summary>
+    public static string[] Changes(ParseResult parsed, IEnumerable<string> set) =>
+        parsed.GetValue(Masks) ? ["aggregation.encryption=secagg-plus", .. set] : [.. set];
+
+    /// <summary>Says whether the seed node sees single updates, if the run has any.</summary>
+    public static string[] Visibility(FederationOptions run) => run is { Study: not null } or { Run.IsEvaluation: true } ? []
+        : run.Run.Encryption is not null ? ["Updates are masked, so the seed node sees only their sum."]
+        : ["The seed node can see each site's update. With --masks and at least three sites, it sees only their sum."];
 
     /// <summary>Returns the run file that the user specified, or null if there is none.</summary>
     public static string? FileOf(ParseResult parsed) =>

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Plans;
 
-/// <summary>The automatic pacing and training of a run that options describe, as <c>path=value</c> settings.</summary>
+/// <summary>The automatic settings of a run that options describe, as <c>path=value</c> settings.</summary>
 internal static class RunDefaults
 {
     private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
@@ -22,27 +22,37 @@ internal static class RunDefaults
             "data.blobs.examples=1000", "data.blobs.test-examples=200",
         ];
 
-    /// <summary>Turns automatic training on where it takes effect.</summary>
+    /// <summary>Turns automatic training and compression on where they take effect.</summary>
     /// <param name="parseWith">Parses the run with one more default.</param>
     /// <param name="isGenerated">Whether the run uses the generated data of <c>init</c>.</param>
     public static string[] Training(Func<string, ConfigSection> parseWith, bool isGenerated)
     {
         const string Automatic = "training.automatic=true";
-        FederationOptions tried = FederationReader.ReadAlone(parseWith(Automatic));
+        ConfigSection root = parseWith(Automatic);
+        FederationOptions tried = FederationReader.ReadAlone(root);
+        string[] compression = tried is { Study: null, Run.AllowsAutomaticCompression: true }
+            && !root.HasValue("compression") ? ["compression.automatic=true"] : [];
 
         // At the general default rate of 0.1, the first steps of these overshoot, and a short run does not recover.
         string[] manual = tried.Run.Automatic is { ChoosesOptimizer: true, Family: not ModelFamily.Own } ? []
             : tried.Model.Kind == ModelKind.Resnet18 ? ["training.learning-rate=0.003"]
             : isGenerated ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
         // A client of another framework keeps the plain averaging that it was written for.
-        return tried is { IsAutomatic: true, Model.IsAdapted: false } ? [Automatic, .. manual] : manual;
+        return tried is { IsAutomatic: true, Model.IsAdapted: false }
+            ? [Automatic, .. manual, .. compression] : [.. manual, .. compression];
     }
 
     /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>
     /// <param name="least">The lowest quorum to choose.</param>
     public static IEnumerable<string> Pacing(ConfigSection stated, int sites, int least)
     {
-        least = Math.Max(least, stated.String("aggregation.encryption", "none") == "none" ? 1 : SecAggSetting.CohortMin);
+        bool isMasked = stated.String("aggregation.encryption", "none") != "none";
+        least = Math.Max(least, isMasked ? SecAggSetting.CohortMin : 1);
+        if (isMasked && sites == SecAggSetting.CohortMin)
+        {
+            yield return "aggregation.dropout-rate=0";
+        }
+
         yield return $"run.members-min={sites}";
         bool hasRounds = stated.String("run.mode", "rounds") == "rounds";
         if (hasRounds && !FixedPacing.Any(path => stated.Bool(path, false)))

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Text.Json.Serialization;
 
 namespace FedActors.Core.Compression;
 
@@ -31,6 +32,9 @@ public sealed class CodePlan
 
     /// <summary>The name of the tensor that holds the strategy's scalars (uncompressed F32).</summary>
     public const string NumbersTensor = "numbers";
+
+    /// <summary>The name of the tensor that holds the values of <see cref="UpdateParts.Exact"/> (F32).</summary>
+    internal const string BuffersTensor = "buffers";
 
     /// <summary>Creates the plan for updates with the given compression and layout.</summary>
     /// <param name="compression">Valid options that enable some form of compression.</param>
@@ -103,6 +107,11 @@ public sealed class CodePlan
             yield return Tensor(SeedTensor, SafetensorsDtype.I32, 2);
         }
 
+        if (Parts.Exact is { } ranges)
+        {
+            yield return Tensor(BuffersTensor, SafetensorsDtype.F32, ranges.Sum(range => range.Length));
+        }
+
         if (Parts.Numbers > 0)
         {
             yield return Tensor(NumbersTensor, SafetensorsDtype.F32, Parts.Numbers);
@@ -119,6 +128,10 @@ public sealed class CodePlan
 /// <param name="Numbers">The number of trailing scalars, which are never compressed.</param>
 public readonly record struct UpdateParts(int Vectors, int VectorLength, int Numbers)
 {
+    /// <summary>The ranges that are not compressed; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ValueRange>? Exact { get; init; }
+
     /// <summary>The total number of values in the vectors. These are the values that are compressed.</summary>
     public int Values => checked(Vectors * VectorLength);
 
@@ -126,3 +139,6 @@ public readonly record struct UpdateParts(int Vectors, int VectorLength, int Num
 
     public static UpdateParts Model(int length) => new(1, length, 0);
 }
+
+/// <summary>Consecutive values of an update.</summary>
+public readonly record struct ValueRange(int Offset, int Length);

@@ -31,10 +31,28 @@ internal sealed class CodedSource(CodePlan plan, CodedLayout layout, UpdateLayou
             ReadScattered(offset, values);
         }
 
+        ReadExact(offset, values);
         Span<float> numbers = destination[values.Length..];
         if (!numbers.IsEmpty)
         {
             file(layout.PlaceOf(CodePlan.NumbersTensor) + ((long)(offset + values.Length - plan.Parts.Values) * sizeof(float)), MemoryMarshal.AsBytes(numbers));
+        }
+    }
+
+    private void ReadExact(int offset, Span<float> destination)
+    {
+        long place = 0;
+        for (int index = 0; index < plan.Parts.Exact?.Count; index++)
+        {
+            ValueRange range = plan.Parts.Exact[index];
+            int from = Math.Max(offset, range.Offset), to = Math.Min(offset + destination.Length, range.Offset + range.Length);
+            if (from < to)
+            {
+                file(layout.PlaceOf(CodePlan.BuffersTensor) + ((place + from - range.Offset) * sizeof(float)),
+                    MemoryMarshal.AsBytes(destination[(from - offset)..(to - offset)]));
+            }
+
+            place += range.Length;
         }
     }
 

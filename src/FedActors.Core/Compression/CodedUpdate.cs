@@ -68,6 +68,8 @@ public sealed class CodedUpdate : IEncodedUpdate
     /// <summary>Scales the encoded update without repeating value selection or quantisation.</summary>
     internal void Scale(float factor)
     {
+        Span<float> exact = MemoryMarshal.Cast<byte, float>(this[CodePlan.BuffersTensor]);
+        TensorPrimitives.Multiply(exact, factor, exact);
         if (Plan.Compression.HasLevels)
         {
             Span<float> scales = MemoryMarshal.Cast<byte, float>(this[CodePlan.ScalesTensor]);

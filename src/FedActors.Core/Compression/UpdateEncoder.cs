@@ -18,6 +18,11 @@ internal static class UpdateEncoder
         ArgumentOutOfRangeException.ThrowIfNotEqual(update.Length, plan.Parts.Length);
         Invariant.Require(BitConverter.IsLittleEndian);
         var coded = new CodedUpdate(plan);
+        if (plan.Parts.Exact is { } exact)
+        {
+            update = SetAside(update.ToArray(), exact, MemoryMarshal.Cast<byte, float>(coded[CodePlan.BuffersTensor]));
+        }
+
         ReadOnlySpan<float> values = plan.IsSparse ? Select(plan, update, MemoryMarshal.Cast<byte, int>(coded[CodePlan.IndicesTensor])) : update[..plan.Parts.Values];
         if (plan.Compression.HasLevels)
         {
@@ -39,6 +44,19 @@ internal static class UpdateEncoder
         }
 
         return coded;
+    }
+
+    /// <summary>Moves the ranges out of the update, so that they do not affect their blocks' scales.</summary>
+    private static float[] SetAside(float[] update, IReadOnlyList<ValueRange> ranges, Span<float> aside)
+    {
+        foreach ((int offset, int length) in ranges)
+        {
+            update.AsSpan(offset, length).CopyTo(aside);
+            Array.Clear(update, offset, length);
+            aside = aside[length..];
+        }
+
+        return update;
     }
 
     /// <summary>Selects the largest-magnitude values of each vector and returns them concatenated.</summary>

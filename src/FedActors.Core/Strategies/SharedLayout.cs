@@ -61,6 +61,13 @@ internal static class SharedLayout
         return new UpdateParts((whole.Dimension - numbers) / model, model, numbers);
     }
 
+    /// <summary>Returns the parts of an update, with the ranges that the compression leaves exact.</summary>
+    public static UpdateParts PartsOf(ModelShape whole, UpdateCompression compression) => PartsOf(whole) with
+    {
+        Exact = compression.ExactBuffers && whole.Buffers.Count > 0
+            ? [.. whole.Buffers.Select(buffer => new ValueRange(buffer.Offset, buffer.Length))] : null,
+    };
+
     /// <summary>Returns the shape of the strategy's server-only vectors, or null if it has none.</summary>
     public static ModelShape? ServerOf(int modelLength, Strategy strategy) => strategy.ServerVectors.Count == 0
         ? null

@@ -64,7 +64,8 @@ internal static class LocalRound
         // Compress before computing the digest, so that the digest covers the values that the aggregator decodes.
         CodedUpdate? coded = null;
         if (!task.Local.Compression.IsNone
-            && UpdateCompressor.Apply(task, SharedLayout.PartsOf(model.Shape), update, centre.Memory, out coded) is { } failure)
+            && SharedLayout.PartsOf(model.Shape, task.Local.Compression) is var parts
+            && UpdateCompressor.Apply(task, parts, update, centre.Memory, out coded) is { } failure)
         {
             return new LocalUpdate.None(failure);
         }

@@ -29,7 +29,7 @@ internal static class ModelStep
     {
         float[] step = LargeVectors.AllocateUninitialized(next.Dimension);
         TensorPrimitives.Subtract(next.Values, before.Values, step);
-        UpdateParts parts = SharedLayout.PartsOf(next.Shape);
+        UpdateParts parts = SharedLayout.PartsOf(next.Shape, compression);
         CodedUpdate coded = UpdateEncoder.Encode(new CodePlan(compression, parts), step, new SeededRandom(runSeed, round.Value, -1, RandomPurpose.Transform).NextUInt64());
         try
         {
@@ -45,32 +45,44 @@ internal static class ModelStep
         return coded;
     }
 
-    /// <summary>Reconstructs the next model from the previous model and a file with the compressed difference.</summary>
-    /// <returns>
-    /// The next model, or null if the file is not a valid difference for this model shape. The caller must verify the result's
-    /// digest.
-    /// </returns>
-    public static ModelVector? Take(byte[] file, ModelVector before)
+    /// <summary>Returns the formats that a step or an automatically compressed update of this model can have.</summary>
+    public static CodePlan[] PlansFor(ModelShape shape) =>
+    [
+        .. from isExact in shape.Buffers.Count > 0 ? [true, false] : (bool[])[false]
+           from usual in (UpdateCompression[])[Int4, Int8]
+           let compression = usual with { ExactBuffers = isExact }
+           select new CodePlan(compression, SharedLayout.PartsOf(shape, compression)),
+    ];
+
+    /// <summary>Reconstructs a later model from an earlier one and the files of the steps between them.</summary>
+    /// <returns>The model, or null if a file is not a step of this model. The caller must verify the result's digest.</returns>
+    public static ModelVector? Take(byte[] files, ModelVector before)
     {
-        foreach (UpdateCompression compression in (UpdateCompression[])[Int8, Int4])
+        CodePlan[] plans = PlansFor(before.Shape);
+        ModelVector? next = null;
+        for (ReadOnlyMemory<byte> rest = files; !rest.IsEmpty; before = next)
         {
-            if (Open(file, new CodePlan(compression, SharedLayout.PartsOf(before.Shape))) is { } step)
+            if (plans.Select(plan => Open(rest, plan)).FirstOrDefault(found => found is not null) is not var (step, length))
             {
-                var next = new ModelVector(before.Shape, GC.AllocateUninitializedArray<float>(before.Dimension));
-                Add(step, before, next);
-                return next;
+                return null;
             }
+
+            next = new ModelVector(before.Shape, GC.AllocateUninitializedArray<float>(before.Dimension));
+            Add(step, before, next);
+            rest = rest[length..];
         }
 
-        return null;
+        return next;
     }
 
-    private static IUpdateSource? Open(byte[] file, CodePlan plan)
+    private static (IUpdateSource Step, int Length)? Open(ReadOnlyMemory<byte> files, CodePlan plan)
     {
         try
         {
-            int head = UpdateLayout.HeadLength(file.AsSpan(0, Math.Min(file.Length, sizeof(ulong))), file.Length);
-            return CodedLayout.Read(file.AsSpan(0, head), file.Length, plan).Open((position, destination) => file.AsSpan((int)position, destination.Length).CopyTo(destination));
+            int head = UpdateLayout.HeadLength(files.Span[..Math.Min(files.Length, sizeof(ulong))], files.Length);
+            int length = (int)Math.Min(files.Length, head + plan.Bytes);
+            return (CodedLayout.Read(files.Span[..head], length, plan)
+                .Open((position, destination) => files.Span.Slice((int)position, destination.Length).CopyTo(destination)), length);
         }
         catch (SafetensorsException)
         {

@@ -69,6 +69,28 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// </summary>
     public UpdateCompression Download { get; init; } = UpdateCompression.None;
 
+    /// <summary>The value of <c>compression.automatic</c>.</summary>
+    internal bool AutomaticCompression { get; init; }
+
+    /// <summary>A stated encoding takes precedence. A private model must not depend on the sampled sites' links.</summary>
+    internal bool AllowsAutomaticCompression => this is
+    {
+        Local.Compression.IsNone: true, Download.IsNone: true, Versions: null, Privacy: null, IsRegion: false,
+        IsEvaluation: false,
+    };
+
+    /// <summary>Whether the run chooses the compression of both directions from the measured links.</summary>
+    internal bool CompressesAutomatically => AutomaticCompression && AllowsAutomaticCompression;
+
+    /// <summary>The model's tensors, once <see cref="ForModel(ModelShape)"/> has been called.</summary>
+    internal ModelShape? Shape { get; private init; }
+
+    /// <summary>Whether the masks choose their ring from the last sums, which they do if no clipping norm fixes it.</summary>
+    internal bool AdaptsRing => this is
+    {
+        Encryption.Kind: not SecAggKind.Paillier, Local.ClipNorm: null, Privacy: null, Versions: null, IsRegion: false,
+    };
+
     /// <summary>The client-level differential privacy settings; null for none.</summary>
     public ClientPrivacy? Privacy { get; init; }
 
@@ -114,7 +136,10 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal override ISumProtocol Sum => Queries is { IsMasked: true } ? CohortMaskedSum.Instance
         : Privacy is null && Encryption is null ? PlainSum.Instance : SecureSum;
 
-    private SecureSum SecureSum => new(RunId, CohortSize, UploadsMin, ClipNorm, Privacy, Encryption);
+    private SecureSum SecureSum => new(RunId, CohortSize, UploadsMin, AdaptsRing ? UpdateValueMax : ClipNorm, Privacy, Encryption)
+    {
+        Adaptive = AdaptsRing ? Shape ?? ModelShape.Flat(Math.Max(1, Encryption!.Dimension)) : null,
+    };
 
     /// <summary>
     /// The number of sites in one secure aggregation: a round's cohort size, or the buffer size in an asynchronous run.
@@ -169,6 +194,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Queries is { } queries ? IsRegion ? new RegionQuerySchedule(run, queries) : new QuerySchedule(run, queries)
         : IsRegion ? new RegionSchedule(run, masksUpdates: HidesUpdates)
         : HidesUpdates && Versions is { } versions ? new MaskedBufferSchedule(run, versions)
+        : SecureSum.Adaptive is { } shape ? new RepeatingSchedule(run, shape)
         : null;
 
     /// <summary>
@@ -218,6 +244,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
             ? throw new MalformedInputException("aggregation.encryption", error)
             : sized;
     }
+
+    /// <summary>Returns these options adapted to the model's size and tensors.</summary>
+    internal RunOptions ForModel(ModelShape shape) => ForModel(shape.Dimension) with { Shape = shape };
 
     /// <summary>Validates all settings and returns this instance.</summary>
     /// <exception cref="ArgumentException">

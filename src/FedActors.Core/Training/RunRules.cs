@@ -88,8 +88,8 @@ internal static class RunRules
 
     private static void AddProtections(SettingRules rules, RunOptions run)
     {
-        bool isCentral = run.Privacy?.Mechanism == PrivacyMechanism.Central, isClipped = run.ClipNorm > 0;
-        bool canPlan = run.Encryption is null || (isClipped && !isCentral && run.Privacy?.Validate(run.CohortSize) is null);
+        bool isCentral = run.Privacy?.Mechanism == PrivacyMechanism.Central, hasRange = run.ClipNorm > 0 || run.AdaptsRing;
+        bool canPlan = run.Encryption is null || (hasRange && !isCentral && run.Privacy?.Validate(run.CohortSize) is null);
         int cohort = run.MaskedMax;
         string? flaw = canPlan ? run.Sum.ValidateCohort(cohort, run.ClipNorm) : null;
         rules.With("Client-level privacy, a robust rule or an asynchronous mode")
@@ -111,10 +111,11 @@ internal static class RunRules
             .Refuse("privacy.mechanism = central", isCentral,
                 "found central, but with aggregation.encryption other than none the sites add the noise themselves, so that even "
                 + "the aggregator never sees a sum without noise; set mechanism = distributed.")
-            .Refuse("training.clip-norm unset, without privacy.mechanism", run.Encryption is not null && !isClipped,
-                "found no clipping norm, but with aggregation.encryption other than none the aggregator cannot check the range "
-                + "of values, so updates must be clipped; set a clipping norm. For linear models on scaled columns, start with "
-                + "training.clip-norm = 10 and raise it if learning is too slow.")
+            .Refuse("training.clip-norm unset, with paillier, with fedbuff or in a region",
+                run.Encryption is not null && !hasRange,
+                "found no clipping norm, but with aggregation.encryption = paillier, with run.mode = fedbuff and in a region, "
+                + "secure aggregation needs a fixed range of values; set a clipping norm. For linear models on scaled columns, "
+                + "start with training.clip-norm = 10 and raise it if learning is too slow.")
             .Refuse("run.late = carry", run.Late != LateUpdatePolicy.Refuse,
                 "found carry, but with aggregation.encryption other than none a late update cannot be used in the next round, "
                 + "because masks are valid for only one round; set late = refuse.")

@@ -70,14 +70,15 @@ internal sealed class TrainingAggregation : IAggregation
 
         // Copy the previous model if it is about to be overwritten in place, because the quantised difference is computed from
         // it.
-        ModelVector? before = _options.Download.IsPlain ? null : _ports.ClosesInPlace ? model.Copy() : model;
+        UpdateCompression download = plan.Download ?? _options.Download;
+        ModelVector? before = download.IsPlain ? null : _ports.ClosesInPlace ? model.Copy() : model;
         ModelVector next = _ports.ClosesInPlace ? model
             : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         _isModelOverwritten = _ports.ClosesInPlace;
         (double norm, double? gain) = Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
         double rounded = norm;
         CodedUpdate? step = before is null ? null
-            : ModelStep.Round(_options.Download, before, next, _options.Seed, plan.Round, out rounded);
+            : ModelStep.Round(download, before, next, _options.Seed, plan.Round, out rounded);
 
         (Evaluation? evaluation, double? measure) = Evaluate(next);
         (Sha256Digest stored, Sha256Digest summed, Sha256Digest? kept) = Store(next, sum);
@@ -89,7 +90,8 @@ internal sealed class TrainingAggregation : IAggregation
 
         return new CloseResult(stored, summed, step is null ? norm : rounded, evaluation, nextClip, kept, measure)
         {
-            MetricSums = (sum as IOpenedSum)?.MetricSums,
+            MetricSums = (sum as IOpenedSum)?.MetricSums ?? (sum as UnpackedSum)?.MetricSums,
+            Spreads = (sum as UnpackedSum)?.Spreads,
             Gain = gain,
             Dimension = Dimension,
         };

@@ -7,18 +7,22 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 {
     private readonly TaskSizer _sizer = new(options);
     private readonly TrainingController? _controller = options.Automatic is null ? null : new(options);
+    private RoundEncoding? _lastEncoding;
+
+    private EncodingPolicy Encoding => field ??= new(options, CapabilitiesOf);
 
     public override bool LearnsTimes => _sizer.IsOn;
 
     public override void Steer(RoundOptions changed) => _sizer.IsOn = TaskSizer.IsWanted((RunOptions)changed);
 
     public override double UploadSeconds(Capabilities? node) =>
-        options.Demand?.UploadSeconds(node, options.Local.Compression) ?? 0;
+        (options.Demand?.UploadSeconds(node, options.Local.Compression) ?? 0)
+        * (_lastEncoding?.ExpectedUploadBits ?? 32) / 32;
 
     public override string? Missing(Capabilities node) => options.Demand?.Missing(node);
 
     public override double LinkSeconds(Capabilities? node) =>
-        options.Demand is { } demand ? demand.DownloadSeconds(node) + demand.UploadSeconds(node, options.Local.Compression) : 0;
+        ((options.Demand?.DownloadSeconds(node) ?? 0) * (_lastEncoding?.DownloadBits ?? 32) / 32) + UploadSeconds(node);
 
     public override PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline)
     {
@@ -27,7 +31,13 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         return slot with { Local = sized, Budget = budget };
     }
 
-    public override RoundPlan Adapt(RoundPlan plan, RoundSetting setting) => _controller?.Plan(plan, setting.Control) ?? plan;
+    public override RoundPlan Adapt(RoundPlan plan, RoundSetting setting)
+    {
+        _lastEncoding = setting.Encoded?.Encoding;
+        return Encoding.Plan(_controller?.Plan(plan, setting.Control) ?? plan, _lastEncoding);
+    }
+
+    public override RoundPlan BeforeClose(RoundPlan plan) => Encoding.BeforeClose(plan);
 
     public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times) => _sizer.Learn(plan, times);
 
@@ -51,6 +61,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         {
             Strategy = options.Rule is { } rule ? $"{record.Strategy}, {rule.Name}" : record.Strategy,
             Sized = [.. SizedSlots(plan)],
+            Encoding = Encoding.Describe(plan, result, setting.Encoded?.Encoding),
             Metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, missingGoal) },
             Best = BestModels.After(setting.Best, options.Goal, found),
         };

@@ -56,6 +56,7 @@ internal static partial class Outbound
         {
             Code = claims.Code,
             MasksMetrics = claims.MasksMetrics,
+            AdaptsEncoding = claims.AdaptsEncoding,
             UploadsMin = claims.UploadsMin,
             RefusesChangedSites = claims.RefusesChangedSites,
         };

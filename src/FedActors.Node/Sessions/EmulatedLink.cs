@@ -14,7 +14,7 @@ internal sealed class EmulatedLink(IClientPort link, MachineProfile machine, Tim
         (int transfer, long began) = (++_transfer, time.GetTimestamp());
         link.Fetch(key, model, machine.Download is not { } speed ? replyTo : new Relay(reply => Later(
             transfer, began,
-            reply is ClientInput.Fetched { Model.Dimension: var values } ? sizeof(float) * (double)values / speed : 0,
+            reply is ClientInput.Fetched got ? (got.StepBytes ?? (sizeof(float) * (double)got.Model.Dimension)) / speed : 0,
             () => replyTo.Tell(reply is ClientInput.Fetched done ? done with { BytesPerSecond = speed } : reply))));
     });
 

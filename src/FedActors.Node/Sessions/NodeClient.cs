@@ -68,6 +68,7 @@ internal static class NodeClient
         return new Capabilities(options.Federation.ThreadCount, memory, kinds, tellsClasses ? task.ExamplesPerClass : null)
         {
             MasksMetrics = true,
+            AdaptsEncoding = true,
             Code = task.Code is { Code.Label: var label } ? ShownText.Shorten(label, Capabilities.CodeLengthMax / 4, "") : null,
         };
     }

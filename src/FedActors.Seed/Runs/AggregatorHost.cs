@@ -25,7 +25,8 @@ internal sealed class AggregatorHost
         FederationOptions federation = options.Federation;
         int dimension = options.Task.Shape.Dimension;
         RunOptions run = options.Cohort is { } cohort ? federation.Run.ForQueries(cohort)
-            : options.Asking(federation.Run.ForModel(dimension)) with { Demand = new TaskDemand(federation.TrainerKind, dimension) };
+            : options.Asking(federation.Run.ForModel(options.Task.Shape))
+                with { Demand = new TaskDemand(federation.TrainerKind, dimension) };
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);
         Receipts = run.Receipts == ReceiptDemand.Off ? null : new OfferedReceipts(run.RunId, options.OpenBook);
         AggregatorPorts ports = Ports();

@@ -30,7 +30,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         OpenBook = term.Seed.OpenBook,
         Identity = term.Seed.Identity,
         Chosen = lane.Choose,
-        Stepped = (before, next, step) => lane.Sessions.Step = new OfferedStep(before, next, step),
+        Stepped = (before, next, step) => lane.Sessions.Steps = new StepChain(before, next, step, lane.Sessions.Steps),
         Fenced = term.Seed.Resign,
     };
 
@@ -135,6 +135,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             Shape = task.Shape,
             Compression = rounds.Local.Compression,
             IsMasked = rounds.Encryption is not null,
+            IsAdaptive = rounds.Encryption is null ? rounds.CompressesAutomatically : rounds.AdaptsRing,
             IsEncrypted = rounds.Encryption?.Kind == SecAggKind.Paillier
                 || (rounds.Encryption is not null
                     && rounds.Privacy is { AdaptiveClip.Enabled: true } or { Noise: NoiseKind.Skellam }),

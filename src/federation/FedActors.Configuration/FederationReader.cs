@@ -122,6 +122,8 @@ internal static class FederationReader
             ServerSchedule = options.Strategy.Schedule.Over(options.Run.RoundsMax),
             HeartbeatInterval = options.Clients.HeartbeatInterval,
             Privacy = options.Run.Privacy is { } promise ? PrivacySettings.Complete(rules, promise, options) : null,
+            Encryption = options.Run.AdaptsRing && !root.HasValue("aggregation.weight-max")
+                ? options.Run.Encryption! with { WeightMax = AggregationSettings.WeightLimit } : options.Run.Encryption,
         };
         options = options with
         {

@@ -111,6 +111,12 @@ internal enum PlantedBug
 
     /// <summary>A site answers the follow-ups of a task that a newer one has replaced.</summary>
     FollowUpOfOlderTask,
+
+    /// <summary>A sum that wrapped in its narrow ring is committed.</summary>
+    WrappedSumCommitted,
+
+    /// <summary>The repetition of a wrapped sum is unmasked although a site has dropped out.</summary>
+    RepetitionLosesSites,
 }
 
 internal static class PlantedBugs

@@ -6,4 +6,5 @@ global using FedActors.Security.Keys;
 global using FedActors.Security.Masks;
 global using FedActors.Security.Noise;
 global using FedActors.Security.Paillier;
+global using FedActors.Security.Rings;
 global using FedActors.Security.Sums;

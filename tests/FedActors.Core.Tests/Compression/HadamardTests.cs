@@ -1,4 +1,4 @@
-using FedActors.Core.Compression;
+using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Compression;
 

@@ -1,5 +1,6 @@
 using System.Runtime.Intrinsics;
 using FedActors.Core.Compression;
+using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Compression;
 

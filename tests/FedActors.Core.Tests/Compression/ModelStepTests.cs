@@ -1,5 +1,6 @@
 using FedActors.Core.Compression;
 using FedActors.Core.Identity;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
@@ -24,6 +25,25 @@ public sealed class ModelStepTests
         Assert.Equal(next.Values.ToArray(), ModelStep.Take(Vectors.File(step), before)!.Values.ToArray());
         Assert.Equal(Distance(before, next), norm, norm * 1e-12);
         Assert.InRange(Distance(next, wanted) / Distance(before, wanted), 1e-6, lossMax);
+    }
+
+    [Fact]
+    public void A_site_catches_up_by_steps_while_they_are_smaller_than_the_model()
+    {
+        List<ModelVector> models = [Model(0)];
+        StepChain? chain = null;
+        for (int round = 1; round <= 9; round++)
+        {
+            (ModelVector before, ModelVector next) = (models[^1], Model(round));
+            CodedUpdate step = ModelStep.Round(round == 8 ? ModelStep.Int8 : ModelStep.Int4, before, next, 7, new(round), out _)!;
+            chain = new StepChain(ModelFile.Digest(before), ModelFile.Digest(next), step, chain);
+            models.Add(next);
+        }
+
+        CodedUpdate[] Steps(int from, int to) => chain!.Between(ModelFile.Digest(models[from]).Equals, ModelFile.Digest(models[to]));
+        Assert.Equal([0, 0, 0, 6, 5, 4, 3, 2, 1, 0], Enumerable.Range(0, 10).Select(from => Steps(from, 9).Length));
+        Assert.Equal(
+            models[8].Values.ToArray(), ModelStep.Take([.. Steps(4, 8).SelectMany(Vectors.File)], models[4])!.Values.ToArray());
     }
 
     [Fact]

@@ -133,7 +133,7 @@ public sealed class MaskedRoundTests : IAsyncDisposable
         await old.Send(new WireMessage.Open([1], Guid.NewGuid(), "old"));
         Refusal refusal = Assert.IsType<WireMessage.Refused>(await old.Receive()).Refusal;
         Assert.Equal(Reasons.UnsupportedVersion, refusal.Reason);
-        Assert.Contains("this seed node supports 2, 3, 4, 5, 6, 7, 8.", refusal.Detail, StringComparison.Ordinal);
+        Assert.Contains("this seed node supports 2, 3, 4, 5, 6, 7, 8, 9.", refusal.Detail, StringComparison.Ordinal);
 
         await using SeedFixture clear = await SeedFixture.Start(shape: Short);
         using TestSocket welcome = await clear.Dial();

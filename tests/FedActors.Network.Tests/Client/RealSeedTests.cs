@@ -93,7 +93,7 @@ public sealed class RealSeedTests : IAsyncDisposable
         TaskKey key = WireSamples.Key;
         link.Fetch(key, before, _bench.Inbox);
         await _bench.Inbox.NextAsync<ClientInput.Fetched>();
-        seed.Sessions.Step = new Network.Server.OfferedStep(before, after, isRight ? step : wrong);
+        seed.Sessions.Steps = new StepChain(before, after, isRight ? step : wrong);
         link.Fetch(key with { Slot = 1 }, after, _bench.Inbox);
 
         Assert.Equal(next.Values.ToArray(), (await _bench.Inbox.NextAsync<ClientInput.Fetched>()).Model.Values.ToArray());

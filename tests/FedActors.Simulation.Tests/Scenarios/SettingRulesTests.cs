@@ -20,7 +20,7 @@ public sealed class SettingRulesTests
     [InlineData("model.kind = trees\nrun.mode = fedbuff\nrun.rounds = 0", "2 run.mode, 3 run.rounds")]
     [InlineData("run.patience = 3\nmembership.on-demand = true\ncluster.seeds = 2", "1 run.patience, 3 cluster.seeds")]
     [InlineData("run.deadline = auto\nrun.mode = fedbuff", "1 run.deadline")]
-    [InlineData("aggregation.encryption = secagg", "1 training.clip-norm")]
+    [InlineData("aggregation.encryption = paillier", "1 training.clip-norm")]
     public void Every_conflict_is_reported_once_at_its_line(string text, string expected)
     {
         using var directory = new TemporaryDirectory();

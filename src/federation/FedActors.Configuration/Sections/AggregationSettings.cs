@@ -5,6 +5,8 @@ namespace FedActors.Configuration.Sections;
 
 internal static class AggregationSettings
 {
+    public const long WeightLimit = 1 << 24;
+
     private static readonly SettingSection<SecAggOptions> Hidden = new SettingSection<SecAggOptions>()
         .Set("dropout-rate", Number(0, below: 1), o => o.DropoutRate,
             "The fraction of a cohort that may drop out without causing the round to fail.")
@@ -19,9 +21,10 @@ internal static class AggregationSettings
             + "most twice. null means 5 s, but keys and shares are then awaited for up to 30 s each, in the first half of the "
             + "deadline.", usual: "null")
             .CountsAlways()
-        .Set("weight-max", Long(1, 1 << 24), o => o.WeightMax,
+        .Set("weight-max", Long(1, WeightLimit), o => o.WeightMax,
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many. A higher "
-            + "maximum leaves less precision for the masked values.")
+            + "maximum leaves less precision for the masked values. null means 1000 if a clipping norm fixes the ring, and "
+            + "otherwise each site's true weight.", usual: "null")
             .CountsAlways()
         .Set("paillier-key-bits",
             Whole(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax).Unless(v => PaillierPublicKey.IsLength(v)
@@ -48,7 +51,7 @@ internal static class AggregationSettings
             + "like \"secagg\", but in cohorts of more than a few dozen sites, each site shares secrets with only a random "
             + "subset of the others. \"paillier\": sites encrypt their updates, and a minimum number of key holders must "
             + "cooperate to decrypt the sum. Paillier suits models of a few thousand parameters and cohorts of at most 128; a "
-            + "model that is too large is rejected. In all cases the sum is bit-identical to the unencrypted sum. In a "
+            + "model that is too large is rejected. Without training.clip-norm, masks take about 8 bits a value. In a "
             + "cluster, a cohort has at most 8192 sites and each site shares secrets with at most 400 others; a seed node "
             + "checks this at startup.")
         .With(Hidden, o => o ?? new SecAggOptions(), (o, v) => o is null ? null : v, when: o => o is not null)

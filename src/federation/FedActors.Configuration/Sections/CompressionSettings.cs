@@ -42,6 +42,12 @@ internal static class CompressionSettings
             : o.Values < ValueCode.Int8 ? o with { BlockSize = UpdateCompression.None.BlockSize } : o);
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
+        .Set("automatic", Flag, o => o.AutomaticCompression, (o, v) => o with { AutomaticCompression = v },
+            "Whether each round chooses 32, 8 or 4 bits a value for both directions, from the model's size and the slowest "
+            + "measured link. Masked updates have a width of their own. See docs/SLOW-LINKS.md.")
+            .OmittedIfUsual()
+            .In(When("training in rounds, without privacy.mechanism or other compression settings",
+                o => o is { Study: null, Run.AllowsAutomaticCompression: true }))
         .With(Update, o => o.Local.Compression, (o, v) => o with { Local = o.Local with { Compression = v } })
         .Set("download", OneOf<DownloadKind>(),
             o => o.Download.Values switch { ValueCode.Int8 => DownloadKind.Int8, ValueCode.Int4 => DownloadKind.Int4, _ => DownloadKind.Whole },
@@ -56,7 +62,8 @@ internal static class CompressionSettings
     /// Whether the section is part of the run identity. For compatibility, compression that only rounds to float16 appears in
     /// the identity as <c>training.update-precision</c> instead.
     /// </summary>
-    public static bool Counts(RunOptions run) => !run.Download.IsPlain || !(run.Local.Compression == UpdateCompression.None || IsRounded(run.Local.Compression));
+    public static bool Counts(RunOptions run) => run.CompressesAutomatically || !run.Download.IsPlain
+        || !(run.Local.Compression == UpdateCompression.None || IsRounded(run.Local.Compression));
 
     /// <summary>Whether the compression only rounds values to float16.</summary>
     public static bool IsRounded(UpdateCompression compression) => compression == UpdateCompression.None with { Values = ValueCode.Float16 };

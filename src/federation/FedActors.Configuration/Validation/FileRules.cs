@@ -161,8 +161,8 @@ internal sealed partial class FileRules(SettingRules rules, ConfigSection root, 
                 "found true, but with aggregation.encryption other than none only the sum is visible, so each site's own "
                 + "rotation cannot be undone; set rotation = false.")
             .Refuse("compression.values other than float32", compression.Values != ValueCode.Float32,
-                $"found {Show(compression.Values)}, but with aggregation.encryption other than none every value is sent as a "
-                + "four-byte integer, regardless of its precision; set values = float32.")
+                $"found {Show(compression.Values)}, but with aggregation.encryption other than none the masks choose the "
+                + "width of a value; set values = float32.")
             .Refuse("compression.error-feedback",
                 compression.ErrorFeedback
                     && (root.HasValue("compression.error-feedback") || compression is { TopShare: 1, Values: ValueCode.Float32 }),

@@ -26,7 +26,7 @@ internal static class InProcessFederation
         }
 
         var sites = new InProcessSites(task.Centres, task.ExamplesOf, CentreOf, options.ThreadCount) { Clients = options.Clients };
-        using var host = new InProcessHost(options.Run.ForModel(task.Shape.Dimension), sites, journal);
+        using var host = new InProcessHost(options.Run.ForModel(task.Shape), sites, journal);
         host.RequireConfiguration(options.Configuration);
         log.SetOrigin(host.Clock.Now());
         log.SetMembers(task.Centres);

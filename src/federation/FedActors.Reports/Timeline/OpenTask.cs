@@ -14,6 +14,9 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
     /// <summary>The steps of a full task according to the run's settings; 0 if unknown.</summary>
     public int FullSteps { get; init; }
 
+    /// <summary>The previous round's encoding, which predicts how much smaller than float32 the transfers are.</summary>
+    public RoundEncoding? Encoding { get; set; }
+
     public bool IsShortened { get; set; }
 
     public bool IsLate { get; set; }
@@ -42,6 +45,7 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
     /// <param name="link">The microseconds that the transfers take at the speeds that the site has measured.</param>
     public void Deliver(long now, (double Download, double Upload) link)
     {
+        link = (link.Download * (Encoding?.DownloadBits ?? 32) / 32, link.Upload * (Encoding?.ExpectedUploadBits ?? 32) / 32);
         long upload = _uploadFrom ?? now, training = _trainingFrom ?? upload;
         if (link.Upload > 2 * (now - upload) && link.Upload < now - training)
         {

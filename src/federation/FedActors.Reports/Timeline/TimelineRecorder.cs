@@ -17,6 +17,7 @@ internal sealed class TimelineRecorder
     private long _now, _epoch, _skipped;
     private int _missing;
     private bool _isPartial, _isPaused;
+    private RoundEncoding? _encoding;
 
     /// <param name="earlier">What earlier leaders recorded.</param>
     public TimelineRecorder(RunTimeline? earlier = null)
@@ -94,7 +95,10 @@ internal sealed class TimelineRecorder
             case RunEvent.UpdateLate late: Site(late.Client)?.EndLate(_now, late.Key.Round.Value, !late.Counted); break;
             case RunEvent.Paused or RunEvent.Resumed: _isPaused = happened is RunEvent.Paused; break;
             case RunEvent.RoundFailed failed: EndAttempt(MarkKind.Failure, failed.Round); break;
-            case RunEvent.RoundCommitted committed: EndAttempt(MarkKind.Commit, committed.Record.Round); break;
+            case RunEvent.RoundCommitted committed:
+                EndAttempt(MarkKind.Commit, committed.Record.Round);
+                _encoding = committed.Record.Encoding;
+                break;
         }
     }
 
@@ -169,6 +173,7 @@ internal sealed class TimelineRecorder
     private void Ask(ClientId client, OpenTask task)
     {
         _from ??= _now;
+        task.Encoding = _encoding;
         Site(client)?.Begin(task);
         if (!HasTransfers)
         {

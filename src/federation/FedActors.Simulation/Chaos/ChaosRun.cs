@@ -26,7 +26,9 @@ internal sealed class ChaosRun
     public static ChaosVerdict Of(ChaosWorld world, Action<string>? narrate = null)
     {
         ClusterTask task = world.Computation is { } computation
-            ? computation.ToTask() with { IsSynthetic = true } : ChaosTask.Create(world.Centres, world.Strategy);
+            ? computation.ToTask() with { IsSynthetic = true }
+            : world.Cluster.Run.AdaptsRing ? NarrowWorlds.TaskFor(world.Centres)
+            : ChaosTask.Create(world.Centres, world.Strategy);
         using var cluster = new SimulatedCluster(task, world.Cluster, world.Concurrent);
         return new ChaosRun(world, cluster, narrate).Run();
     }
@@ -122,6 +124,11 @@ internal sealed class ChaosRun
         faults["TakenOverEarly"] = _cluster.Store.Lease.EarlyTakeOvers;
         faults["LeaderChanged"] = _leaders;
         faults["LeaderSteppedDown"] = _steppedDown;
+        if (checkers.OfType<NarrowSumChecker>().FirstOrDefault() is { } narrow)
+        {
+            faults["SumWrapped"] = narrow.Repetitions;
+        }
+
         faults["RunSpent"] = Array.Exists(_runs, run => run.IsSpent) ? 1 : 0;
         foreach ((string what, long count) in checkers.OfType<FollowUpChecker>().SelectMany(checker => checker.Counts))
         {

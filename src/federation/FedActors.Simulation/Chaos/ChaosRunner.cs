@@ -37,7 +37,7 @@ internal static class ChaosRunner
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
         CancellationToken stop, int threads = 0, int? runs = null, bool computes = false, bool lifecycle = false,
-        bool pacing = false, bool followUps = false)
+        bool pacing = false, bool followUps = false, bool masks = false)
     {
         double begin = wallSeconds();
         var failures = new List<ChaosFailure>();
@@ -59,6 +59,7 @@ internal static class ChaosRunner
                 ahead.Enqueue(jobs.Start(_ =>
                     lifecycle ? Of(LifecycleWorld.Draw(seed), narrate)
                         : followUps ? Of(FollowUpWorlds.Draw(seed), narrate)
+                        : masks ? Of(NarrowWorlds.Draw(seed), narrate)
                     : Of(pacing ? PacedWorlds.Draw(seed) : Draw(seed, runs, computes), narrate)));
             }
 

@@ -42,7 +42,8 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
         new ModelChecker(run, report), new BoundsChecker(run, report),
     ] :
     [
-        new CommitChecker(run, report), new LeaderChecker(run, report), new CountingChecker(run, report), new SumChecker(run, report),
+        new CommitChecker(run, report), new LeaderChecker(run, report), new CountingChecker(run, report),
+        run.Options.AdaptsRing ? new NarrowSumChecker(run, report) : new SumChecker(run, report),
         new ModelChecker(run, report), new BoundsChecker(run, report), new ChargeChecker(run, report), new LateUpdateChecker(run, report),
     ];
 }

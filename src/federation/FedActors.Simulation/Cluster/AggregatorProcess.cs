@@ -145,7 +145,7 @@ internal sealed class AggregatorProcess : IClientLinks
             Strategy = Run.Task.Strategy,
             InitialModel = () => _cluster.Options.ClosesInPlace ? SeedStore.CopyOf(Run.Task.InitialModel) : Run.Task.InitialModel,
             ClosesInPlace = _cluster.Options.ClosesInPlace,
-            Stepped = (before, next, step) => Run.Steps.Offer(before, next, step.Plan.Bytes),
+            Stepped = Run.Steps.Offer,
             Evaluator = Run.Task.Evaluator,
             Clock = () => Seed.Time.Now,
             Observe = (now, happened) => Run.Observed?.Invoke(this, now, happened),

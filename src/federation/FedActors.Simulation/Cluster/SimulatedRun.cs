@@ -21,7 +21,7 @@ internal sealed class SimulatedRun
         (StartsAt, ModelsKept) = (setup.StartsAt, setup.ModelsKept);
         // Receipts are disabled, because signatures are randomised and a simulation must be reproducible bit for bit.
         Options = (Task.Computation is { } computation ? setup.Run.ForQueries(QueriesOf(computation))
-            : setup.Run.ForModel(Task.InitialModel.Dimension)) with { Receipts = ReceiptDemand.Off };
+            : setup.Run.ForModel(Task.InitialModel.Shape)) with { Receipts = ReceiptDemand.Off };
         Journal = cluster.Store.AddJournal(Options.Seed, cluster.Options.Journal);
         Models = new MemoryModelStore(ModelsKept * Task.BlobsPerRound);
         AttackOptions attack = cluster.Options.Attack;
@@ -47,7 +47,8 @@ internal sealed class SimulatedRun
 
     public int ModelsKept { get; }
 
-    public bool DescribesMachines => Options.TaskSizing.Enabled || Options.Selection.NeedsTimes || Options.IsAutoPaced;
+    public bool DescribesMachines =>
+        Options.TaskSizing.Enabled || Options.Selection.NeedsTimes || Options.IsAutoPaced || Options.CompressesAutomatically;
 
     /// <summary>An operator's changes, as recorded in the store.</summary>
     public Steering? Steering { get; private set; }

@@ -238,6 +238,9 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     }
 
     private static Capabilities? Claims(SimulatedRun run) => run.DescribesMachines
-        ? new Capabilities(1, run.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind]) { MasksMetrics = true }
+        ? new Capabilities(1, run.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind])
+        {
+            MasksMetrics = true, AdaptsEncoding = true,
+        }
         : null;
 }

@@ -10,6 +10,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo)
     {
         long bytes = centre.Run.Task.Computation is not null ? sizeof(float) * (long)(centre.Run.Models.Find(model)?.Dimension ?? 0)
+            : centre.Run.Options is { Download.IsPlain: true, CompressesAutomatically: false } ? centre.Run.Task.ModelBytes
             : centre.Run.Steps.BytesOf(centre.Client, centre.Incarnation, model, centre.Run.Task.ModelBytes);
         Begin(new Download(this, key, bytes, model, replyTo), device.DownloadOf(bytes));
     }

@@ -23,7 +23,11 @@ public abstract record ClientInput
     /// <param name="Digest">The requested digest, against which the model was verified.</param>
     /// <param name="BytesPerSecond">The download speed, or null if it was not measured.</param>
     public sealed record Fetched(TaskKey Key, Sha256Digest Digest, ModelVector Model, double? BytesPerSecond = null)
-        : ClientInput;
+        : ClientInput
+    {
+        /// <summary>The size of the changes that arrived in place of the whole model, if any did.</summary>
+        internal long? StepBytes { get; init; }
+    }
 
     /// <summary>The global model could not be downloaded.</summary>
     /// <param name="IsGone">Whether the model has been deleted to make room for newer models, so a retry cannot succeed.</param>

@@ -252,6 +252,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         : new RoundInput.CloseFailed($"round {round} could not be closed: {Why(end)}", MayPass(end))
         {
             InputError = (end.Error as MalformedInputException)?.Message,
+            HasWrapped = end.Error is SumWrappedException,
         };
 
     private static bool MayPass(WorkOutcome<RoundInput> end) => end.Error is IOException || end.Status == WorkStatus.Rejected;

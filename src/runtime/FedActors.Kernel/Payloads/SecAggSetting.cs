@@ -91,10 +91,15 @@ public sealed record SecAggSetting
 
     internal int MetricElements => MetricSlots * MetricSlotLength;
 
+    /// <summary>How the update is packed; null for one element of <see cref="Encoding"/> for each value.</summary>
+    internal RingLayout? Layout { get; init; }
+
+    internal int UpdateElements => checked((int)(Layout?.Words ?? Dimension));
+
     public bool IsMasked => KeyBits == 0;
 
     /// <summary>The number of elements in a client's vector: clip flag, metrics, update and weight.</summary>
-    public int Elements => checked(Dimension + 1 + (CountsClip ? 1 : 0) + MetricElements);
+    public int Elements => checked(UpdateElements + 1 + (CountsClip ? 1 : 0) + MetricElements);
 
     /// <summary>The length of a client's vector in bytes, before it is encrypted.</summary>
     public int RingLength => checked(Elements * Encoding.ElementLength);
@@ -158,7 +163,7 @@ public sealed record SecAggSetting
         : Encoding.Validate(CohortMax) is { } ring ? ring
         : Dimension < 1 || Dimension > DimensionMax
             ? Refused($"The update has {Dimension} elements; 1 to {DimensionMax} are allowed.")
-        : (IsMasked ? null : ValidateKeys()) ?? ValidateThreshold();
+        : ValidateLayout() ?? (IsMasked ? null : ValidateKeys()) ?? ValidateThreshold();
 
     /// <exception cref="ArgumentException">The secure aggregation parameters are invalid.</exception>
     internal void ThrowIfInvalid()
@@ -208,7 +213,8 @@ public sealed record SecAggSetting
 
         // Unused optional fields are omitted, so that runs without the optional features have the same digest as in older
         // releases.
-        long[] more = MetricSlots > 0 ? [KeyBits, CountsClip ? 1 : 0, MetricSlots] : IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
+        long[] more = MetricSlots > 0 || Layout is not null ? [KeyBits, CountsClip ? 1 : 0, MetricSlots]
+            : IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
         foreach (long number in (long[])[Round.Value, Attempt, Dimension, Encoding.RingBits, BitConverter.SingleToInt32Bits(Encoding.ValueMax),
             Encoding.WeightMax, Encoding.Exponent, Encoding.NoiseMax, CohortMax, Degree, Threshold, SurvivorsMin, ColludersMax, .. more])
         {
@@ -216,6 +222,7 @@ public sealed record SecAggSetting
             hash.AppendData(bytes[..sizeof(long)]);
         }
 
+        hash.AppendData(Layout?.ToBytes() ?? []);
         return new Sha256Digest(hash.GetHashAndReset());
     }
 
@@ -239,6 +246,12 @@ public sealed record SecAggSetting
             + $"is {possible} ciphertexts per key, or {(possible * Packing.PerCipher) - Elements + Dimension} parameters; use "
             + "secagg-plus for larger models."));
     }
+
+    private SecAggException? ValidateLayout() => Layout is null ? null
+        : Layout.Validate(Dimension) is { } error ? Refused(error)
+        : Layout.Words > DimensionMax || Encoding.RingBits != SecAggOptions.RingBits || CountsClip
+            ? Refused($"A ring with parts must have at most {DimensionMax} words of 32 bits, and no count of clipped updates.")
+        : null;
 
     private SecAggException? ValidateThreshold()
     {

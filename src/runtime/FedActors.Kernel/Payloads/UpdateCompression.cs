@@ -41,6 +41,10 @@ public sealed record UpdateCompression
     /// </summary>
     public int BlockSize { get; init; } = 256;
 
+    /// <summary>Whether buffers travel as float32 beside the quantised values, because their scale is unrelated.</summary>
+    [System.ComponentModel.DefaultValue(false)]
+    public bool ExactBuffers { get; init; }
+
     /// <summary>
     /// Whether updates keep the model's tensor layout, that is, every value is sent as a floating-point number (of any width).
     /// </summary>

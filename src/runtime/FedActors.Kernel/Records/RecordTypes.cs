@@ -13,6 +13,7 @@ namespace FedActors.Core.Records;
         typeof(RecordConverters.OfRound), typeof(RecordConverters.OfClient), typeof(RecordConverters.OfIncarnation), typeof(RecordConverters.OfEpoch), typeof(RecordConverters.OfInstant), typeof(RecordConverters.OfTimeSpan),
         typeof(RecordConverters.OfDigest), typeof(RecordConverters.OfMeasure), typeof(RecordConverters.OfGuid), typeof(RecordConverters.OfUpdate),
         typeof(RecordConverters.Word<PrivacyMechanism>), typeof(RecordConverters.Word<AccountantKind>), typeof(RecordConverters.Word<ModelMeasure>),
+        typeof(RecordConverters.Word<RingKind>),
     ])]
 [JsonSerializable(typeof(RoundRecord))]
 [JsonSerializable(typeof(FlatUpdate))]

@@ -94,6 +94,9 @@ public sealed record RoundRecord
     [JsonInclude]
     internal TrainingControl? Control { get; init; }
 
+    [JsonInclude]
+    internal RoundEncoding? Encoding { get; init; }
+
     /// <summary>The round's privacy cost; null if the run has no client-level privacy.</summary>
     public PrivacyCharge? Privacy { get; init; }
 

@@ -65,6 +65,9 @@ public abstract record RoundInput
     {
         /// <summary>The error message, if the input data caused the failure; otherwise null.</summary>
         internal string? InputError { get; init; }
+
+        /// <summary>Whether the cause is a <see cref="SumWrappedException"/>.</summary>
+        internal bool HasWrapped { get; init; }
     }
 
     /// <summary>The result of appending the round's record to the journal.</summary>

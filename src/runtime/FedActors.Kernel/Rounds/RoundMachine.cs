@@ -293,7 +293,8 @@ public sealed class RoundMachine
 
         Slots.SetFolding(slot, note, planned.Incarnation);
         long weight = planned.Deferred?.Weight ?? note.Region?.Weight ?? _setting.WeightOf(note.Examples);
-        Fold(Plan.KeyOf(slot), planned.Client, note, weight);
+        long weightMax = note.Region is null && Plan.Masked is { } masked ? masked.Setting.Encoding.WeightMax : weight;
+        Fold(Plan.KeyOf(slot), planned.Client, note, Math.Min(weight, weightMax));
     }
 
     internal void Fold(TaskKey key, ClientId client, UpdateNote note, long weight)
@@ -475,7 +476,7 @@ public sealed class RoundMachine
     /// </summary>
     internal void MakeModel()
     {
-        Phase = RoundPhase.Closing;
+        (Phase, Plan) = (RoundPhase.Closing, _setting.Rules.BeforeClose(Plan));
         Emit(Plan.Ending?.Close(this) ?? new RoundEffect.Close(Plan));
     }
 

@@ -63,6 +63,15 @@ public sealed record RoundPlan
     /// <summary>The decisions of automatic training for this round; null with manual settings.</summary>
     internal TrainingControl? Control { get; init; }
 
+    /// <summary>The record whose sum predicts this round's; null if the masks must be wide.</summary>
+    internal RoundRecord? Guide { get; init; }
+
+    /// <summary>Whether this attempt repeats one whose sum wrapped.</summary>
+    internal bool IsRepetition { get; init; }
+
+    /// <summary>How automatic compression rounds the model's change. It is chosen when the round closes.</summary>
+    internal UpdateCompression? Download { get; init; }
+
     /// <summary>Whether a further site would have been selected too.</summary>
     internal bool HasRoom { get; init; }
 
@@ -91,6 +100,13 @@ public sealed record RoundPlan
         slots[slot] = planned;
         return this with { Slots = slots };
     }
+
+    /// <summary>Returns a copy of the plan with a change to the training settings of all slots.</summary>
+    internal RoundPlan With(Func<LocalTraining, LocalTraining> change) => this with
+    {
+        Local = change(Local),
+        Slots = Slots.Select(slot => slot.Local is { } sized ? slot with { Local = change(sized) } : slot).ToArray(),
+    };
 
     /// <summary>Whether the task belongs to this attempt.</summary>
     public bool Has(TaskKey key) => key.Round == Round && key.Attempt == Attempt && (uint)key.Slot < (uint)Slots.Count;

@@ -7,6 +7,9 @@ namespace FedActors.Core.Rounds;
 /// </summary>
 internal class RoundRules(RoundOptions options)
 {
+    /// <summary>Returns what a member has last reported about itself.</summary>
+    public Func<ClientId, Capabilities?> CapabilitiesOf { get; set; } = _ => null;
+
     /// <summary>Whether <see cref="Learn"/> needs to be called.</summary>
     public virtual bool LearnsTimes => false;
 
@@ -32,6 +35,9 @@ internal class RoundRules(RoundOptions options)
 
     /// <summary>Adapts the tasks of a synchronous round to what earlier rounds have shown.</summary>
     public virtual RoundPlan Adapt(RoundPlan plan, RoundSetting setting) => plan;
+
+    /// <summary>Adapts a plan to what the round itself has shown, just before the next model is computed.</summary>
+    public virtual RoundPlan BeforeClose(RoundPlan plan) => plan;
 
     /// <summary>Records the task duration of each slot in an attempt that has ended.</summary>
     public virtual void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)

@@ -23,6 +23,9 @@ public sealed record RoundSetting(
     /// <summary>The best committed model; null if there is none yet or the run does not track one.</summary>
     public BestModel? Best { get; init; }
 
+    /// <summary>The last committed record, if it has a <see cref="RoundEncoding"/>.</summary>
+    internal RoundRecord? Encoded { get; init; }
+
     /// <summary>The last committed decisions of automatic training.</summary>
     internal TrainingControl? Control { get; init; }
 
@@ -42,6 +45,7 @@ public sealed record RoundSetting(
         Link = committed.Link,
         Best = committed.Best,
         Control = committed.Control,
+        Encoded = committed.Encoding is null ? null : committed,
         ClipNorm = committed.Privacy?.NextClipNorm ?? ClipNorm,
     };
 

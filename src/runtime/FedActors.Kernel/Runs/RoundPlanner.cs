@@ -44,6 +44,9 @@ internal static class RoundPlanner
             Deadline = now + deadline,
             Scale = scale.WithNumbers(setting.Strategy.SharedNumbers.Count, setting.Strategy.SharedNumberMax),
             Local = options.Local,
+
+            // An earlier leader may have unmasked this round once, so the sites might refuse a repetition.
+            Guide = setting.Encoded?.Epoch == setting.Epoch ? setting.Encoded : null,
         };
         return options.Sum.Plan(setting.Rules.Adapt(plain, setting), setting.ClipNorm, capabilitiesOf);
     }

@@ -35,6 +35,7 @@ internal static class BlobTransfer
         if (before is not null)
         {
             request.Headers.TryAddWithoutValidation(WirePaths.AcceptStep, WirePaths.StepName);
+            request.Headers.TryAddWithoutValidation(WirePaths.SeveralSteps, "several");
             request.Headers.IfNoneMatch.Add(new EntityTagHeaderValue($"\"{before}\""));
         }
 

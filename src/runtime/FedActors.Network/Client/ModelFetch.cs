@@ -17,6 +17,9 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
     /// <summary>The download speed over all attempts, excluding waits; null if the transfer was too short to measure.</summary>
     public double? BytesPerSecond => LinkSpeed.Of(_bytes, _took);
 
+    /// <inheritdoc cref="ClientInput.Fetched.StepBytes"/>
+    public long? StepBytes { get; private set; }
+
     /// <summary>Downloads the model.</summary>
     /// <param name="sources">
     /// Returns the seed nodes in order of preference. It is called before each attempt, because the leader can change.
@@ -116,6 +119,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
         }
 
         byte[] file = GC.AllocateUninitializedArray<byte>((int)length);
+        long began = Stopwatch.GetTimestamp();
         await using Stream body = await response.Content.ReadAsStreamAsync(clock.Token);
         for (int at = 0, read; at < file.Length; at += read, clock.Wind())
         {
@@ -126,6 +130,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             }
         }
 
+        (StepBytes, _bytes, _took) = (length, _bytes + length, _took + Stopwatch.GetElapsedTime(began));
         return ModelStep.Take(file, before) is { } next && ModelFile.Digest(next) == download.Digest ? next : null;
     }
 }

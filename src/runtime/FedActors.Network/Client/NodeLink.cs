@@ -420,7 +420,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         _options.Cache.Keep(digest, model);
         _downloads.Forget(download);
         _shape ??= model.Shape;
-        return new ClientInput.Fetched(key, digest, model, fetch.BytesPerSecond);
+        return new ClientInput.Fetched(key, digest, model, fetch.BytesPerSecond) { StepBytes = fetch.StepBytes };
     }
 
     private async Task<ClientInput> UploadAsync(TaskKey key, LocalUpdate.Ready update, CancellationToken cancellation)

@@ -98,9 +98,9 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 
         foreach (SessionHub lane in Lanes.Hubs)
         {
-            if (lane.Step is { } step && step.IsAskedFor(context.Request, digest))
+            if (StepResponse.For(context.Request, digest, lane.Steps) is [_, ..] steps)
             {
-                await step.Send(context, metrics);
+                await StepResponse.Send(context, digest, steps, metrics);
                 return null;
             }
         }

@@ -21,6 +21,9 @@ internal sealed record LeaderTerms
     /// <summary>The compression of updates. Uncompressed updates are also accepted.</summary>
     public UpdateCompression Compression { get; init; } = UpdateCompression.None;
 
+    /// <summary>Whether each round chooses its compression, or the layout of its ring.</summary>
+    public bool IsAdaptive { get; init; }
+
     /// <summary>Whether updates are masked or encrypted, in which case they do not have the model's tensors.</summary>
     public bool IsMasked { get; init; }
 

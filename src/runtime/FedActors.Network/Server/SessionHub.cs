@@ -68,9 +68,9 @@ internal sealed class SessionHub : IClientLinks
     public UpdateSpool Spool { get; }
 
     /// <summary>
-    /// The latest model delta. Nodes that have the previous model can download it instead of the whole next model.
+    /// The latest changes of the model. A node that has an earlier model can download them instead of the whole model.
     /// </summary>
-    public OfferedStep? Step { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public StepChain? Steps { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>
     /// Returns the number of a node's non-routine refusals since this seed node started, and the reason for the last one.
@@ -142,7 +142,8 @@ internal sealed class SessionHub : IClientLinks
         Change(new Admission(terms, null), () =>
         {
             Tasks.Begin(terms.StalenessMax);
-            Spool.Form = new UpdateForm(terms.Shape, terms.Compression, _limits.UpdateHeadBytesMax, terms.IsMasked, terms.IsEncrypted);
+            Spool.Form = new UpdateForm(
+            terms.Shape, terms.Compression, _limits.UpdateHeadBytesMax, terms.IsMasked, terms.IsEncrypted, terms.IsAdaptive);
         }, new Refusal(Reasons.NotLeader, $"a new leadership epoch ({terms.Welcome.Epoch}) has begun; connect "
             + "again.", Retryable: true));
     }

@@ -9,11 +9,20 @@ namespace FedActors.Network.Server;
 /// Whether updates are encrypted and can therefore be longer than the model. Their exact length is validated when they are
 /// summed.
 /// </param>
-internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compression, int HeadBytesMax, bool IsMasked = false, bool IsEncrypted = false)
+/// <param name="IsAdaptive">Whether each round chooses its compression, or the layout of its ring.</param>
+internal sealed record UpdateForm(
+    ModelShape Shape, UpdateCompression Compression, int HeadBytesMax, bool IsMasked = false, bool IsEncrypted = false,
+    bool IsAdaptive = false)
 {
     private const int MetricElements = MetricDigits.SlotsMax * MetricDigits.SlotLength;
 
-    private readonly CodePlan? _plan = Compression.IsPlain || IsMasked ? null : new CodePlan(Compression, SharedLayout.PartsOf(Shape));
+    private readonly CodePlan[] _plans = IsMasked ? []
+        : IsAdaptive && sizeof(float) * (long)Shape.Dimension >= LinkSpeed.BytesMin ? ModelStep.PlansFor(Shape)
+        : Compression.IsPlain ? [] : [new CodePlan(Compression, SharedLayout.PartsOf(Shape))];
+
+    // A wide ring has up to two words for a parameter, and three for a buffer's value.
+    private readonly long _wordsMax =
+        IsMasked && IsAdaptive ? (2L * Shape.Dimension) + Shape.Buffers.Sum(buffer => buffer.Length) : Shape.Dimension;
 
     /// <summary>Whether a region's sum is accepted instead of a single update.</summary>
     public bool TakesSums { get; init; }
@@ -28,8 +37,10 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
     /// The maximum file size. An encrypted update is larger than its model, but only small models are encrypted.
     /// </summary>
     public long BytesMax => AnswerLength is { } values ? ((long)values * sizeof(long)) + HeadBytesMax :
-        Math.Max(Math.Max((TakesSums ? RegionBody.LengthFor(Shape.Dimension) : Shape.Dimension) * sizeof(float), _plan?.Bytes ?? 0), IsEncrypted ? SecAggSetting.KeyCohortMax * SecAggSetting.SumLengthMax : 0) + HeadBytesMax
-        + (IsMasked ? MetricElements * sizeof(float) : 0);
+        Math.Max(
+            Math.Max(TakesSums ? RegionBody.LengthFor(Shape.Dimension) : 0, _wordsMax) * sizeof(float),
+            IsEncrypted ? SecAggSetting.KeyCohortMax * SecAggSetting.SumLengthMax : _plans.Max(plan => (long?)plan.Bytes) ?? 0)
+        + HeadBytesMax + (IsMasked ? MetricElements * sizeof(float) : 0);
 
     public static UpdateForm OfAnswers(int length, int headBytesMax) =>
         new(ModelShape.Flat(2 * length), UpdateCompression.None, headBytesMax) { AnswerLength = length };
@@ -80,33 +91,31 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
             return SafetensorsLayout.ReadRing(head, total, Shape.Dimension, Shape.Dimension);
         }
 
-        SafetensorsException refused;
-        try
-        {
-            // Allow room for metrics here. Whether this round permits metrics is checked later, when the update is summed.
-            int ring = Shape.Dimension + 1, extra = total > ((long)ring + MetricElements) * sizeof(float) ? MetricElements : 0;
-            return IsMasked ? SafetensorsLayout.ReadRing(head, total, ring, IsEncrypted ? int.MaxValue : ring + extra)
-                : _plan is not null ? CodedLayout.Read(head, total, _plan)
-                : SafetensorsLayout.Read(head, total, Shape, Compression.PlainValues);
-        }
-        catch (SafetensorsException flaw)
-        {
-            refused = flaw;
-        }
-
-        if (_plan is not null)
+        // If the file matches no format, report the error for the configured one.
+        SafetensorsException? refused = null;
+        foreach (CodePlan? plan in _plans.Append(null))
         {
             try
             {
-                return SafetensorsLayout.Read(head, total, Shape, Compression.PlainValues);
+                return plan is not null ? CodedLayout.Read(head, total, plan)
+                    : IsMasked ? ReadRing(head, total) : SafetensorsLayout.Read(head, total, Shape, Compression.PlainValues);
             }
-            catch (SafetensorsException)
+            catch (SafetensorsException flaw)
             {
-                // The file matches neither format, so report the error for the expected one.
+                refused = IsAdaptive ? flaw : refused ?? flaw;
             }
         }
 
-        return TakesSums ? SafetensorsLayout.ReadSum(head, total, Shape.Dimension) : throw refused;
+        return TakesSums ? SafetensorsLayout.ReadSum(head, total, Shape.Dimension) : throw refused!;
+    }
+
+    /// <summary>The exact length depends on the round, and is checked when the update is summed.</summary>
+    private SafetensorsLayout ReadRing(ReadOnlySpan<byte> head, long total)
+    {
+        int ring = Shape.Dimension + 1, extra = total > ((long)ring + MetricElements) * sizeof(float) ? MetricElements : 0;
+        return IsAdaptive
+            ? SafetensorsLayout.ReadRing(head, total, 1 + (ring / 4), int.CreateSaturating(_wordsMax + 1 + MetricElements))
+            : SafetensorsLayout.ReadRing(head, total, ring, IsEncrypted ? int.MaxValue : ring + extra);
     }
 
     /// <summary>Converts a safetensors error to a problem response.</summary>

@@ -68,7 +68,8 @@ internal sealed record MaskedTerms(
     [property: DefaultValue(NoiseKind.DiscreteGaussian)] NoiseKind Noise,
     [property: Range(1, long.MaxValue)] long? CountDeviation,
     [property: DefaultValue(0), Range(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax)] int KeyBits,
-    [property: DefaultValue(0), Range(0, MetricDigits.SlotsMax)] int MetricSlots = 0)
+    [property: DefaultValue(0), Range(0, MetricDigits.SlotsMax)] int MetricSlots = 0,
+    [property: MaxLength(RingLayout.PartsMax * RingLayout.PartBytes)] byte[]? Layout = null)
 {
     public static MaskedTerms Of(ClientMessage.TrainTask task)
     {
@@ -77,7 +78,7 @@ internal sealed record MaskedTerms(
         return new MaskedTerms(
             setting.RunId, setting.Dimension, ring.RingBits, ring.ValueMax, ring.WeightMax, ring.Exponent, ring.NoiseMax, setting.CohortMax, setting.Degree, setting.Threshold,
             setting.SurvivorsMin, setting.ColludersMax, task.Masked.NoiseDeviation, task.Masked.Noise, task.Masked.CountDeviation, setting.KeyBits,
-            setting.MetricSlots);
+            setting.MetricSlots, setting.Layout?.ToBytes());
     }
 
     public MaskedTask Of(TaskKey task, Sha256Digest model) => new(
@@ -96,6 +97,7 @@ internal sealed record MaskedTerms(
             ColludersMax = ColludersMax,
             KeyBits = KeyBits,
             MetricSlots = MetricSlots,
+            Layout = Layout is { Length: > 0 } ? RingLayout.Read(Layout) : null,
             CountsClip = CountDeviation is not null,
         },
         NoiseDeviation, Noise, CountDeviation);

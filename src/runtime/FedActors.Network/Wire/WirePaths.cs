@@ -65,6 +65,9 @@ internal static class WirePaths
     /// <summary>The name of the delta encoding in the A-IM and IM headers.</summary>
     public const string StepName = "fedactors-step";
 
+    /// <summary>The header with which a node accepts several steps in one response, and exact buffers in them.</summary>
+    public const string SeveralSteps = "FedActors-Steps";
+
     /// <summary>
     /// The header of a session's upgrade response that gives the minimum interval between the node's pings, in milliseconds.
     /// </summary>

@@ -17,7 +17,7 @@ internal sealed class SecAggSum : IOpenedSum
     internal SecAggSum(SecAggSetting setting, float[] ring, IReadOnlyList<int> survivors)
     {
         Invariant.Require(ring.Length == setting.RingValues);
-        (Encoding, Survivors, Dimension) = (setting.Encoding, survivors, setting.Dimension);
+        (Encoding, Survivors, Dimension) = (setting.Encoding, survivors, setting.UpdateElements);
         (_ring, _first) = (ring, setting.Elements - Dimension - 1);
         TotalWeight = Element(setting.Elements - 1);
         WithinClip = setting.CountsClip ? (double)Element(0) / NoiseShare.CountUnits : null;
@@ -57,6 +57,8 @@ internal sealed class SecAggSum : IOpenedSum
             Encoding.Read(Stretch(offset + at, piece.Length), piece);
         }
     }
+
+    public ReadOnlySpan<int> Words(int offset, int count) => MemoryMarshal.Cast<byte, int>(Stretch(offset, count));
 
     public void MeanInto(Span<double> destination, int offset, double divisor) =>
         Encoding.Decode(Stretch(offset, destination.Length), divisor, destination);

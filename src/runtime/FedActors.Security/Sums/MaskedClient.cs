@@ -23,7 +23,9 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         return setting.Validate() is { } error ? error.Message
             : setting.Round != task.Key.Round || setting.Attempt != task.Key.Attempt || setting.Model != task.Model
                 || task.Key.Slot >= setting.CohortMax ? "secure aggregation: the settings belong to another task"
-            : task.Local.ClipNorm is not { } clip || clip > setting.Encoding.ValueMax
+            : setting.Layout is not null && (masked.NoiseDeviation is not null || task.Region is not null)
+                ? "secure aggregation: a ring with parts supports neither privacy noise nor regions"
+            : setting.Layout is null && !(task.Local.ClipNorm <= setting.Encoding.ValueMax)
                 ? "secure aggregation: updates are not clipped to the range of values that a masked sum can represent"
             : limit.Validate(task) is { } spent ? spent
             : masked.CountDeviation is not null != setting.CountsClip || (setting.CountsClip && !task.Local.TellWithinClip)

@@ -74,6 +74,10 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
     /// <exception cref="SecAggException">The revealed shares are too few or invalid.</exception>
     public SecAggSum Unmask(IRangeRunner? runner) => _sum ??= _server.Unmask(runner ?? InlineRangeRunner.Instance);
 
+    /// <summary>Unmasks the sum, and unpacks it if it has a layout.</summary>
+    public IClosedSum Total(IRangeRunner? runner) =>
+        task.Setting.Layout is null ? Unmask(runner) : new UnpackedSum(task.Setting, Unmask(runner));
+
     private string? TakeKeys(RoundPlan plan, int slot, SecAggReply.Keys keys)
     {
         if (keys.Advertisement.Slot != slot)

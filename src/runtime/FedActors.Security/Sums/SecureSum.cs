@@ -15,12 +15,25 @@ internal sealed record SecureSum(
     // Paillier vectors are short, so they hold fewer named metrics than masked vectors.
     private const int PaillierMetricSlots = 8;
 
+    // The total weight at which a 32-bit ring still has its minimum number of levels.
+    private const long WeightTotalMax = 1 << 26;
+
+    /// <summary>The model, if the ring adapts to the sums. <see cref="ClipNorm"/> then bounds single values.</summary>
+    public ModelShape? Adaptive { get; init; }
+
     public string? ValidateCohort(int cohort, double clipNorm) =>
         Encryption is null ? null
-        : MaskPlanning.ValidateFor(Encryption, cohort, Math.Min(UploadsMin, cohort), ClipNorm, PrivacyOf(clipNorm));
+        : MaskPlanning.ValidateFor(
+            Adaptive is null ? Encryption : Encryption with { WeightMax = 1 }, cohort, Math.Min(UploadsMin, cohort), ClipNorm,
+            PrivacyOf(clipNorm));
 
     public RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf)
     {
+        if (Adaptive is { } shape)
+        {
+            return PlanAdaptive(plain, shape, capabilitiesOf!);
+        }
+
         RoundPlan plan = PrivacyOf(clipNorm) is { } noise ? WithPrivacy(plain, noise) : plain;
         int sites = plan.Slots.Sum(slot => slot.Region?.Centres ?? 1);
         if (TaskFor(plan.Round, plan.Attempt, plan.Model, plan.Slots.Count, plan.Privacy, plan.Scale, sites) is not { } masked)
@@ -50,6 +63,29 @@ internal sealed record SecureSum(
         PrivacyOf(ClipNorm) is not { } privacy ? null
         : TaskFor(new RoundNumber(1), 1, default, cohort, privacy, SumNoise.ScaleFor(privacy, finest), cohort);
 
+    /// <summary>Gives sites their true weights, and the ring a layout unless an older node or a region takes part.</summary>
+    private RoundPlan PlanAdaptive(RoundPlan plain, ModelShape shape, Func<ClientId, Capabilities?> capabilitiesOf)
+    {
+        if (plain.Slots.All(slot => slot.Region is null && capabilitiesOf(slot.Client) is not { AdaptsEncoding: false })
+            && PlanFixed(plain, plain.Scale.WeightMax) is { Masked: { Setting: var setting } masked } plan
+            && RingPlanner.Plan(shape, plan, setting.Encoding) is { } layout)
+        {
+            return plan with { Masked = masked with { Setting = setting with { Layout = layout } } };
+        }
+
+        // The loose bound of a site that counts its rows later would leave the values too few bits.
+        long known = plain.Slots.Select(slot => slot.ExamplesMax).Where(rows => rows != UpdateNote.ExamplesOpen)
+            .Concat(plain.Guide?.Accepted.Select(update => update.Examples) ?? []).Append(new SecAggOptions().WeightMax).Max();
+        return PlanFixed(plain.With(local => local with { ClipNorm = ClipNorm }), Math.Min(plain.Scale.WeightMax, known));
+
+        RoundPlan PlanFixed(RoundPlan round, long weightMax)
+        {
+            long fitting = Math.Min(weightMax, WeightTotalMax / round.Slots.Sum(slot => slot.Region?.Centres ?? 1));
+            return (this with { Adaptive = null, Encryption = Encryption! with { WeightMax = fitting } })
+                .Plan(round, ClipNorm, capabilitiesOf);
+        }
+    }
+
     private RoundPrivacy? PrivacyOf(double clipNorm) =>
         Privacy is null ? null : PrivacyPlanning.ForRound(Privacy, clipNorm, CohortSize);
 
@@ -67,9 +103,8 @@ internal sealed record SecureSum(
         LocalTraining Clipped(LocalTraining local) =>
             local with { ClipNorm = privacy.ClipNorm, TellWithinClip = privacy.CountNoise is not null };
 
-        return plan with
+        return plan.With(Clipped) with
         {
-            Slots = plan.Slots.Select(slot => slot.Local is { } sized ? slot with { Local = Clipped(sized) } : slot).ToArray(),
             // Wait for every selected site. Closing the round after the first updates arrive would change the sampling that the
             // privacy accountant assumes.
             UploadsWanted = plan.Slots.Count,
@@ -77,7 +112,6 @@ internal sealed record SecureSum(
             Scale = SumNoise.ScaleFor(privacy, plan.Scale),
             Denominator = privacy.Denominator,
             Privacy = privacy,
-            Local = Clipped(plan.Local),
         };
     }
 

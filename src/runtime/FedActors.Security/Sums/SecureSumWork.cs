@@ -38,7 +38,7 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
     public string? Add(FoldOrder order, IUpdateSource body) =>
         _masked is not null ? _masked.Fold(order.Key.Slot, body) : ValidateNorm(body) ?? _plain.Add(order, body);
 
-    public IClosedSum Total() => _masked?.Unmask(ports.Ranges) ?? _plain.Total();
+    public IClosedSum Total() => _masked?.Total(ports.Ranges) ?? _plain.Total();
 
     /// <summary>Adds the differential privacy noise to the round's sum, unless the sites have already added it.</summary>
     public double? Release(RoundPlan plan)

@@ -54,6 +54,14 @@ internal sealed record UpdateMasking(
         return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = metrics };
     }
 
+    /// <summary>The rounding follows from the unmasked update's digest, which is reproducible but stays at the site.</summary>
+    private void Pack(SecAggSetting setting, Span<int> words)
+    {
+        words[^1] = (int)Math.Clamp(Weight, 1, setting.Encoding.WeightMax);
+        byte[] secret = System.Text.Encoding.ASCII.GetBytes($"rounding {Update.Note.Body} {Client.Slot}");
+        RingPacker.Pack(setting, Update.Values, words[^1], secret, words);
+    }
+
     /// <summary>Writes the update and its weight to the end of the vector, in pieces.</summary>
     private void Encode(SecAggSetting setting, float[] ring)
     {
@@ -63,6 +71,12 @@ internal sealed record UpdateMasking(
         {
             throw new ArgumentException($"The update has {Update.Values.Length} values; the masked vector has room for {length} "
                 + "values.");
+        }
+
+        if (setting.Layout is not null)
+        {
+            Pack(setting, MemoryMarshal.Cast<float, int>(ring.AsSpan(setting.MetricElements)));
+            return;
         }
 
         RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;

@@ -1,6 +1,6 @@
 using System.Runtime.Intrinsics;
 
-namespace FedActors.Core.Compression;
+namespace FedActors.Core.Vectors;
 
 /// <summary>
 /// Counter-based random bits. Each word of a block is computed independently, so the result is the same for any SIMD width.

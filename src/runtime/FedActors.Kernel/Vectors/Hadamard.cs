@@ -1,6 +1,6 @@
 using System.Runtime.Intrinsics;
 
-namespace FedActors.Core.Compression;
+namespace FedActors.Core.Vectors;
 
 /// <summary>
 /// The random rotation of a block: random sign flips followed by the Walsh-Hadamard transform, applied twice. The additions are

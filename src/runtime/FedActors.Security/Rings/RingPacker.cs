@@ -1,0 +1,100 @@
+using System.Numerics.Tensors;
+using System.Runtime.Intrinsics;
+using System.Security.Cryptography;
+
+namespace FedActors.Security.Rings;
+
+/// <summary>
+/// Packs a site's weighted update into words. A word is the sum of its values times powers of two, so the sum of the sites'
+/// words holds the sums of their values. Only those sums must fit the width.
+/// </summary>
+internal static class RingPacker
+{
+    private const float DieUnit = 1f / (1 << 16);
+
+    // A single site may exceed the ring by this many bits, because other sites can cancel its values.
+    private const int ExcessBits = 5;
+
+    /// <param name="secret">
+    /// Determines the stochastic rounding. A seed node that knew it could tell which site had rounded a value up.
+    /// </param>
+    /// <exception cref="ArgumentException">A value is not finite, or is out of range.</exception>
+    public static void Pack(
+        SecAggSetting setting, ReadOnlySpan<float> update, long weight, ReadOnlySpan<byte> secret, Span<int> words)
+    {
+        int longest = Math.Clamp(update.Length, RingPart.BlockMin, RingPart.BlockMax), chunk = 0;
+        (var rotated, var units, var dice) = (new float[longest], new int[longest], new ushort[longest + 1]);
+        using var scratch = new MaskScratch(dice.Length * sizeof(ushort));
+        using var random = new MaskStream(SHA256.HashData(secret), scratch);
+        foreach (RingBlock block in RingBlock.Of(setting))
+        {
+            ReadOnlySpan<float> values = update.Slice(block.Offset, block.Length);
+            RequireRange(values, block.Part.Bits == RingPart.BufferBits ? RingPart.BufferMax : setting.Encoding.ValueMax);
+            random.Apply(MemoryMarshal.AsBytes(dice.AsSpan(0, block.Padded)), chunk++, SecAggOptions.RingBits, false);
+            Span<int> own = words.Slice(block.Word, block.Words);
+            double factor = weight / block.Part.Step;
+            if (!block.Part.IsNarrow)
+            {
+                PackWide(values, factor, dice, block.Part.Digits, own);
+                continue;
+            }
+
+            Span<float> padded = rotated.AsSpan(0, block.Padded);
+            padded[values.Length..].Clear();
+            TensorPrimitives.Multiply(values, (float)(factor / block.Padded), padded);
+            Hadamard.Rotate(padded, block.Rotation);
+            Round(padded, dice, 1 << (block.Part.Bits + ExcessBits), units);
+            PackNarrow(units.AsSpan(0, block.Padded), block.Part.Bits, own);
+        }
+    }
+
+    private static void RequireRange(ReadOnlySpan<float> values, float bound)
+    {
+        if (!(Math.Abs(TensorPrimitives.MaxMagnitude(values)) <= bound))
+        {
+            throw new ArgumentException("A value of the update is not finite, or exceeds run.update-value-max (2^34 in a "
+                + "buffer). Scale the inputs, or lower the learning rate. Nothing was sent.");
+        }
+    }
+
+    /// <summary>
+    /// Rounds without bias. Far too large values are replaced by random ones: as floats they have no low bits, so they would
+    /// wrap to zero unnoticed.
+    /// </summary>
+    private static void Round(ReadOnlySpan<float> values, ReadOnlySpan<ushort> dice, float bound, Span<int> units)
+    {
+        bool fits = Math.Abs(TensorPrimitives.MaxMagnitude(values)) <= bound;
+        for (int at = 0; at < values.Length; at += Vector256<float>.Count)
+        {
+            Vector256<int> die = Vector256.WidenLower(Vector128.Create(dice[at..]).ToVector256()).AsInt32();
+            Vector256<float> value = Vector256.Create(values[at..]), floor = Vector256.Floor(value);
+            Vector256<int> isUp = Vector256.LessThan(Vector256.ConvertToSingle(die) * DieUnit, value - floor).AsInt32();
+            (fits ? Vector256.ConvertToInt32Native(floor) - isUp : die).CopyTo(units[at..]);
+        }
+    }
+
+    private static void PackNarrow(ReadOnlySpan<int> units, int bits, Span<int> words)
+    {
+        units[..words.Length].CopyTo(words);
+        for (int at = words.Length, shift = bits; at < units.Length; at += words.Length, shift += bits)
+        {
+            int count = Math.Min(words.Length, units.Length - at);
+            TensorPrimitives.MultiplyAdd(units.Slice(at, count), 1 << shift, words[..count], words[..count]);
+        }
+    }
+
+    private static void PackWide(ReadOnlySpan<float> values, double factor, ushort[] dice, int digits, Span<int> words)
+    {
+        for (int i = 0, word = 0; i < values.Length; i++)
+        {
+            long rest = (long)Math.Floor((values[i] * factor) + (dice[i] * DieUnit));
+            for (int digit = 1; digit < digits; digit++)
+            {
+                words[word++] = (short)rest;
+                rest = (rest - (short)rest) >> 16;
+            }
+
+            words[word++] = (int)rest;
+        }
+    }
+}

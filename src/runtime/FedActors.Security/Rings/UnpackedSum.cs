@@ -1,0 +1,112 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Security.Rings;
+
+/// <summary>The weighted sum of the updates, decoded from the unmasked words of <see cref="RingPacker"/>.</summary>
+internal sealed class UnpackedSum : IClosedSum
+{
+    /// <summary>
+    /// A block must span this many standard deviations to either side. Rotated values are nearly normal, so at most one in
+    /// 10,000 has then wrapped. Values that wrapped often are uniform, and span only 1.7.
+    /// </summary>
+    public const double DeviationsMin = 3.9;
+
+    private readonly SecAggSum _words;
+    private readonly float[] _values;
+
+    /// <exception cref="SumWrappedException">Too many values of a block have wrapped.</exception>
+    public UnpackedSum(SecAggSetting setting, SecAggSum words)
+    {
+        (_words, _values) = (words, LargeVectors.AllocateUninitialized(setting.Dimension));
+        IReadOnlyList<RingPart> parts = setting.Layout!.Parts;
+        int longest = Math.Clamp(Dimension, RingPart.BlockMin, RingPart.BlockMax);
+        (var rotated, var units) = (new float[longest], new int[longest]);
+        (var energies, var peaks) = (new double[parts.Count], new double[parts.Count]);
+        foreach (RingBlock block in RingBlock.Of(setting))
+        {
+            Span<float> values = _values.AsSpan(block.Offset, block.Length);
+            ReadOnlySpan<int> own = words.Words(block.Word, block.Words);
+            if (block.Part.IsNarrow)
+            {
+                UnpackNarrow(own, block.Part.Bits, units.AsSpan(0, block.Padded));
+                TensorPrimitives.ConvertTruncating<int, float>(units.AsSpan(0, block.Padded), rotated);
+                TurnBack(rotated.AsSpan(0, block.Padded), block, values);
+            }
+            else
+            {
+                UnpackWide(own, block.Part, values);
+            }
+
+            double energy = Reductions.NormSquared(values);
+            energies[block.PartIndex] += energy;
+            peaks[block.PartIndex] = Math.Max(peaks[block.PartIndex], energy / block.Padded);
+        }
+
+        Spreads = [.. parts.Index().Where(each => RingPlanner.CanBeNarrow(each.Item))
+            .Select(each => new SumSpread(OfMean(energies[each.Index] / each.Item.Length), OfMean(peaks[each.Index])))];
+
+        float OfMean(double variance) => (float)(Math.Sqrt(variance) / TotalWeight);
+    }
+
+    public int Dimension => _values.Length;
+
+    public int Count => _words.Count;
+
+    public long TotalWeight => _words.TotalWeight;
+
+    public long[]? MetricSums => _words.MetricSums;
+
+    /// <inheritdoc cref="RoundEncoding.Spreads"/>
+    public IReadOnlyList<SumSpread> Spreads { get; }
+
+    public void MeanInto(Span<double> destination, int offset, double divisor)
+    {
+        TensorPrimitives.ConvertTruncating<float, double>(_values.AsSpan(offset, destination.Length), destination);
+        TensorPrimitives.Divide(destination, divisor, destination);
+    }
+
+    public Sha256Digest Digest() => _words.Digest();
+
+    private static void UnpackNarrow(ReadOnlySpan<int> words, int bits, Span<int> units)
+    {
+        // The offset undoes what negative values in the lower lanes have borrowed.
+        for (int at = 0, shift = 0, offset = 0; at < units.Length; at += words.Length, shift += bits)
+        {
+            Span<int> lane = units.Slice(at, Math.Min(words.Length, units.Length - at));
+            TensorPrimitives.Add(words[..lane.Length], offset, lane);
+            TensorPrimitives.ShiftLeft<int>(lane, 32 - bits - shift, lane);
+            TensorPrimitives.ShiftRightArithmetic<int>(lane, 32 - bits, lane);
+            offset += 1 << (shift + bits - 1);
+        }
+    }
+
+    private static void TurnBack(Span<float> units, RingBlock block, Span<float> values)
+    {
+        bool hasWrapped = DeviationsMin * Math.Sqrt(Reductions.NormSquared(units) / units.Length) > 1 << (block.Part.Bits - 1);
+#if FEDACTORS_PLANTED_BUG
+        hasWrapped &= PlantedBugs.Selected != PlantedBug.WrappedSumCommitted;
+#endif
+        if (hasWrapped)
+        {
+            throw new SumWrappedException();
+        }
+
+        Hadamard.TurnBack(units, block.Rotation);
+        TensorPrimitives.Multiply(units[..values.Length], (float)(block.Part.Step / units.Length), values);
+    }
+
+    private static void UnpackWide(ReadOnlySpan<int> words, RingPart part, Span<float> values)
+    {
+        (int digits, double step) = (part.Digits, part.Step);
+        for (int i = 0, word = 0; i < values.Length; i++)
+        {
+            long sum = 0;
+            for (int digit = 0; digit < digits; digit++)
+            {
+                sum += (long)words[word++] << (16 * digit);
+            }
+
+            values[i] = (float)(sum * step);
+        }
+    }
+}
