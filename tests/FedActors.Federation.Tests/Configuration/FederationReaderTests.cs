@@ -131,7 +131,7 @@ public sealed class FederationReaderTests
     [InlineData("privacy.mechanism = distributed", "privacy.mechanism")]
     [InlineData("privacy { mechanism = central, noise-multiplier = 0.1, epsilon = 0.5 }", "privacy.epsilon")]
     [InlineData($"aggregation.encryption = secagg\n{Central}", "privacy.mechanism")]
-    [InlineData("aggregation.encryption = secagg", "training.clip-norm")]
+    [InlineData("aggregation.encryption = paillier", "training.clip-norm")]
     [InlineData("aggregation.encryption = secagg\ntraining.clip-norm = 1\nrun.late = carry", "run.late")]
     [InlineData("aggregation.encryption = secagg\ntraining.clip-norm = 1\ncompression.values = float16", "compression.values")]
     [InlineData("aggregation.encryption = secagg\ntraining.clip-norm = 1\ncompression.top-k = 0.1", "compression.top-k")]

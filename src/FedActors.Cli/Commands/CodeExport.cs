@@ -1,4 +1,4 @@
-namespace FedActors.Cli.Cluster;
+namespace FedActors.Cli.Commands;
 
 /// <summary><c>model export --format code</c>: fetches the code that trained a run's model. It runs none of it.</summary>
 internal static class CodeExport
