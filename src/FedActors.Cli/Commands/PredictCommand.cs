@@ -46,7 +46,8 @@ internal static class PredictCommand
                     + "model show` lists the coefficients.");
             }
 
-            TableOptions said = DataShowCommand.Read(parsed.Settings);
+            TableOptions said = DataShowCommand.Read(
+                [.. parsed.Settings.Except(parsed.GetValue(run) is null ? [] : NetworkPredictions.TrainerSettings(parsed))]);
             if (trees is null && NetworkPredictions.TrainerOf(path, card, parsed.GetValue(run), parsed) is { } trainer)
             {
                 return NetworkPredictions.Write(path, card, trainer, said, parsed.GetValue(keep)!, answers);

@@ -105,8 +105,14 @@ internal static class StartCommand
         {
             string model = Path.Combine(directory, "model.safetensors");
             Directory.CreateDirectory(directory);
-            ModelExportCommand.Fetch(connection, started.RunId, round: null, model);
-            (parsed.WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable($"Written: {model}"));
+            ModelPlace place = ModelExportCommand.Fetch(connection, started.RunId, round: null, model);
+            TextWriter output = parsed.WantsJson ? Console.Error : Console.Out;
+            if (place.Round != ended.Committed)
+            {
+                output.WriteLine($"The model of round {place.Round} was the best, so it was scored and is saved.");
+            }
+
+            output.WriteLine(Screen.Printable($"Written: {model}"));
         }
     }
 

@@ -20,6 +20,9 @@ internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
             run = waits ? ClusterResults.AwaitEnd(connection, run.RunId) : run;
             CentresSummary sites = ClusterResults.AwaitScores(connection, run.RunId);
             ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
+            ErrorLine.Warn(
+                [.. ParticipationReport.Findings(sites.Participation).Where(site => site.IsLeftOut).Take(5)
+                    .Select(site => $"{site.Finding}.")]);
             return sites.Summary is { } summary ? new(run, summary) : null;
         }
         catch (ProblemException error) when (!error.Problem.Retryable)

@@ -45,7 +45,8 @@ internal sealed class GroupedHelp(HelpAction help, IReadOnlyList<CommandGroup> g
         const string HelpOptions = "-?, -h, --help";
         int width = Math.Max(HelpOptions.Length, root.Subcommands.Max(command => command.Name.Length));
         IEnumerable<string> Entry(Command command) => SettingFile.Lines(Summary(command), columns - width - 4)
-            .Select((line, index) => $"  {(index == 0 ? command.Name : "").PadRight(width)}  {line}");
+            .Select((line, index) => $"  {(index == 0 ? command.Name : "").PadRight(width)}  {line}")
+            .Concat(command.Aliases.Select(alias => $"  {alias.PadRight(width)}  The earlier name of {command.Name}"));
         return
         [
             .. SettingFile.Lines(root.Description!, columns),

@@ -3,6 +3,8 @@ namespace FedActors.Cli.Plans;
 /// <summary>The automatic settings of a run that options describe, as <c>path=value</c> settings.</summary>
 internal static class RunDefaults
 {
+    private const int FewSites = 5;
+
     private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
     private static readonly string[] FixedCohort =
         ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
@@ -48,8 +50,9 @@ internal static class RunDefaults
     {
         bool isMasked = stated.String("aggregation.encryption", "none") != "none";
         least = Math.Max(least, isMasked ? SecAggSetting.CohortMin : 1);
-        if (isMasked && sites == SecAggSetting.CohortMin)
+        if (isMasked && sites <= FewSites && !stated.HasValue("privacy"))
         {
+            // Otherwise a round could not begin with three sites. Among so few, the rate changes nothing else.
             yield return "aggregation.dropout-rate=0";
         }
 

@@ -7,7 +7,7 @@ internal static class NetworkPredictions
     /// <remarks>A model file never names code, so that opening a file from someone else cannot run any.</remarks>
     public static FederationOptions? TrainerOf(string path, ModelCard card, string? config, ParseResult parsed)
     {
-        if (config is not null && Read(config) is { Model.IsOfProcess: true } run)
+        if (config is not null && Read(config, TrainerSettings(parsed)) is { Model.IsOfProcess: true } run)
         {
             if (card.Code is { } digest && run.Model is { IsAdapted: false, CodeFile: { } file }
                 && !CodePacker.HasDigest(run.Model, digest))
@@ -61,9 +61,13 @@ internal static class NetworkPredictions
         return ranks.Count > 0 && Enumerable.Range(0, ranks.Count).All(at => ranks.GetValueOrDefault($"layers.{at}.weight") == 2);
     }
 
-    private static FederationOptions Read(string config)
+    /// <summary>The values of <c>--set</c> that change how the network is started on this machine.</summary>
+    public static string[] TrainerSettings(ParseResult parsed) =>
+        [.. parsed.Settings.Where(setting => setting.StartsWith("trainer.", StringComparison.Ordinal))];
+
+    private static FederationOptions Read(string config, string[] changes)
     {
-        ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(config), []);
+        ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(config), changes);
         return root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadAlone(root);
     }
 }

@@ -50,7 +50,7 @@ internal static class RunEnding
             if (centres.RoundsMissed is > 0 and { } missed)
             {
                 Say($"the estimates of the sites' contributions exclude {Figures.Count(missed, "round")} that could not be "
-                    + "measured");
+                    + "measured, because of a failover, a restart or compression.automatic");
             }
         }
 

@@ -51,9 +51,18 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
             };
     }
 
+    /// <summary>Says why a round could not use the encoding that the run asks for, or returns null.</summary>
+    public string? Obstacle(RoundPlan plan) => options.AdaptsRing && plan.Masked!.Setting.Layout is null
+        ? "masks take 32 bits, because a node of an earlier release or a region takes part, or the model has too many tensors. "
+            + $"Updates are clipped to a norm of {options.UpdateValueMax}, and very small changes are lost. Upgrade the nodes, "
+            + "or choose training.clip-norm"
+        : options.CompressesAutomatically && !IsUnderstood(plan) && Choose(plan, node => node.DownloadBytesPerSecond) < Whole
+            ? "a model with buffers is not compressed while a node of an earlier release takes part. Upgrade the nodes"
+            : null;
+
     /// <summary>An older node would round a buffer together with the weights beside it, which may be far smaller.</summary>
     private bool IsUnderstood(RoundPlan plan) =>
-        !HasBuffers || plan.Slots.All(slot => capabilitiesOf(slot.Client) is { AdaptsEncoding: true });
+        !HasBuffers || plan.Slots.All(slot => capabilitiesOf(slot.Client) is not { AdaptsEncoding: false });
 
     /// <summary>The slowest link decides, also that of a straggler which this round could not select.</summary>
     private int Choose(RoundPlan plan, Func<Capabilities, double?> speedOf)

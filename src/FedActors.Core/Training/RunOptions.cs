@@ -181,6 +181,11 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal override RunOptions With(PacingChange change) =>
         (RunOptions)base.With(change) with { TaskSizing = TaskSizing with { Enabled = change.SizesTasks ?? TaskSizing.Enabled } };
 
+    /// <summary>Estimates a task's transfer times at a node, given the last round's encoding; 0 where unknown.</summary>
+    internal (double Download, double Upload) TransferSeconds(Capabilities? node, RoundEncoding? last) => (
+        Demand?.DownloadSeconds(node) * (last?.DownloadBits ?? 32) / 32 ?? 0,
+        Demand?.UploadSeconds(node, Local.Compression) * (last?.ExpectedUploadBits ?? 32) / 32 ?? 0);
+
     internal override RoundRules CreateRules() => Queries is null ? new TrainingRules(this) : new QueryRules(this, IsRegion);
 
     /// <remarks>

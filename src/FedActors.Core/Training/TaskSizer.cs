@@ -66,14 +66,14 @@ internal sealed class TaskSizer(RunOptions options)
     /// <summary>
     /// Returns the client's training time limit, which reserves time for the upload; null if task sizing is disabled.
     /// </summary>
-    public SlotBudget? BudgetOf(Capabilities? node, Instant now, TimeSpan deadline)
+    public SlotBudget? BudgetOf(Capabilities? node, Instant now, TimeSpan deadline, RoundEncoding? last = null)
     {
         if (!IsOn)
         {
             return null;
         }
 
-        double up = options.Demand?.UploadSeconds(node, options.Local.Compression) ?? 0, down = options.Demand?.DownloadSeconds(node) ?? 0;
+        (double down, double up) = options.TransferSeconds(node, last);
         double until = Math.Max(0, (options.TaskSizing.Target * deadline.TotalSeconds) - up);
         return new SlotBudget(now + TimeSpan.FromSeconds(until), Math.Min(up + down, deadline.TotalSeconds));
     }

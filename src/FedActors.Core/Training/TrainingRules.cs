@@ -15,18 +15,16 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 
     public override void Steer(RoundOptions changed) => _sizer.IsOn = TaskSizer.IsWanted((RunOptions)changed);
 
-    public override double UploadSeconds(Capabilities? node) =>
-        (options.Demand?.UploadSeconds(node, options.Local.Compression) ?? 0)
-        * (_lastEncoding?.ExpectedUploadBits ?? 32) / 32;
+    public override double UploadSeconds(Capabilities? node) => options.TransferSeconds(node, _lastEncoding).Upload;
 
     public override string? Missing(Capabilities node) => options.Demand?.Missing(node);
 
     public override double LinkSeconds(Capabilities? node) =>
-        ((options.Demand?.DownloadSeconds(node) ?? 0) * (_lastEncoding?.DownloadBits ?? 32) / 32) + UploadSeconds(node);
+        options.TransferSeconds(node, _lastEncoding).Download + UploadSeconds(node);
 
     public override PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline)
     {
-        SlotBudget? budget = _sizer.BudgetOf(node, now, deadline);
+        SlotBudget? budget = _sizer.BudgetOf(node, now, deadline, _lastEncoding);
         LocalTraining? sized = _sizer.LocalOf(slot.Client, slot.ExamplesMax, round, deadline, budget?.LinkSeconds ?? 0);
         return slot with { Local = sized, Budget = budget };
     }
@@ -56,13 +54,14 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         RoundMetrics metrics = RoundNamedMetrics.AddTo(RoundMeans.Of(measured, result), plan, own, result);
         BestModel? found = BestModels.Found(options, plan, result, measured.Select(note => note.Score), metrics);
         metrics = metrics with { Measure = found?.Value };
-        string? missingGoal = RoundNamedMetrics.MissingGoal(options.Goal, plan, metrics, result);
+        string? problem =
+            NamedMetrics.Join(RoundNamedMetrics.MissingGoal(options.Goal, plan, metrics, result), Encoding.Obstacle(plan));
         record = record with
         {
             Strategy = options.Rule is { } rule ? $"{record.Strategy}, {rule.Name}" : record.Strategy,
             Sized = [.. SizedSlots(plan)],
             Encoding = Encoding.Describe(plan, result, setting.Encoded?.Encoding),
-            Metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, missingGoal) },
+            Metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, problem) },
             Best = BestModels.After(setting.Best, options.Goal, found),
         };
         return _controller?.Decide(

@@ -17,9 +17,16 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         DateTimeOffset until = record?.End is null ? DateTimeOffset.MaxValue : RunLife.Moment(record.Since);
         string? command = record?.End is null or { IsResumable: true } ? RunAdvice.SteerCommand(run) : null;
         IReadOnlyList<string> excluded = record?.Excluded ?? [];
-        return new ParticipationReport(fleet, options, NamesOf(sites)) { SteerCommand = command, Excluded = excluded }.Shares(
-            sites.Where(site => site.FirstSeen <= until && !directory.Revoked.Contains(site.Site.Name))
-                .Select(site => (site.Site.Client.Value, 0L)));
+
+        // A site that declined its very first run has never had a session, so it gets a negative number here.
+        string[] unnumbered = [.. excluded.Except(sites.Select(site => site.Site.Name)).Except(directory.Revoked)];
+        Func<int, string> registered = NamesOf(sites);
+        var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
+        {
+            SteerCommand = command, Excluded = excluded,
+        };
+        return report.Shares(sites.Where(site => site.FirstSeen <= until && !directory.Revoked.Contains(site.Site.Name))
+            .Select(site => (site.Site.Client.Value, 0L)).Concat(unnumbered.Select((_, index) => (~index, 0L))));
     }
 
     /// <inheritdoc cref="ISeedView.Scenario"/>

@@ -11,9 +11,10 @@ internal static class ModelSize
     {
         run.ForModel(task.Shape.Dimension);
 
-        // Estimate the memory per parameter: the model, the sum of updates (32 bits with secure aggregation, otherwise 64), and
-        // two copies of each of the strategy's state vectors while a round closes.
-        long each = sizeof(float) * (1 + (run.Encryption is null ? 2L : 1) + (2 * task.Strategy.ServerVectors.Count));
+        // Estimate the memory per parameter: the model, the sum of updates (up to 96 bits in an adaptive ring, 32 in a fixed one,
+        // otherwise 64), and two copies of each of the strategy's state vectors while a round closes.
+        long sum = run.AdaptsRing ? 3 : run.Encryption is null ? 2 : 1;
+        long each = sizeof(float) * (1 + sum + (2 * task.Strategy.ServerVectors.Count));
         long needed = each * task.Shape.Dimension, available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         if (needed > available)
         {

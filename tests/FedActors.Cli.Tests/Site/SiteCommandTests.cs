@@ -17,7 +17,7 @@ public sealed class SiteCommandTests
 
         CliOutcome shown = site.Run("pending");
         Assert.Equal((0, ""), (shown.Code, shown.Errors));
-        Says(shown.Output, "the operator olga", "rows where age >= 18 (120 at present)", "predicts outcome from age, ward",
+        Says(shown.Output, "olga of the federation", "rows where age >= 18 (120 at present)", "predicts outcome from age, ward",
             "not masked", "site reject");
         string[] command = shown.Output.Split('\n').Single(line => line.StartsWith("To approve", StringComparison.Ordinal))
             .Split(' ')[3..];

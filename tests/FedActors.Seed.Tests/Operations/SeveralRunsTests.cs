@@ -183,10 +183,12 @@ public sealed class SeveralRunsTests : IDisposable
     {
         RunProgress run = Lead("a");
         _store.Store.Sites.Register(new SiteName("dora", new ClientId(1)), Guid.NewGuid());
-        _store.Store.Steering.Save("a", new FleetEstimate { Opportunities = 5, Sites = { [1] = new() { Absent = 5 } } });
-        (run.Record, run.Decisions) = (run.Record! with { Excluded = ["dora"] }, new SiteDecisions(TimeProvider.System));
+        _store.Store.Steering.Save("a",
+            new FleetEstimate { Opportunities = 5, Sites = { [1] = new() { Absent = 5, Presence = [0, 1] } } });
+        (run.Record, run.Decisions) = (run.Record! with { Excluded = ["dora", "eve"] }, new SiteDecisions(TimeProvider.System));
         Enter(run, run.Record.State);
-        Assert.Contains("because it has declined the run", _view.Measured.Shares("a")![0].Finding, StringComparison.Ordinal);
+        Assert.Equal(["eve", "dora"], _view.Measured.Shares("a")!
+            .Where(site => site.Finding!.Contains("it has declined the run", StringComparison.Ordinal)).Select(site => site.Name));
 
         run.Decisions.Hear(new SiteVerdict("dora", Acceptance.Declined, DeclineCause.Policy, "policy: runs"));
         Assert.Equal("not selected: it has declined the run", _view.Members("a")![0].State);

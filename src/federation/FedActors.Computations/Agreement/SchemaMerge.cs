@@ -382,7 +382,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         isYesNo = false;
         other = named.FirstOrDefault(word => CategoryKey.Of(word) == SchemaColumn.Other) ?? SchemaColumn.Other;
         _notes.Add(
-            $"column \"{group.Name}\": levels with fewer than {CellMin} rows at every site become \"{other}\" "
+            $"column \"{group.Name}\": any levels with fewer than {CellMin} rows at every site become \"{other}\" "
             + "(node.policy.cell-min)");
         IReadOnlyList<string> all = Distinct([.. named, other]);
         other = all.First(word => CategoryKey.Of(word) == SchemaColumn.Other);

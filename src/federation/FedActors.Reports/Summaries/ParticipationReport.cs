@@ -86,6 +86,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             ? Cause.Link : Cause.Computing
             : site.Absent < site.Refused ? Cause.Refusal
             : Excluded.Contains(share.Name) ? Cause.Objection
+            : site is { Counted: 0, Refused: > 0 } ? Cause.Refusal
             : 2 * site.Unreachable > site.Absent ? Cause.Outage : Cause.Absence;
         string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
         string unit = missed + site.Counted > fleet.Rounds ? "attempt" : "round";

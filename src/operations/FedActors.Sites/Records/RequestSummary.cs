@@ -11,7 +11,7 @@ internal static class RequestSummary
         RunDescription run = request.Description;
         string asker = run.Signed is { } text && SignedRequest.Verify(text) is { } signed
             ? $"{signed.By}, in the project {signed.Terms.Name}"
-            : run.RequestedBy is { } name ? $"the operator {name}" : "the operators of the seed nodes";
+            : run.RequestedBy ?? "the operators of the seed nodes";
         return
         [
             ("Run", run.Purpose is { } purpose ? $"{run.Run}: {purpose}" : run.Run),
@@ -119,7 +119,8 @@ internal static class RequestSummary
         yield return protection.IsMasked
             ? $"updates are masked, so the seed node sees only sums over {sitesMin} or more sites"
             : "updates are not masked, so the seed node sees this site's own update";
-        yield return $"each round selects {Figures.Count(protection.Cohort, "site")} and needs updates from at least {sitesMin}";
+        yield return $"a round needs updates from at least {Figures.Count(sitesMin, "site")}"
+            + (protection.Cohort > sitesMin ? $", and aims at {protection.Cohort} or more" : "");
         if (protection.ClipNorm is { } bound)
         {
             yield return $"updates are clipped to a norm of {bound}";

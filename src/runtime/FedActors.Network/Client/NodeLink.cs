@@ -457,7 +457,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private IUpdateFile? FileOf(LocalUpdate.Ready update) =>
         _shape is not { } shape ? null
         : update is { Note.Region: not null, IsHidden: false } ? SafetensorsImage.OfSum(update.Values.Length).Of(update.Values)
-        : _answersQueries || update.Values.Length > shape.Dimension ? Rings[update.Values.Length].Of(update.Values)
+        : _answersQueries || update.IsHidden || update.Values.Length > shape.Dimension
+            ? Rings[update.Values.Length].Of(update.Values)
         : update.Values.Length != shape.Dimension ? null
         : update.Coded is { } coded ? coded
         : ImageOf(shape, update.Travels).Of(update.Values);

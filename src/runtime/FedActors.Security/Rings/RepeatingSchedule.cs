@@ -9,8 +9,12 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape shape) : Sync
     // The plan of the wrapped attempt, with only the slots that were in its sum.
     private RoundPlan? _wrapped;
 
+    // Whether sites have been asked to unmask this round. Their last unmasking must not go to a sum that can wrap.
+    private bool _wasUnmasked;
+
     public override bool TryHandle(Instant now, RunInput input)
     {
+        _wasUnmasked |= input is RunInput.ForRound { Input: RoundInput.LeadConfirmed };
         if (input is RunInput.ForRound { Input: RoundInput.CloseFailed { HasWrapped: true } }
             && Run.Round is { Phase: RoundPhase.Closing, Plan: var plan } round)
         {
@@ -28,7 +32,7 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape shape) : Sync
         }
     }
 
-    public override void OnCommitted(Instant now, RoundPlan plan, RoundRecord record) => _wrapped = null;
+    public override void OnCommitted(Instant now, RoundPlan plan, RoundRecord record) => (_wrapped, _wasUnmasked) = (null, false);
 
     public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
     {
@@ -42,7 +46,10 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape shape) : Sync
     {
         if (_wrapped is not { } wrapped)
         {
-            base.StartRound(now);
+            if (PlanRound(now) is { } plan)
+            {
+                Run.Begin(_wasUnmasked ? Widened(plan, plan.Masked!.Setting) : plan, now);
+            }
         }
         else if (Missing(wrapped) is [_, ..] missing)
         {
@@ -72,7 +79,6 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape shape) : Sync
             UploadsWanted = wrapped.Slots.Count,
             StartedAt = now,
             Deadline = now + Run.Options.TaskTimeMax,
-            Guide = null,
             IsRepetition = true,
         };
         SecAggSetting setting = wrapped.Masked!.Setting;
@@ -80,10 +86,12 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape shape) : Sync
 #if FEDACTORS_PLANTED_BUG
         survivors = PlantedBugs.Selected == PlantedBug.RepetitionLosesSites ? setting.SurvivorsMin : survivors;
 #endif
-        setting = setting with
-        {
-            Attempt = plan.Attempt, SurvivorsMin = survivors, Layout = RingPlanner.Plan(shape, plan, setting.Encoding),
-        };
-        return plan with { Masked = wrapped.Masked with { Setting = setting } };
+        return Widened(plan, setting with { Attempt = plan.Attempt, SurvivorsMin = survivors });
+    }
+
+    private RoundPlan Widened(RoundPlan plan, SecAggSetting setting)
+    {
+        RingLayout? wide = setting.Layout is null ? null : RingPlanner.Plan(shape, plan with { Guide = null }, setting.Encoding);
+        return plan with { Masked = plan.Masked! with { Setting = setting with { Layout = wide } } };
     }
 }

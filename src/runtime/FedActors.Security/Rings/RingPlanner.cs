@@ -32,13 +32,14 @@ internal static class RingPlanner
         if (plan.Guide is { Encoding.Spreads: { } spreads } guide && spreads.Count == parts.Count(CanBeNarrow))
         {
             Dictionary<ClientId, long> weights = guide.Accepted.ToDictionary(update => update.Client, update => update.Weight);
-            double usual = weights.Values.Average(), weight = plan.Slots.Sum(slot =>
+            double usual = weights.Values.Average();
+            double[] expected = [.. plan.Slots.Select(slot =>
                 weights.TryGetValue(slot.Client, out long known) ? known
-                : slot.ExamplesMax == UpdateNote.ExamplesOpen ? usual : Math.Min(slot.ExamplesMax, bounds.WeightMax));
+                : slot.ExamplesMax == UpdateNote.ExamplesOpen ? usual : Math.Min(slot.ExamplesMax, bounds.WeightMax))];
             int sites = plan.Slots.Count, next = 0;
             bool isSteady = sites > FewSites || (sites == weights.Count && plan.Slots.All(s => weights.ContainsKey(s.Client)));
             parts = parts.ConvertAll(part =>
-                CanBeNarrow(part) ? Narrow(part, spreads[next++], weight, sites, isSteady ? 1 : ChangeFactor) : part);
+                CanBeNarrow(part) ? Narrow(part, spreads[next++], expected, isSteady ? 1 : ChangeFactor) : part);
         }
 
         return parts.Count <= RingLayout.PartsMax ? new RingLayout(parts) : null;
@@ -84,10 +85,13 @@ internal static class RingPlanner
     }
 
     /// <summary>Takes the fewest bits that give both the span and the precision.</summary>
-    private static RingPart Narrow(RingPart wide, SumSpread spread, double weight, int sites, double caution)
+    private static RingPart Narrow(RingPart wide, SumSpread spread, double[] weights, double caution)
     {
+        // If a site with nearly all rows drops out, the others' sum must not drown in the rounding error.
+        double weight = weights.Sum(), noise = Math.Min(NoiseMax, 1 - (weights.Max() / weight));
+
         // Stochastic rounding adds a variance of a sixth of a squared step for each site.
-        double stepMax = NoiseMax * spread.Rms / Math.Sqrt(sites / 6.0), peak = caution * spread.Peak;
+        double stepMax = noise * spread.Rms / Math.Sqrt(weights.Length / 6.0), peak = caution * spread.Peak;
         int bits = Array.Find(Widths, width => Math.ScaleB(stepMax, width - 1) >= SpanMin * peak);
         return bits == 0 || spread.Rms < SpreadMin ? wide
             : RingPart.Of(wide.Length, bits, weight * Math.Min(stepMax, Math.ScaleB(SpanMax * peak, 1 - bits)));
