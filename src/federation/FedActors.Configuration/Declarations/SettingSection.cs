@@ -172,7 +172,8 @@ internal sealed class SettingSection<TOptions>
                     json[name] = each?.DeepClone();
                 }
             }
-            else if (!(isIdentity || step.IsOmittedIfUsual) || step.Counts(options) == true || !IsUsual(value, () => step.Write(defaults, defaults, isIdentity)))
+            else if (!(isIdentity || step.IsOmittedIfUsual) || step.Counts(options) == true
+                || !IsUsual(value, isIdentity, () => step.Write(defaults, defaults, isIdentity)))
             {
                 json[step.Name] = value;
             }
@@ -197,7 +198,8 @@ internal sealed class SettingSection<TOptions>
         };
     }
 
-    private static bool IsUsual(JsonNode? value, Func<JsonNode?> usual) => value is JsonObject section ? section.Count == 0 : JsonNode.DeepEquals(value, usual());
+    private static bool IsUsual(JsonNode? value, bool isIdentity, Func<JsonNode?> usual) =>
+        value is JsonObject { Count: 0 } || (!(isIdentity && value is JsonObject) && JsonNode.DeepEquals(value, usual()));
 
     private SettingSection<TOptions> Add(Step step)
     {

@@ -265,7 +265,7 @@ internal static class TrainerSettings
             .In(OrStart(Process))
         .Section("sandbox", SandboxSettings.Section, o => o.Sandbox,
             "How this site confines the code that a run brings, and optionally its own.")
-            .CountsNever().OmittedIfUsual().In(Trainers);
+            .OmittedIfUsual().In(Trainers);
 
     /// <summary><c>start</c> runs the code on the researcher's machine, to make the initial model.</summary>
     private static SettingScope OrStart(SettingScope scope) => OrAnyNode(scope) | (SettingScope.Of(SettingPlace.Start) & scope);
