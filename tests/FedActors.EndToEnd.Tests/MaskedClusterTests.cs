@@ -32,7 +32,8 @@ public sealed class MaskedClusterTests
     [Fact]
     public void Narrow_masks_give_the_model_of_one_process_with_a_third_of_the_bits()
     {
-        using var cluster = new Cluster($"{Run(rounds: 3)}\ntraining.clip-norm = null\nmodel {{ kind = mlp, hidden = [150, 150] }}");
+        using var cluster =
+            new Cluster($"{Run(rounds: 3)}\ntraining.clip-norm = null\nmodel {{ kind = mlp, hidden = [150, 150] }}");
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
         Site[] nodes = [.. Enumerable.Range(0, Nodes).Select(node => cluster.Node(node, "node.exit-when-run-ends=true"))];
         string model = seed.Until("run-ended").GetProperty("model").GetString()!;

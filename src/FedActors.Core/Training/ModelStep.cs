@@ -81,8 +81,8 @@ internal static class ModelStep
         {
             int head = UpdateLayout.HeadLength(files.Span[..Math.Min(files.Length, sizeof(ulong))], files.Length);
             int length = (int)Math.Min(files.Length, head + plan.Bytes);
-            return (CodedLayout.Read(files.Span[..head], length, plan)
-                .Open((position, destination) => files.Span.Slice((int)position, destination.Length).CopyTo(destination)), length);
+            CodedLayout layout = CodedLayout.Read(files.Span[..head], length, plan);
+            return (layout.Open((at, destination) => files.Span.Slice((int)at, destination.Length).CopyTo(destination)), length);
         }
         catch (SafetensorsException)
         {

@@ -40,7 +40,8 @@ public sealed class ModelStepTests
             models.Add(next);
         }
 
-        CodedUpdate[] Steps(int from, int to) => chain!.Between(ModelFile.Digest(models[from]).Equals, ModelFile.Digest(models[to]));
+        CodedUpdate[] Steps(int from, int to) =>
+            chain!.Between(ModelFile.Digest(models[from]).Equals, ModelFile.Digest(models[to]));
         Assert.Equal([0, 0, 0, 6, 5, 4, 3, 2, 1, 0], Enumerable.Range(0, 10).Select(from => Steps(from, 9).Length));
         Assert.Equal(
             models[8].Values.ToArray(), ModelStep.Take([.. Steps(4, 8).SelectMany(Vectors.File)], models[4])!.Values.ToArray());

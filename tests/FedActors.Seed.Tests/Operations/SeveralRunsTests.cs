@@ -188,7 +188,8 @@ public sealed class SeveralRunsTests : IDisposable
         (run.Record, run.Decisions) = (run.Record! with { Excluded = ["dora", "eve"] }, new SiteDecisions(TimeProvider.System));
         Enter(run, run.Record.State);
         Assert.Equal(["eve", "dora"], _view.Measured.Shares("a")!
-            .Where(site => site.Finding!.Contains("it has declined the run", StringComparison.Ordinal)).Select(site => site.Name));
+            .Where(site => site.Finding!.Contains("it has declined the run", StringComparison.Ordinal))
+            .Select(site => site.Name));
 
         run.Decisions.Hear(new SiteVerdict("dora", Acceptance.Declined, DeclineCause.Policy, "policy: runs"));
         Assert.Equal("not selected: it has declined the run", _view.Members("a")![0].State);

@@ -54,7 +54,7 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape shape) : Sync
         else if (Missing(wrapped) is [_, ..] missing)
         {
             string reason = "its sum did not fit the narrow masks and must be repeated by the same sites, but these are away: "
-                + $"{string.Join(", ", missing.Take(5))}. Start their nodes. A run that is stopped and resumed goes on without "
+                + $"{string.Join(", ", missing.Take(5))}. Start their nodes. If the run fails, resuming it goes on without "
                 + "them, but the seed node could then estimate their last updates";
             Run.Effects.Add(new RoundEffect.Report(new RunEvent.RoundFailed(wrapped.Round, Run.NextAttempt(), reason)));
             Run.RetryOrFail(wrapped.Round, reason);

@@ -10,7 +10,7 @@ namespace FedActors.Security.Rings;
 /// </summary>
 internal static class RingPacker
 {
-    private const float DieUnit = 1f / (1 << 16);
+    private const float DitherUnit = 1f / (1 << 16);
 
     // A single site may exceed the ring by this many bits, because other sites can cancel its values.
     private const int ExcessBits = 5;
@@ -23,19 +23,19 @@ internal static class RingPacker
         SecAggSetting setting, ReadOnlySpan<float> update, long weight, ReadOnlySpan<byte> secret, Span<int> words)
     {
         int longest = Math.Clamp(update.Length, RingPart.BlockMin, RingPart.BlockMax), chunk = 0;
-        (var rotated, var units, var dice) = (new float[longest], new int[longest], new ushort[longest + 1]);
-        using var scratch = new MaskScratch(dice.Length * sizeof(ushort));
+        (var rotated, var units, var dither) = (new float[longest], new int[longest], new ushort[longest + 1]);
+        using var scratch = new MaskScratch(dither.Length * sizeof(ushort));
         using var random = new MaskStream(SHA256.HashData(secret), scratch);
         foreach (RingBlock block in RingBlock.Of(setting))
         {
             ReadOnlySpan<float> values = update.Slice(block.Offset, block.Length);
             RequireRange(values, block.Part.Bits == RingPart.BufferBits ? RingPart.BufferMax : setting.Encoding.ValueMax);
-            random.Apply(MemoryMarshal.AsBytes(dice.AsSpan(0, block.Padded)), chunk++, SecAggOptions.RingBits, false);
+            random.Apply(MemoryMarshal.AsBytes(dither.AsSpan(0, block.Padded)), chunk++, SecAggOptions.RingBits, false);
             Span<int> own = words.Slice(block.Word, block.Words);
             double factor = weight / block.Part.Step;
             if (!block.Part.IsNarrow)
             {
-                PackWide(values, factor, dice, block.Part.Digits, own);
+                PackWide(values, factor, dither, block.Part.Digits, own);
                 continue;
             }
 
@@ -43,7 +43,7 @@ internal static class RingPacker
             padded[values.Length..].Clear();
             TensorPrimitives.Multiply(values, (float)(factor / block.Padded), padded);
             Hadamard.Rotate(padded, block.Rotation);
-            Round(padded, dice, 1 << (block.Part.Bits + ExcessBits), units);
+            Round(padded, dither, 1 << (block.Part.Bits + ExcessBits), units);
             PackNarrow(units.AsSpan(0, block.Padded), block.Part.Bits, own);
         }
     }
@@ -61,15 +61,15 @@ internal static class RingPacker
     /// Rounds without bias. Far too large values are replaced by random ones: as floats they have no low bits, so they would
     /// wrap to zero unnoticed.
     /// </summary>
-    private static void Round(ReadOnlySpan<float> values, ReadOnlySpan<ushort> dice, float bound, Span<int> units)
+    private static void Round(ReadOnlySpan<float> values, ReadOnlySpan<ushort> dither, float bound, Span<int> units)
     {
         bool fits = Math.Abs(TensorPrimitives.MaxMagnitude(values)) <= bound;
         for (int at = 0; at < values.Length; at += Vector256<float>.Count)
         {
-            Vector256<int> die = Vector256.WidenLower(Vector128.Create(dice[at..]).ToVector256()).AsInt32();
+            Vector256<int> drawn = Vector256.WidenLower(Vector128.Create(dither[at..]).ToVector256()).AsInt32();
             Vector256<float> value = Vector256.Create(values[at..]), floor = Vector256.Floor(value);
-            Vector256<int> isUp = Vector256.LessThan(Vector256.ConvertToSingle(die) * DieUnit, value - floor).AsInt32();
-            (fits ? Vector256.ConvertToInt32Native(floor) - isUp : die).CopyTo(units[at..]);
+            Vector256<int> isUp = Vector256.LessThan(Vector256.ConvertToSingle(drawn) * DitherUnit, value - floor).AsInt32();
+            (fits ? Vector256.ConvertToInt32Native(floor) - isUp : drawn).CopyTo(units[at..]);
         }
     }
 
@@ -83,11 +83,11 @@ internal static class RingPacker
         }
     }
 
-    private static void PackWide(ReadOnlySpan<float> values, double factor, ushort[] dice, int digits, Span<int> words)
+    private static void PackWide(ReadOnlySpan<float> values, double factor, ushort[] dither, int digits, Span<int> words)
     {
         for (int i = 0, word = 0; i < values.Length; i++)
         {
-            long rest = (long)Math.Floor((values[i] * factor) + (dice[i] * DieUnit));
+            long rest = (long)Math.Floor((values[i] * factor) + (dither[i] * DitherUnit));
             for (int digit = 1; digit < digits; digit++)
             {
                 words[word++] = (short)rest;
