@@ -64,7 +64,10 @@ public sealed class WireCodecTests
             StepsMax = 9,
             GradientOnly = true,
             EvaluateFirst = true,
-            Compression = new UpdateCompression { Values = ValueCode.Sign, TopShare = 0.25, ErrorFeedback = true, BlockSize = 64 },
+            Compression = new UpdateCompression
+            {
+                Values = ValueCode.Sign, TopShare = 0.25, ErrorFeedback = true, BlockSize = 64, ExactBuffers = true,
+            },
             ClipNorm = 2.5,
             ExamplePrivacy = new ExamplePrivacy
             {
@@ -97,7 +100,7 @@ public sealed class WireCodecTests
 
     [Fact]
     public void A_setting_that_the_codec_does_not_know_is_noticed() =>
-        Assert.Equal((22, 5, 5), (Settings(typeof(LocalTraining)), Settings(typeof(ExamplePrivacy)), Settings(typeof(UpdateCompression))));
+        Assert.Equal((22, 5, 6), (Settings(typeof(LocalTraining)), Settings(typeof(ExamplePrivacy)), Settings(typeof(UpdateCompression))));
 
     private static int Settings(Type type) => type.GetProperties().Count(property => property.CanWrite);
 

@@ -82,8 +82,8 @@ public sealed class ScenarioFilesTests
     {
         string[] all = ["run.cohort = 30", "run.rounds = 15"];
         Played whole = Done("compressed", all), steps = Done("compressed", [.. all, "compression.download = int4"]);
-        // The first two models are downloaded in full: no site has a model at first, and no step was offered with the first.
-        Assert.InRange((double)steps.Summary.DownloadedBytes / whole.Summary.DownloadedBytes, (2 + (13 * 0.12)) / 15, (2 + (13 * 0.16)) / 15);
+        // Only the first model is downloaded in full.
+        Assert.InRange((double)steps.Summary.DownloadedBytes / whole.Summary.DownloadedBytes, (1 + (14 * 0.12)) / 15, (1 + (14 * 0.16)) / 15);
         Assert.Equal(Steady(whole), Steady(steps), 0.02);
     }
 
