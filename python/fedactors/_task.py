@@ -129,6 +129,8 @@ class Task:
 
     def _all_batches(self) -> Iterator[Any]:
         options, single = self._options, SingleRows(self._model)
+        if self._start is None and isinstance(self._model, TorchModel):
+            self._start = checksums(tensor for _, tensor in self._model.tensors)
         for epoch in range(self._epochs()):
             self._passes += 1
             for batch in self._data.one_pass(self._model, options["batch_size"], options["seed"] + epoch):
@@ -177,8 +179,6 @@ class Task:
     def _begin(self, numbers: Incoming) -> None:
         self._training.begin(numbers, self)
         self._read.clear()
-        if isinstance(self._model, TorchModel):
-            self._start = checksums(tensor for _, tensor in self._model.tensors)
 
     def _end(self) -> tuple[dict[str, Any], Any]:
         """Returns the JSON fields and the payload of the response."""

@@ -14,12 +14,13 @@ PIECE_VALUES = 1 << 20
 def read_into(tensor: Any, source: Any) -> None:
     """Fills a tensor of any type, layout and device with the next float32 values of an Incoming or a binary file."""
     torch = sys.modules["torch"]
-    buffer = bytearray(4 * min(tensor.numel(), PIECE_VALUES))
     for piece in pieces(tensor.detach()):
-        size = 4 * piece.numel()
-        if source.readinto(memoryview(buffer)[:size]) != size:
+        is_direct = piece.dtype == torch.float32 and piece.device.type == "cpu" and piece.is_contiguous()
+        flat = piece if is_direct and type(piece) is torch.Tensor else torch.empty(piece.shape, dtype=torch.float32, device="cpu")
+        if source.readinto(_memory_of(flat)) != 4 * piece.numel():
             raise EOFError(f"the data ends within a tensor of shape {list(tensor.shape)}")
-        piece.copy_(torch.frombuffer(buffer, dtype=torch.float32, count=piece.numel()).view(piece.shape))
+        # Copying a tensor to itself moves nothing, but tells autograd that it has changed.
+        piece.copy_(flat)
 
 
 def outgoing(values: int, tensors: Iterable[Any]) -> Outgoing:
@@ -50,8 +51,12 @@ def _buffers(tensors: Iterable[Any]) -> Iterator[Any]:
     torch = sys.modules["torch"]
     for tensor in tensors:
         for piece in pieces(tensor.detach()):
-            flat = piece.to("cpu", torch.float32).contiguous()
-            # Tensors have no buffer protocol, and NumPy may be missing. The attribute keeps the memory alive.
-            buffer: Any = (ctypes.c_char * (4 * flat.numel())).from_address(flat.data_ptr())
-            buffer.owner = flat
-            yield buffer
+            yield _memory_of(piece.to("cpu", torch.float32).contiguous())
+
+
+def _memory_of(flat: Any) -> Any:
+    """Tensors have no buffer protocol, and NumPy may be missing."""
+    buffer: Any = (ctypes.c_char * (4 * flat.numel())).from_address(flat.data_ptr())
+    # The attribute keeps the memory alive.
+    buffer.owner = flat
+    return buffer

@@ -9,7 +9,7 @@ import math
 import sys
 from typing import Any, Iterator
 
-from ._tensor_stream import outgoing, pieces
+from ._tensor_stream import outgoing, pieces, read_into
 
 #: Maps safetensors dtype names to those of PyTorch and NumPy.
 TYPES = {
@@ -95,7 +95,9 @@ def buffers(value: Any, dtype: str = "F32") -> Iterator[Any]:
 def fill(value: Any, source: Any, dtype: str = "F32") -> None:
     """Overwrites the tensor with the next values from an Incoming or a binary file."""
     rounds = dtype == "F32" and not is_float(value)
-    if is_torch(value):
+    if is_torch(value) and dtype == "F32" and not rounds:
+        read_into(value, source)
+    elif is_torch(value):
         torch = sys.modules["torch"]
         for piece in pieces(value.detach()):
             read = torch.frombuffer(_read(source, piece.numel(), dtype), dtype=getattr(torch, TYPES[dtype])).view(piece.shape)

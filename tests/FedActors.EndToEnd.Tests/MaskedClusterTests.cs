@@ -1,5 +1,6 @@
 using Contracts.Postgres;
 using FedActors.Core.Rounds;
+using FedActors.Sites.Records;
 using FedActors.Storage;
 using FedActors.Storage.Audit;
 
@@ -33,13 +34,19 @@ public sealed class MaskedClusterTests
     public void Narrow_masks_give_the_model_of_one_process_with_a_third_of_the_bits()
     {
         using var cluster =
-            new Cluster($"{Run(rounds: 3)}\ntraining.clip-norm = null\nmodel {{ kind = mlp, hidden = [150, 150] }}");
+            new Cluster($"{Run(rounds: 3)}\ntraining.clip-norm = null\nmodel {{ kind = mlp, hidden = [400, 400] }}");
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
         Site[] nodes = [.. Enumerable.Range(0, Nodes).Select(node => cluster.Node(node, "node.exit-when-run-ends=true"))];
         string model = seed.Until("run-ended").GetProperty("model").GetString()!;
         Assert.All(nodes.Append(seed), site => Assert.Equal((0, ""), site.End()));
         Assert.Equal(cluster.InProcess().Model.ToString(), model);
         Assert.InRange(AssertSound(cluster, 3)[^1].Encoding!.UploadBits, 8, 11);
+        // The site logs each upload before it begins, and its digest before it ends.
+        Assert.Equal(
+            [(1, false), (1, true), (2, false), (2, true), (3, false), (3, true)],
+            SiteLog.Read(Path.Combine(cluster.KitOf("node-0"), "state"))
+                .Where(entry => entry is { Masked: true, Kind: "message" or "update" })
+                .Select(entry => (entry.Round ?? 0, entry.Digest is not null)));
     }
 
     [Fact]

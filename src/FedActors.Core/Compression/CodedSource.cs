@@ -7,7 +7,7 @@ namespace FedActors.Core.Compression;
 internal sealed class CodedSource(CodePlan plan, CodedLayout layout, UpdateLayout.FileReader file, ulong seed, int[]? starts) : IUpdateSource
 {
     /// <summary>
-    /// The number of values decoded at a time from a sparse update. It matches the chunk size used to sum updates.
+    /// The number of values decoded at a time from a sparse update. It divides the chunk size used to sum updates.
     /// </summary>
     public const int PieceValues = 2048;
 

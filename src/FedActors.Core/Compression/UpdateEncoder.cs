@@ -1,3 +1,5 @@
+using System.Numerics.Tensors;
+
 namespace FedActors.Core.Compression;
 
 /// <summary>Compresses an update: selects the values to send, rotates them block by block, and quantises them.</summary>
@@ -11,6 +13,9 @@ namespace FedActors.Core.Compression;
 /// </remarks>
 internal static class UpdateEncoder
 {
+    /// <summary>A multiple of every block size that stays in the processor's cache.</summary>
+    public const int PieceValues = 1 << 14;
+
     /// <param name="update">float32[d]. Non-finite values are still non-finite after decoding.</param>
     /// <param name="seed">The random seed for stochastic rounding and rotations.</param>
     public static CodedUpdate Encode(CodePlan plan, ReadOnlySpan<float> update, ulong seed)
@@ -18,15 +23,11 @@ internal static class UpdateEncoder
         ArgumentOutOfRangeException.ThrowIfNotEqual(update.Length, plan.Parts.Length);
         Invariant.Require(BitConverter.IsLittleEndian);
         var coded = new CodedUpdate(plan);
-        if (plan.Parts.Exact is { } exact)
-        {
-            update = SetAside(update.ToArray(), exact, MemoryMarshal.Cast<byte, float>(coded[CodePlan.BuffersTensor]));
-        }
-
+        update = plan.Parts.Exact is null ? update : SetAside(coded, 0, update.ToArray());
         ReadOnlySpan<float> values = plan.IsSparse ? Select(plan, update, MemoryMarshal.Cast<byte, int>(coded[CodePlan.IndicesTensor])) : update[..plan.Parts.Values];
         if (plan.Compression.HasLevels)
         {
-            EncodeBlocks(plan, values, seed, coded[CodePlan.CodesTensor], MemoryMarshal.Cast<byte, float>(coded[CodePlan.ScalesTensor]));
+            EncodeBlocks(coded, 0, values, seed);
         }
         else
         {
@@ -46,17 +47,43 @@ internal static class UpdateEncoder
         return coded;
     }
 
-    /// <summary>Moves the ranges out of the update, so that they do not affect their blocks' scales.</summary>
-    private static float[] SetAside(float[] update, IReadOnlyList<ValueRange> ranges, Span<float> aside)
+    /// <summary>Gives the result of <see cref="Encode"/> for the difference of two vectors, without storing it.</summary>
+    /// <param name="plan">A plan that quantises all values.</param>
+    public static CodedUpdate EncodeChange(CodePlan plan, ModelVector before, ModelVector next, ulong seed, IRangeRunner runner)
     {
-        foreach ((int offset, int length) in ranges)
+        Invariant.Require(plan is { IsSparse: false, Compression.HasLevels: true });
+        var coded = new CodedUpdate(plan);
+        int values = plan.Parts.Values;
+        runner.Run(((values - 1) / PieceValues) + 1, piece =>
         {
-            update.AsSpan(offset, length).CopyTo(aside);
-            Array.Clear(update, offset, length);
+            int at = piece * PieceValues, count = Math.Min(PieceValues, values - at);
+            Span<float> change = stackalloc float[count];
+            TensorPrimitives.Subtract(next.Values.Slice(at, count), before.Values.Slice(at, count), change);
+            EncodeBlocks(coded, at, SetAside(coded, at, change), seed);
+        });
+        MemoryMarshal.TryWrite(coded[CodePlan.SeedTensor], seed);
+        TensorPrimitives.Subtract(
+            next.Values[values..], before.Values[values..], MemoryMarshal.Cast<byte, float>(coded[CodePlan.NumbersTensor]));
+        return coded;
+    }
+
+    /// <summary>Moves the exact ranges out of a piece of the update, so that they do not affect their blocks' scales.</summary>
+    private static Span<float> SetAside(CodedUpdate coded, int at, Span<float> piece)
+    {
+        Span<float> aside = MemoryMarshal.Cast<byte, float>(coded[CodePlan.BuffersTensor]);
+        foreach ((int offset, int length) in coded.Plan.Parts.Exact ?? [])
+        {
+            int from = Math.Max(at, offset), to = Math.Min(at + piece.Length, offset + length);
+            if (from < to)
+            {
+                piece[(from - at)..(to - at)].CopyTo(aside[(from - offset)..]);
+                piece[(from - at)..(to - at)].Clear();
+            }
+
             aside = aside[length..];
         }
 
-        return update;
+        return piece;
     }
 
     /// <summary>Selects the largest-magnitude values of each vector and returns them concatenated.</summary>
@@ -77,15 +104,18 @@ internal static class UpdateEncoder
         return values;
     }
 
-    private static void EncodeBlocks(CodePlan plan, ReadOnlySpan<float> values, ulong seed, Span<byte> codes, Span<float> scales)
+    private static void EncodeBlocks(CodedUpdate coded, int at, ReadOnlySpan<float> values, ulong seed)
     {
+        CodePlan plan = coded.Plan;
+        Span<byte> codes = coded[CodePlan.CodesTensor];
+        Span<float> scales = MemoryMarshal.Cast<byte, float>(coded[CodePlan.ScalesTensor]);
         var encoder = new BlockEncoder(plan.Compression, seed);
         int size = plan.Compression.BlockSize, bits = LevelCode.Of(plan.Compression).Bits;
         Span<float> copy = stackalloc float[size];
-        for (int block = 0; block < plan.BlockCount; block++)
+        for (int block = at / size; (long)block * size < at + values.Length; block++)
         {
             int length = plan.LevelsOf(block);
-            ReadOnlySpan<float> source = values.Slice(block * size, plan.ValuesOf(block));
+            ReadOnlySpan<float> source = values.Slice((block * size) - at, plan.ValuesOf(block));
             Span<byte> target = codes.Slice((int)((long)block * size * bits / 8), length * bits / 8);
             if (source.Length == length && !plan.Compression.Rotation)
             {

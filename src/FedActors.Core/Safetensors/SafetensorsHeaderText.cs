@@ -19,7 +19,8 @@ internal static class SafetensorsHeaderText
     /// <exception cref="ArgumentException">
     /// A tensor uses the name reserved for metadata, or a string is not valid Unicode.
     /// </exception>
-    public static List<byte> Of(IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata)
+    public static List<byte> Of(
+        IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata, bool keepsOrder = false)
     {
         var text = new List<byte>();
         text.Add((byte)'{');
@@ -29,7 +30,7 @@ internal static class SafetensorsHeaderText
         }
 
         ulong begin = 0;
-        foreach (SafetensorsTensor tensor in InWriterOrder(tensors))
+        foreach (SafetensorsTensor tensor in keepsOrder ? tensors : InWriterOrder(tensors))
         {
             if (tensor.Name == SafetensorsHeaderJson.MetadataKey)
             {

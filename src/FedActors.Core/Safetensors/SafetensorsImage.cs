@@ -31,11 +31,13 @@ internal sealed class SafetensorsImage
         _dimension = shape.Dimension;
         SafetensorsTensor[] tensors = [.. shape.Tensors.Select((tensor, index) =>
             SafetensorsWriter.Describe(tensor, index < shape.Tensors.Count - numbers ? dtype : SafetensorsDtype.F32))];
-        _head = SafetensorsWriter.Head(tensors, metadata: null);
+        // An update's digest covers its float32 values in the model's order. In that order, they can be hashed on arrival.
+        bool keepsOrder = dtype == SafetensorsDtype.F32;
+        _head = SafetensorsWriter.Head(tensors, metadata: null, keepsOrder);
         Dictionary<string, TensorShape> shapes = shape.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
         var places = ImmutableArray.CreateBuilder<Place>(tensors.Length);
         long begin = _head.Length;
-        foreach (SafetensorsTensor tensor in SafetensorsHeaderText.InWriterOrder(tensors))
+        foreach (SafetensorsTensor tensor in keepsOrder ? tensors : SafetensorsHeaderText.InWriterOrder(tensors))
         {
             TensorShape place = shapes[tensor.Name];
             places.Add(new Place(begin, place.Offset, place.Length, tensor.Dtype));

@@ -137,7 +137,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
 
         _model = mappedIn is not null && MappedVector.Create(mappedIn, shape.Dimension) is { } mapped
             ? new ModelVector(shape, mapped)
-            : new ModelVector(shape, GC.AllocateUninitializedArray<float>(shape.Dimension));
+            : new ModelVector(shape, LargeVectors.AllocateUninitialized(shape.Dimension));
     }
 
     private ReadOnlySpan<byte> AddValues(ReadOnlySpan<byte> bytes)

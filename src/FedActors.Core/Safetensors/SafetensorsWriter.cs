@@ -72,9 +72,10 @@ internal static class SafetensorsWriter
         metadata is null ? Plain.GetValue(shape, static shape => new Layout(shape, null)) : new Layout(shape, metadata);
 
     /// <summary>Returns the length prefix and the header, padded with spaces to a multiple of 8 bytes.</summary>
-    internal static byte[] Head(IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata)
+    internal static byte[] Head(
+        IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata, bool keepsOrder = false)
     {
-        List<byte> text = SafetensorsHeaderText.Of(tensors, metadata);
+        List<byte> text = SafetensorsHeaderText.Of(tensors, metadata, keepsOrder);
         while (text.Count % sizeof(ulong) != 0)
         {
             text.Add((byte)' ');

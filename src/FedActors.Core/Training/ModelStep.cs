@@ -9,9 +9,6 @@ namespace FedActors.Core.Training;
 /// <remarks>The rounding is unbiased, so no residual has to be kept.</remarks>
 internal static class ModelStep
 {
-    // The number of values added per chunk.
-    private const int PieceValues = 1 << 14;
-
     /// <summary>Quantisation to 8 bits per parameter.</summary>
     public static UpdateCompression Int8 { get; } = new() { Values = ValueCode.Int8 };
 
@@ -25,15 +22,18 @@ internal static class ModelStep
     /// </param>
     /// <param name="norm">The Euclidean norm of the model's change after quantisation.</param>
     /// <returns>The step, or null if a value is not finite, in which case nothing is changed.</returns>
-    public static CodedUpdate? Round(UpdateCompression compression, ModelVector before, ModelVector next, ulong runSeed, RoundNumber round, out double norm)
+    public static CodedUpdate? Round(
+        UpdateCompression compression, ModelVector before, ModelVector next, ulong runSeed, RoundNumber round, out double norm,
+        IRangeRunner? runner = null)
     {
-        float[] step = LargeVectors.AllocateUninitialized(next.Dimension);
-        TensorPrimitives.Subtract(next.Values, before.Values, step);
+        runner ??= InlineRangeRunner.Instance;
         UpdateParts parts = SharedLayout.PartsOf(next.Shape, compression);
-        CodedUpdate coded = UpdateEncoder.Encode(new CodePlan(compression, parts), step, new SeededRandom(runSeed, round.Value, -1, RandomPurpose.Transform).NextUInt64());
+        ulong seed = new SeededRandom(runSeed, round.Value, -1, RandomPurpose.Transform).NextUInt64();
+        CodedUpdate coded = UpdateEncoder.EncodeChange(new CodePlan(compression, parts), before, next, seed, runner);
+        IUpdateSource step;
         try
         {
-            Add(coded.Open(), before, next);
+            step = coded.Open();
         }
         catch (SafetensorsException)
         {
@@ -41,7 +41,15 @@ internal static class ModelStep
             return null;
         }
 
-        norm = Math.Sqrt(Reductions.ChangeSquared(before.Values[..parts.VectorLength], next.Values[..parts.VectorLength]));
+        var squares = new double[((next.Dimension - 1) / UpdateEncoder.PieceValues) + 1];
+        runner.Run(squares.Length, piece =>
+        {
+            int from = piece * UpdateEncoder.PieceValues, to = from + Math.Min(UpdateEncoder.PieceValues, next.Dimension - from);
+            Add(step, before, next, from, to);
+            Range ofModel = from..Math.Clamp(parts.VectorLength, from, to);
+            squares[piece] = Reductions.ChangeSquared(before.Values[ofModel], next.Values[ofModel]);
+        });
+        norm = Math.Sqrt(squares.Sum());
         return coded;
     }
 
@@ -54,58 +62,19 @@ internal static class ModelStep
            select new CodePlan(compression, SharedLayout.PartsOf(shape, compression)),
     ];
 
-    /// <summary>Reconstructs a later model from an earlier one and the files of the steps between them.</summary>
-    /// <returns>The model, or null if a file is not a step of this model. The caller must verify the result's digest.</returns>
-    public static ModelVector? Take(byte[] files, ModelVector before)
+    /// <summary>Writes a range of the next model.</summary>
+    public static void Add(IUpdateSource step, ModelVector before, ModelVector next, int from, int to)
     {
-        CodePlan[] plans = PlansFor(before.Shape);
-        ModelVector? next = null;
-        for (ReadOnlyMemory<byte> rest = files; !rest.IsEmpty; before = next)
-        {
-            if (plans.Select(plan => Open(rest, plan)).FirstOrDefault(found => found is not null) is not var (step, length))
-            {
-                return null;
-            }
-
-            next = new ModelVector(before.Shape, GC.AllocateUninitializedArray<float>(before.Dimension));
-            Add(step, before, next);
-            rest = rest[length..];
-        }
-
-        return next;
-    }
-
-    private static (IUpdateSource Step, int Length)? Open(ReadOnlyMemory<byte> files, CodePlan plan)
-    {
-        try
-        {
-            int head = UpdateLayout.HeadLength(files.Span[..Math.Min(files.Length, sizeof(ulong))], files.Length);
-            int length = (int)Math.Min(files.Length, head + plan.Bytes);
-            CodedLayout layout = CodedLayout.Read(files.Span[..head], length, plan);
-            return (layout.Open((at, destination) => files.Span.Slice((int)at, destination.Length).CopyTo(destination)), length);
-        }
-        catch (SafetensorsException)
-        {
-            return null;
-        }
-    }
-
-    private static void Add(IUpdateSource step, ModelVector before, ModelVector next)
-    {
-        Span<float> piece = new float[Math.Min(PieceValues, next.Dimension)];
-        for (int at = 0; at < next.Dimension; at += PieceValues)
-        {
-            Span<float> values = piece[..Math.Min(PieceValues, next.Dimension - at)];
-            step.Read(at, values);
-            TensorPrimitives.Add(before.Values.Slice(at, values.Length), values, next.Values[at..]);
-            MappedVector.Evict(before.Values.Slice(at, values.Length));
-        }
-
+        Span<float> values = next.Values[from..to];
+        step.Read(from, values);
+        TensorPrimitives.Add(before.Values[from..to], values, values);
         foreach (TensorShape buffer in before.Shape.Buffers)
         {
-            BufferStep.KeepValid(buffer, before[buffer], next[buffer]);
+            Range own = Math.Clamp(buffer.Offset, from, to)..Math.Clamp(buffer.Offset + buffer.Length, from, to);
+            BufferStep.KeepValid(buffer, before.Values[own], next.Values[own]);
         }
 
+        MappedVector.Evict(before.Values[from..to]);
         GC.KeepAlive(before);
     }
 }

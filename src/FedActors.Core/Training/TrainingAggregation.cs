@@ -12,7 +12,7 @@ internal sealed class TrainingAggregation : IAggregation
     private readonly RuledUpdates? _ruled;
     private IReadOnlyList<TensorShape> _buffers = [];
     private ModelVector? _model;
-    private ModelVector? _next;
+    private ModelVector? _next, _spare;
     private bool _isModelOverwritten;
 
     private TrainingAggregation(RunOptions options, AggregatorPorts ports)
@@ -27,6 +27,8 @@ internal sealed class TrainingAggregation : IAggregation
     public int Dimension { get; private set; }
 
     public bool CanClose => _model is not null;
+
+    private IRangeRunner Ranges => (Dimension > _ports.FoldInTurnMax ? _ports.Ranges : null) ?? InlineRangeRunner.Instance;
 
     /// <summary>
     /// Creates the aggregation for a run. A region applies no server step, because its parent run computes the models.
@@ -68,17 +70,15 @@ internal sealed class TrainingAggregation : IAggregation
         // that sum.
         double? nextClip = Sum.Release(plan);
 
-        // Copy the previous model if it is about to be overwritten in place, because the quantised difference is computed from
-        // it.
+        // A quantised step is computed from both models, so the next one cannot overwrite the present one.
         UpdateCompression download = plan.Download ?? _options.Download;
-        ModelVector? before = download.IsPlain ? null : _ports.ClosesInPlace ? model.Copy() : model;
-        ModelVector next = _ports.ClosesInPlace ? model
-            : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
-        _isModelOverwritten = _ports.ClosesInPlace;
+        _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain;
+        ModelVector next = _isModelOverwritten ? model
+            : _spare ?? new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         (double norm, double? gain) = Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
         double rounded = norm;
-        CodedUpdate? step = before is null ? null
-            : ModelStep.Round(download, before, next, _options.Seed, plan.Round, out rounded);
+        CodedUpdate? step = download.IsPlain ? null
+            : ModelStep.Round(download, model, next, _options.Seed, plan.Round, out rounded, Ranges);
 
         (Evaluation? evaluation, double? measure) = Evaluate(next);
         (Sha256Digest stored, Sha256Digest summed, Sha256Digest? kept) = Store(next, sum);
@@ -133,6 +133,7 @@ internal sealed class TrainingAggregation : IAggregation
 
     public void Advance(RoundRecord committed)
     {
+        _spare = _ports.ClosesInPlace && !_isModelOverwritten ? _model : null;
         (_model, _next, _isModelOverwritten) = (_next!, null, false);
         _memory.Commit();
         _ruled?.Before = committed.Model;
@@ -172,8 +173,7 @@ internal sealed class TrainingAggregation : IAggregation
     {
         Sha256Digest stored = default, summed = default;
         Sha256Digest? kept = null;
-        IRangeRunner? ranges = model.Dimension > _ports.FoldInTurnMax ? _ports.Ranges : null;
-        (ranges ?? InlineRangeRunner.Instance).Run(3, part => _ = part switch
+        Ranges.Run(3, part => _ = part switch
         {
             0 => stored = _ports.Models.Put(model),
             1 => summed = sum.Digest(),

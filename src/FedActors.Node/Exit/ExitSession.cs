@@ -8,7 +8,7 @@ namespace FedActors.Node.Exit;
 /// </summary>
 internal sealed class ExitSession(
     NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
-    : IClientPort, IInbox<ClientInput>, IFollowUpExit, IAsyncDisposable
+    : IClientPort, IStreamingPort, IInbox<ClientInput>, IFollowUpExit, IAsyncDisposable
 {
     private readonly AnswerSeries _series = new(exit, time);
     private volatile ClientMessage.TrainTask? _task;
@@ -25,6 +25,8 @@ internal sealed class ExitSession(
 
     /// <summary>Receives the seed node's messages that pass validation.</summary>
     public IInbox<ClientInput>? Client { get; set; }
+
+    public bool Streams => sum is null && link.Streams;
 
     public FollowUpAnswerer? FollowUps { get; set; }
 
@@ -63,6 +65,24 @@ internal sealed class ExitSession(
         if (link.CanSend(filtered) && Admitted() is { } part && Record(part, filtered))
         {
             link.Send(filtered);
+        }
+    }
+
+    public void BeginUpload(TaskKey key, GrowingUpdate update, IInbox<ClientInput> replyTo)
+    {
+        const string Summary = "began to send a masked update; its end waits until the update's digest is logged";
+        if (Admitted() is { } part && exit.Record(
+            exit.Release(part, "message", Summary) with { Round = key.Round.Value, Masked = true }, first: part.PrepareUpdate))
+        {
+            link.BeginUpload(key, update, replyTo);
+        }
+    }
+
+    public void OfferEarly(AggregatorMessage.UpdateReady offer)
+    {
+        if (Admitted() is { } part && _uploaded == (part, offer.Key, offer.Note.Body))
+        {
+            link.OfferEarly((AggregatorMessage.UpdateReady)Outbound.Of(offer, metrics));
         }
     }
 

@@ -79,6 +79,27 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
         Expect(Hears(Shares(attempt: 2)), "mask 1.2.0");
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_masking_that_was_replaced_releases_no_more_words(int attempt)
+    {
+        GrowingUpdate Growing() => _effects.OfType<ClientEffect.Mask>().Single().Order.Growing!;
+        Hears(MaskedTask(1, GrowingUpdate.WordsMin));
+        Hears(Shares());
+        Does(new ClientInput.Fetched(KeyOf(1), Samples.Digest("model"), Model));
+        Does(new ClientInput.Trained(KeyOf(1), Update));
+        GrowingUpdate first = Growing();
+        first.Masked.Raise(10);
+
+        Hears(new ClientMessage.Cancel(KeyOf(1)));
+        Hears(MaskedTask(attempt, GrowingUpdate.WordsMin));
+        first.Masked.Raise(20);
+
+        Assert.True(await first.Masked.ReachAsync(10, TestContext.Current.CancellationToken));
+        Assert.False(await first.Masked.ReachAsync(11, TestContext.Current.CancellationToken));
+    }
+
     [Fact]
     public void What_is_sent_says_nothing_of_what_was_measured()
     {
@@ -271,9 +292,9 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
         Assert.Equal((null, null, null), (note.TrainLoss, note.GlobalLoss, note.GlobalAccuracy));
     }
 
-    private static ClientMessage.TrainTask MaskedTask(int attempt = 1)
+    private static ClientMessage.TrainTask MaskedTask(int attempt = 1, int dimension = 2)
     {
-        var options = new SecAggOptions { Dimension = 2, DropoutRate = 0.25, CorruptionRate = 0 };
+        var options = new SecAggOptions { Dimension = dimension, DropoutRate = 0.25, CorruptionRate = 0 };
         return TaskOf(1, attempt) with { Local = Clipped, Masked = MaskPlanning.TaskFor(
             options, "run", new RoundNumber(1), attempt, Samples.Digest("model"), 4, 2, 1, null) };
     }

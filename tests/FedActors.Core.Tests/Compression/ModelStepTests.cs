@@ -22,7 +22,7 @@ public sealed class ModelStepTests
 
         CodedUpdate step = ModelStep.Round(values == ValueCode.Int8 ? ModelStep.Int8 : ModelStep.Int4, before, next, 7, new RoundNumber(3), out double norm)!;
 
-        Assert.Equal(next.Values.ToArray(), ModelStep.Take(Vectors.File(step), before)!.Values.ToArray());
+        Assert.Equal(next.Values.ToArray(), Take(Vectors.File(step), before)!.Values.ToArray());
         Assert.Equal(Distance(before, next), norm, norm * 1e-12);
         Assert.InRange(Distance(next, wanted) / Distance(before, wanted), 1e-6, lossMax);
     }
@@ -44,7 +44,7 @@ public sealed class ModelStepTests
             chain!.Between(ModelFile.Digest(models[from]).Equals, ModelFile.Digest(models[to]));
         Assert.Equal([0, 0, 0, 6, 5, 4, 3, 2, 1, 0], Enumerable.Range(0, 10).Select(from => Steps(from, 9).Length));
         Assert.Equal(
-            models[8].Values.ToArray(), ModelStep.Take([.. Steps(4, 8).SelectMany(Vectors.File)], models[4])!.Values.ToArray());
+            models[8].Values.ToArray(), Take([.. Steps(4, 8).SelectMany(Vectors.File)], models[4])!.Values.ToArray());
     }
 
     [Fact]
@@ -64,9 +64,47 @@ public sealed class ModelStepTests
         ModelVector before = Model(1), next = Model(2);
         byte[] file = Vectors.File(ModelStep.Round(ModelStep.Int8, before, next, 7, new RoundNumber(3), out _)!);
 
-        Assert.Null(ModelStep.Take(file, new ModelVector(ModelShape.Flat(100))));
-        Assert.Null(ModelStep.Take(file[..^1], before));
-        Assert.Null(ModelStep.Take([], before));
+        Assert.Null(Take(file, new ModelVector(ModelShape.Flat(100))));
+        Assert.Null(Take(file[..^1], before));
+        Assert.Null(Take([], before));
+    }
+
+    [Fact]
+    public void Steps_in_pieces_equal_whole_encodings_on_any_threads_and_need_no_byte_before_it_arrives()
+    {
+        var random = new Random(64);
+        for (int trial = 0; trial < 30; trial++)
+        {
+            // The buffer straddles the end of the first piece, and the names are not in the order of the model's file.
+            ModelShape shape = ModelShape.Of(
+                ("z", [UpdateEncoder.PieceValues - random.Next(40)]), ("n.running_var", [50]), ("a", [random.Next(1, 40_000)]))
+                .WithBuffers(ModelShape.IsRunningStatistic);
+            ModelVector Drawn() => new(shape, Vectors.Update(shape.Dimension, random.Next()));
+            (ModelVector before, ModelVector next, CodePlan plan) = (Drawn(), Drawn(), ModelStep.PlansFor(shape)[trial % 4]);
+            float[] change = [.. next.Values.ToArray().Zip(before.Values.ToArray(), (to, from) => to - from)];
+            var threads = new PoolRangeRunner(1 + (trial % 3));
+
+            Assert.Equal(Vectors.File(UpdateEncoder.Encode(plan, change, 5)),
+                Vectors.File(UpdateEncoder.EncodeChange(plan, before, next, 5, threads)));
+            byte[] file = Vectors.File(ModelStep.Round(plan.Compression, before, next, 7, new(1), out _, threads)!);
+            Assert.Equal(ModelFile.Digest(next), ModelFile.Digest(Take(file, before)!));
+            Assert.Null(Take(file[..random.Next(file.Length)], before));
+            Assert.Null(Take([.. file, .. file[..random.Next(1, file.Length)]], before));
+        }
+    }
+
+    /// <summary>Applies steps, and delivers each byte only when it is asked for.</summary>
+    internal static ModelVector? Take(byte[] files, ModelVector before)
+    {
+        var arrived = new byte[files.Length];
+        var intake = new StepIntake(arrived, before);
+        foreach (long needed in intake.Apply())
+        {
+            Array.Copy(files, arrived, needed);
+        }
+
+        Assert.True(intake.Result is not var (model, digest) || digest == ModelFile.Digest(model));
+        return intake.Result?.Model;
     }
 
     private static ModelVector Model(int seed) => new(Shape, Vectors.Update(Shape.Dimension, seed));

@@ -10,13 +10,15 @@ public sealed class SafetensorsImageTests
     private static readonly ModelShape Shape = ModelShape.Of(("z.weight", [3, 5]), ("a.bias", [7]), ("scalar", []));
 
     [Fact]
-    public void Any_stretch_is_that_of_the_written_file()
+    public void Any_stretch_is_that_of_a_file_whose_values_can_be_hashed_on_arrival()
     {
         ModelVector model = Model();
-        byte[] file = SafetensorsWriter.ToArray(model);
         var image = new SafetensorsImage(Shape, ValueCode.Float32);
+        var file = new byte[image.Length];
+        image.CopyTo(model.Values, 0, file);
 
-        Assert.Equal(file.Length, image.Length);
+        Assert.Equal(model.Values.ToArray(), SafetensorsReader.ReadModel(new MemoryStream(file), Shape, "file").Values.ToArray());
+        Assert.True(SafetensorsLayout.Read(file.AsSpan(..^(4 * Shape.Dimension)), file.Length, Shape, ValueCode.Float32).IsFlat);
         RequireAllStretches(image, model, file);
     }
 

@@ -79,7 +79,7 @@ public sealed class BufferTests
             var file = new byte[step.Length];
             step.CopyTo(0, file);
             Assert.All(next[Shape.Buffers[0]].ToArray(), value => Assert.True(value >= 0));
-            Assert.Equal(next.Values.ToArray(), ModelStep.Take(file, before)!.Values.ToArray());
+            Assert.Equal(next.Values.ToArray(), Compression.ModelStepTests.Take(file, before)!.Values.ToArray());
         }
     }
 

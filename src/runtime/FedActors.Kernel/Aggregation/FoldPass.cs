@@ -7,9 +7,9 @@ namespace FedActors.Core.Aggregation;
 /// </summary>
 internal sealed unsafe class FoldPass
 {
-    // The number of values read from a source at once. A chunk takes 8 KiB on the stack, so it is still in the L1 cache when it
-    // is added.
-    private const int ChunkLength = 2048;
+    // The number of values read from a source at once. It is large enough for a system call, and small enough that the chunk
+    // is still in the cache when it is added.
+    private const int ChunkLength = 8192;
 
     // Several partitions per thread keep one delayed thread from stalling the others. With only 4, the throughput varies by
     // about a tenth from run to run.

@@ -42,7 +42,11 @@ public abstract record ClientEffect
     /// <summary>
     /// Upload the update body; answered by <see cref="ClientInput.Uploaded"/> or <see cref="ClientInput.UploadFailed"/>.
     /// </summary>
-    public sealed record Upload(TaskKey Key, LocalUpdate.Ready Update) : ClientEffect;
+    public sealed record Upload(TaskKey Key, LocalUpdate.Ready Update) : ClientEffect
+    {
+        /// <summary>The offer that will follow the upload, if it may be sent ahead.</summary>
+        internal AggregatorMessage.UpdateReady? Offer { get; init; }
+    }
 
     /// <summary>Save the finished update to disk, replacing any earlier one.</summary>
     public sealed record KeepFinished(FinishedUpdate Finished) : ClientEffect;

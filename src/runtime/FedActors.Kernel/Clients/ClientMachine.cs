@@ -371,7 +371,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     }
 
     /// <summary>Uploads the body that the sum protocol has prepared. For a plain sum, the body is the update itself.</summary>
-    internal void Upload(LocalUpdate.Ready body)
+    internal void Upload(LocalUpdate.Ready body, bool offersEarly = false)
     {
         if (Rules.Release(_task!) is { } refusal)
         {
@@ -380,8 +380,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
 
         _body = body;
+        _seal = offersEarly ? Seal() : null;
         Enter(ClientPhase.Uploading);
-        Emit(new ClientEffect.Upload(Work, body));
+        Emit(new ClientEffect.Upload(Work, body) { Offer = offersEarly ? new(Work, body.Note with { Seal = _seal }) : null });
     }
 
     private void OnUploaded(ClientInput.Uploaded uploaded)
@@ -392,12 +393,13 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void Offer()
     {
-        (Phase, _retries) = (ClientPhase.Offering, 0);
-        bool needsReceipt = _task is { IsKept: false, Terms.Receipts: not ReceiptDemand.Off };
-        _seal = needsReceipt && Trust is not null && Secrets is not null
-            ? ReceiptSeal.Sign(_task!.Terms!.RunId, _task.Key, client, _task.Model, _body!.Note, Secrets, Trust) : null;
+        (Phase, _retries, _seal) = (ClientPhase.Offering, 0, _seal ?? Seal());
         SendOffer();
     }
+
+    private ReceiptSeal? Seal() =>
+        _task is { IsKept: false, Terms.Receipts: not ReceiptDemand.Off } && Trust is not null && Secrets is not null
+            ? ReceiptSeal.Sign(_task.Terms.RunId, _task.Key, client, _task.Model, _body!.Note, Secrets, Trust) : null;
 
     private void SendOffer()
     {

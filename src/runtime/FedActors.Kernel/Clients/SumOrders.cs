@@ -5,6 +5,9 @@ namespace FedActors.Core.Clients;
 /// </summary>
 public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 {
+    /// <summary>Shows the body while <see cref="Run"/> produces it; null if it is available only afterwards.</summary>
+    internal GrowingUpdate? Growing { get; init; }
+
     /// <summary>Returns the body to upload, or null if the protocol refuses the update.</summary>
     /// <param name="refusal">The reason for the refusal.</param>
     public abstract LocalUpdate.Ready? Run(out string? refusal);

@@ -30,6 +30,8 @@ public sealed class ClientExecutor(
     private ClientEffect? _toStore;
     private bool _isStoring;
 
+    private IStreamingPort? Streaming => port is IStreamingPort { Streams: true } streaming ? streaming : null;
+
     /// <summary>Processes one input.</summary>
     public void Take(ClientInput message, IExecutorHost<ClientInput> host)
     {
@@ -41,7 +43,11 @@ public sealed class ClientExecutor(
             Perform(effect, host);
         }
 
-        StartStoring(host);
+        // Deleting a large file stalls the disk, on which the site records the task that follows a commit.
+        if (message is not ClientInput.FromAggregator { Message: ClientMessage.RoundCommitted or ClientMessage.Receipted })
+        {
+            StartStoring(host);
+        }
     }
 
     /// <summary>
@@ -75,9 +81,23 @@ public sealed class ClientExecutor(
                 training.Start(train.Key, train.Task, train.Model, host.Self);
                 break;
             case ClientEffect.FinishTraining finish: training.Finish(finish.Key); break;
-            case ClientEffect.Mask mask: Mask(mask, host); break;
+            case ClientEffect.Mask mask:
+                if (mask.Order.Growing is { } growing)
+                {
+                    Streaming?.BeginUpload(mask.Key, growing, host.Self);
+                }
+
+                Mask(mask, host);
+                break;
             case ClientEffect.AnswerStage answer: Answer(answer.Order, host); break;
-            case ClientEffect.Upload upload: port.Upload(upload.Key, upload.Update, host.Self); break;
+            case ClientEffect.Upload upload:
+                port.Upload(upload.Key, upload.Update, host.Self);
+                if (upload.Offer is { } offer)
+                {
+                    Streaming?.OfferEarly(offer);
+                }
+
+                break;
             case ClientEffect.KeepFinished or ClientEffect.DropFinished:
                 // A save or delete request supersedes any earlier one that is still pending, so only the last is performed.
                 _toStore = effect;

@@ -19,10 +19,8 @@ internal static class Hadamard
     /// <param name="x">float32[n]; n is a power of two and 32 or more.</param>
     public static void Rotate(Span<float> x, CounterBits bits)
     {
-        TurnSigns(x, bits, 0);
-        Transform(x);
-        TurnSigns(x, bits, x.Length / ValuesPerWord);
-        Transform(x);
+        Transform(x, bits, 0);
+        Transform(x, bits, x.Length / ValuesPerWord);
     }
 
     /// <summary>
@@ -31,8 +29,7 @@ internal static class Hadamard
     public static void TurnBack(Span<float> x, CounterBits bits)
     {
         Transform(x);
-        TurnSigns(x, bits, x.Length / ValuesPerWord);
-        Transform(x);
+        Transform(x, bits, x.Length / ValuesPerWord);
         TurnSigns(x, bits, 0);
     }
 
@@ -40,12 +37,13 @@ internal static class Hadamard
     /// Applies the unnormalised Walsh-Hadamard transform (without the factor 1 / sqrt(n)) in place. Applying it twice
     /// multiplies the values by n.
     /// </summary>
-    public static void Transform(Span<float> x)
+    /// <param name="bits">If given, <see cref="TurnSigns"/> is applied first, in the same pass.</param>
+    public static void Transform(Span<float> x, CounterBits? bits = null, int word = 0)
     {
         ref float first = ref MemoryMarshal.GetReference(x);
         for (int i = 0; i < x.Length; i += ValuesPerWord)
         {
-            FirstStages(ref first, (nuint)i);
+            FirstStages(ref first, (nuint)i, bits?.Word((uint)word++) ?? 0);
         }
 
         int half = ValuesPerWord;
@@ -97,10 +95,21 @@ internal static class Hadamard
         return Vector256.Create(x.GetUpper(), x.GetLower()) + (x ^ Vector256.Create(0f, 0f, 0f, 0f, Minus, Minus, Minus, Minus));
     }
 
-    private static void FirstStages(ref float first, nuint at)
+    /// <summary>Loads the eight values from the given lane of a word, with their signs flipped.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<float> Flipped(ref float first, nuint at, Vector256<uint> signs, int lane)
     {
-        Vector256<float> a = WithinLanes(Vector256.LoadUnsafe(ref first, at)), b = WithinLanes(Vector256.LoadUnsafe(ref first, at + Lanes));
-        Vector256<float> c = WithinLanes(Vector256.LoadUnsafe(ref first, at + (2 * Lanes))), d = WithinLanes(Vector256.LoadUnsafe(ref first, at + (3 * Lanes)));
+        // The product moves each value's bit to the sign's position.
+        Vector256<uint> moved = signs * (Vector256.Create(128u, 64, 32, 16, 8, 4, 2, 1) << (24 - lane));
+        return Vector256.LoadUnsafe(ref first, at + (nuint)lane) ^ (moved.AsSingle() & Vector256.Create(-0f));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void FirstStages(ref float first, nuint at, uint word)
+    {
+        Vector256<uint> signs = Vector256.Create(word);
+        Vector256<float> a = WithinLanes(Flipped(ref first, at, signs, 0)), b = WithinLanes(Flipped(ref first, at, signs, 8));
+        Vector256<float> c = WithinLanes(Flipped(ref first, at, signs, 16)), d = WithinLanes(Flipped(ref first, at, signs, 24));
         (a, b, c, d) = (a + b, a - b, c + d, c - d);
         (a + c).StoreUnsafe(ref first, at);
         (b + d).StoreUnsafe(ref first, at + Lanes);

@@ -22,14 +22,14 @@ internal static class LargeVectors
         where T : unmanaged
     {
         MakeRoom((long)length * Unsafe.SizeOf<T>());
-        return new T[length];
+        return WithLargePages(new T[length]);
     }
 
     /// <summary>Allocates an uninitialised vector, which the caller must fill completely.</summary>
     public static float[] AllocateUninitialized(int length)
     {
         MakeRoom((long)length * sizeof(float));
-        return GC.AllocateUninitializedArray<float>(length);
+        return WithLargePages(GC.AllocateUninitializedArray<float>(length));
     }
 
     /// <summary>
@@ -41,6 +41,20 @@ internal static class LargeVectors
         {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true);
         }
+    }
+
+    private static unsafe T[] WithLargePages<T>(T[] vector)
+        where T : unmanaged
+    {
+        if (vector.Length > PieceValues)
+        {
+            fixed (T* first = vector)
+            {
+                LargePages.Wish(first, (nuint)vector.Length * (nuint)sizeof(T));
+            }
+        }
+
+        return vector;
     }
 
     /// <summary>Writes the values to the sink as little-endian bytes.</summary>

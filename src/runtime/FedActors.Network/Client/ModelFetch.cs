@@ -118,19 +118,38 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             return null;
         }
 
-        byte[] file = GC.AllocateUninitializedArray<byte>((int)length);
-        long began = Stopwatch.GetTimestamp();
-        await using Stream body = await response.Content.ReadAsStreamAsync(clock.Token);
-        for (int at = 0, read; at < file.Length; at += read, clock.Wind())
+        // The reader has its own task, so that decoding does not count towards the measured speed.
+        (var files, var arrived) = (new byte[length], new Watermark());
+        Task reading = Task.Run(() => ReadStepsAsync(response, files, arrived, clock));
+        var intake = new StepIntake(files, before);
+        foreach (long needed in intake.Apply())
         {
-            read = await body.ReadAsync(file.AsMemory(at), clock.Token);
-            if (read == 0)
+            if (!await arrived.ReachAsync(needed, CancellationToken.None))
             {
-                return null;
+                break;
             }
         }
 
-        (StepBytes, _bytes, _took) = (length, _bytes + length, _took + Stopwatch.GetElapsedTime(began));
-        return ModelStep.Take(file, before) is { } next && ModelFile.Digest(next) == download.Digest ? next : null;
+        await reading;
+        return intake.Result is var (next, digest) && digest == download.Digest ? next : null;
+    }
+
+    private async Task ReadStepsAsync(HttpResponseMessage response, byte[] files, Watermark arrived, TransferClock clock)
+    {
+        try
+        {
+            long began = Stopwatch.GetTimestamp();
+            await using Stream body = await response.Content.ReadAsStreamAsync(clock.Token);
+            for (int at = 0; at < files.Length; clock.Wind())
+            {
+                arrived.Raise(at += await body.ReadAtLeastAsync(files.AsMemory(at), 1, cancellationToken: clock.Token));
+            }
+
+            (StepBytes, _bytes, _took) = (files.Length, _bytes + files.Length, _took + Stopwatch.GetElapsedTime(began));
+        }
+        finally
+        {
+            arrived.Close();
+        }
     }
 }

@@ -7,7 +7,7 @@ namespace FedActors.Network.Client;
 /// A node's link to the current leader. It holds one session at a time and reconnects indefinitely, and it transfers models and
 /// updates on separate connections. Messages sent without a session are dropped, because the state machines resend them.
 /// </summary>
-internal sealed class NodeLink : IClientPort, IAsyncDisposable
+internal sealed class NodeLink : IClientPort, IStreamingPort, IAsyncDisposable
 {
     // A transfer reports its result only once, so delivery of the result is retried while the client's mailbox is briefly full.
     private const int AnswerTriesMax = 200;
@@ -33,6 +33,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private bool _hasDialled;
     private bool _hasServed, _awaitsRun;
     private string? _lastUpload;
+    private (TaskKey Key, TaskCompletionSource<LocalUpdate.Ready> Whole)? _streamed;
     private ModelShape? _shape;
     private CachedImage? _image;
     private Task _dialling = Task.CompletedTask;
@@ -71,6 +72,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
     /// <summary>Completes when the link has given up or been disposed. It never faults.</summary>
     public Task Ended => _dialling;
+
+    public bool Streams => Terms is { StreamsUpdates: true };
 
     public IReadOnlyList<Uri> Seeds => _route.Seeds;
 
@@ -111,8 +114,24 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         ?? (await FetchAsync(default, model, cancellation) is ClientInput.Fetched fetched ? fetched.Model : throw new TransferException(
             $"model {model.Short} is no longer in the store"));
 
+    public void BeginUpload(TaskKey key, GrowingUpdate update, IInbox<ClientInput> replyTo)
+    {
+        var whole = new TaskCompletionSource<LocalUpdate.Ready>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _streamed = (key, whole);
+        Transfer(key, replyTo, token => StreamAsync(key, update, whole, token), why => new ClientInput.UploadFailed(key, why));
+    }
+
+    public void OfferEarly(AggregatorMessage.UpdateReady offer) =>
+        _session?.Send(new WireMessage.FromNode(offer) { IsEarly = true });
+
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
+        (var streamed, _streamed) = (_streamed, null);
+        if (streamed?.Key == key && streamed.Value.Whole.TrySetResult(update))
+        {
+            return;
+        }
+
         if (_session is { } session && _enclosed.TryKeep(key, update, FileOf, session.Terms))
         {
             // The update is sent inline with the state machine's next UpdateReady message, so report the upload as complete.
@@ -423,6 +442,29 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         return new ClientInput.Fetched(key, digest, model, fetch.BytesPerSecond) { StepBytes = fetch.StepBytes };
     }
 
+    /// <summary>Tries once to upload an update without its digest. After a failure, the usual upload resumes it.</summary>
+    private async Task<ClientInput> StreamAsync(
+        TaskKey key, GrowingUpdate growing, TaskCompletionSource<LocalUpdate.Ready> whole, CancellationToken cancellation)
+    {
+        using CancellationTokenRegistration ending = cancellation.Register(() => whole.TrySetCanceled(cancellation));
+        if (await growing.Masked.ReachAsync(1, cancellation) && _session is { } session)
+        {
+            var file = new GrowingFile(growing, Rings[growing.Words.Length], whole.Task);
+            var send = new UpdateSend(
+                _transport, _options.Transfers with { TriesMax = 1 }, key, body: default, file, session.Terms, isBegun: false);
+            Task sending = send.RunAsync(() => session.Seed, cancellation);
+            await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _lastUpload = (await whole.Task).Note.Body.ToString();
+            cancellation.ThrowIfCancellationRequested();
+            if (sending.IsCompletedSuccessfully)
+            {
+                return new ClientInput.Uploaded(key, send.BytesPerSecond);
+            }
+        }
+
+        return await UploadAsync(key, await whole.Task, cancellation);
+    }
+
     private async Task<ClientInput> UploadAsync(TaskKey key, LocalUpdate.Ready update, CancellationToken cancellation)
     {
         NodeSession session = _session ?? throw new TransferException("there is currently no leader; the update is kept and "
@@ -438,14 +480,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             IsOffer = _answersQueries && update.Note == QueryWork.NoteOf(update.Note.Body),
         };
 
-        // If the upload also acts as the UpdateReady message, the next task can arrive before the upload's response. Cancelling
-        // at that point would close the connection, so cancellation is delayed briefly.
-        using var patient = new CancellationTokenSource();
-        using (cancellation.Register(() => patient.CancelAfter(TimeSpan.FromMilliseconds(250))))
-        {
-            await send.RunAsync(() => (_session ?? session).Seed, send.IsOffer ? patient.Token : cancellation);
-        }
-
+        await send.RunAsync(() => (_session ?? session).Seed, cancellation);
         cancellation.ThrowIfCancellationRequested();
         return new ClientInput.Uploaded(key, send.BytesPerSecond);
     }

@@ -43,6 +43,17 @@ internal sealed class UpdateSend
     /// <exception cref="TransferException">The update was refused or could not be delivered within the retry limit.</exception>
     public async Task RunAsync(Func<Uri> leader, CancellationToken cancellation)
     {
+        // If the upload also acts as the UpdateReady message, the task can end before the upload's response arrives. Cancelling
+        // at that point would close the connection, so cancellation is delayed briefly.
+        using var patient = new CancellationTokenSource();
+        using (cancellation.Register(() => patient.CancelAfter(TimeSpan.FromMilliseconds(250))))
+        {
+            await TryAllAsync(leader, IsOffer || _file is GrowingFile ? patient.Token : cancellation);
+        }
+    }
+
+    private async Task TryAllAsync(Func<Uri> leader, CancellationToken cancellation)
+    {
         if (_file.Length > _terms.UploadBytesMax)
         {
             throw new TransferException($"the update is {_file.Length} bytes long; the seed node accepts at most "
@@ -116,7 +127,7 @@ internal sealed class UpdateSend
             Version = HttpVersion.Version11,
             Content = new UpdateContent(_file, _offset, length, clock.Wind),
         };
-        request.Headers.ExpectContinue = _offset == 0 && length >= AskFirstBytes && !IsOffer ? true : null;
+        request.Headers.ExpectContinue = _offset == 0 && length >= AskFirstBytes && !IsOffer && _file is not GrowingFile ? true : null;
         if (IsOffer)
         {
             request.Headers.Add(WirePaths.UploadOffers, "answer");
@@ -240,6 +251,11 @@ internal sealed class UpdateContent : HttpContent
             for (long sent = 0; sent < _length; sent += count)
             {
                 count = (int)Math.Min(_length - sent, buffer.Length);
+                if (_file is GrowingFile growing)
+                {
+                    await growing.ReachAsync(_from + sent + count, cancellationToken);
+                }
+
                 _file.CopyTo(_from + sent, buffer.AsSpan(0, count));
                 await stream.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
                 _moved();

@@ -3,18 +3,18 @@ using Microsoft.AspNetCore.Connections;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// A memory pool for Kestrel with blocks four times the default size. Large bodies then need a quarter of the system calls and
+/// A memory pool for Kestrel with blocks 16 times the default size. Large bodies then need far fewer system calls, and
 /// fill whole TLS records. Idle connections hold no block. Thread-safe.
 /// </summary>
 internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
-    private const int BlockBytes = 1 << 14;
+    private const int BlockBytes = 1 << 16;
 
-    // Keeps up to 16 MiB of spare blocks. Any excess after a burst is left to the garbage collector.
-    private const int SpareMax = 1024;
+    // Keeps up to 8 MiB of spare blocks. Any excess after a burst is left to the garbage collector.
+    private const int SpareMax = 128;
 
-    private readonly ConcurrentQueue<Block> _spare = new();
-    private int _spareCount;
+    // The block that was returned last is still in the processor's cache.
+    private readonly Stack<Block> _spare = new();
 
     public override int MaxBufferSize => BlockBytes;
 
@@ -24,14 +24,16 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
-        if (!_spare.TryDequeue(out Block? block))
+        lock (_spare)
         {
-            return new Block(this);
+            if (_spare.TryPop(out Block? block))
+            {
+                block.Lend();
+                return block;
+            }
         }
 
-        Interlocked.Decrement(ref _spareCount);
-        block.Lend();
-        return block;
+        return new Block(this);
     }
 
     protected override void Dispose(bool disposing)
@@ -42,13 +44,13 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     private void Return(Block block)
     {
-        if (Interlocked.Increment(ref _spareCount) <= SpareMax)
+        lock (_spare)
         {
-            _spare.Enqueue(block);
-            return;
+            if (_spare.Count < SpareMax)
+            {
+                _spare.Push(block);
+            }
         }
-
-        Interlocked.Decrement(ref _spareCount);
     }
 
     private sealed class Block(LongBlocks pool) : IMemoryOwner<byte>

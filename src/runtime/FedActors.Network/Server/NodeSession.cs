@@ -43,7 +43,11 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// not suppressed.
     /// </summary>
     public bool WasOffered(AggregatorMessage.UpdateReady offer) =>
-        Volatile.Read(ref _offered) is { } made && made == offer && Interlocked.CompareExchange(ref _offered, null, made) == made;
+        Volatile.Read(ref _offered) is { } made && (made.Key, made.Note.Body) == (offer.Key, offer.Note.Body)
+        && Interlocked.CompareExchange(ref _offered, null, made) == made;
+
+    /// <summary>The offer that takes effect when its upload is complete.</summary>
+    public AggregatorMessage.UpdateReady? EarlyOffer { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public PeerIdentity Identity => peer.Identity;
 

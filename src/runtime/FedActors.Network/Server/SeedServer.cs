@@ -109,7 +109,9 @@ internal sealed class SeedServer : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(Configure);
         // A connection's work stays on the pool thread that received its bytes, which saves two thread switches per message.
-        builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
+        // It reads only a little ahead, so that its bytes stay in the cache, and many uploads need little memory.
+        builder.WebHost.UseSockets(sockets =>
+            (sockets.UnsafePreferInlineScheduling, sockets.MaxReadBufferSize) = (true, 1 << 18));
 
         // Register this factory after Kestrel's default factory, because the last registration wins.
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new LongBlocks());

@@ -16,7 +16,8 @@ internal sealed class ServedStream(Stream blob, TransferProgress progress) : Str
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         progress.Advance();
-        return blob.ReadAsync(buffer, cancellationToken);
+        // An asynchronous read of a file only moves the same work to another pool thread, whose cache is cold.
+        return new(blob.Read(buffer.Span));
     }
 
     public override int Read(byte[] buffer, int offset, int count) => blob.Read(buffer, offset, count);

@@ -206,6 +206,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         {
             Version = version,
             AnswerBytesMax = version >= ProtocolVersion.Binary && terms.AsksQueries ? AnswerBytesMax(terms.MembersMin) : 0,
+            StreamsUpdates = terms is { IsMasked: true, AsksQueries: false },
             Client = session.Client,
             Incarnation = session.Incarnation,
             Channel = cluster is null ? null : ConnectionChannel.Name,
@@ -278,6 +279,11 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 }
 
                 await TakeOffer(session, hub, terms, offer, node.Enclosed);
+                if (node.IsEarly)
+                {
+                    session.EarlyOffer = offer;
+                    continue;
+                }
             }
 
             // Refuse the node only if the mailbox is full. If the aggregator has stopped, the seed node is about to announce

@@ -243,10 +243,10 @@ internal sealed class SessionHub : IClientLinks
     }
 
     /// <summary>
-    /// Sends the aggregator the UpdateReady message for an uploaded query answer, on the node's behalf. If this fails, the node
+    /// Sends the aggregator the UpdateReady message for a complete upload, on the node's behalf. If this fails, the node
     /// still sends the message itself.
     /// </summary>
-    internal void OfferAnswer(ClientId client, AggregatorMessage.UpdateReady offer)
+    internal void Offer(ClientId client, AggregatorMessage.UpdateReady offer)
     {
         if (_admission.Terms is { } terms && _sessions.TryGetValue(client, out NodeSession? session)
             && terms.Aggregator.Tell(new RunInput.FromClient(client, session.Incarnation, offer)) == TellResult.Accepted)

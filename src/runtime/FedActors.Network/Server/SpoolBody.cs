@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace FedActors.Network.Server;
 
 /// <summary>
@@ -14,14 +16,15 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
     private IncrementalHash? _hash;
     private long _received = received;
     private WriterTurn? _writer;
+    private StrongBox<Sha256Digest>? _name;
 
     public ClientId Client => client;
 
     /// <summary>The task for which the update was uploaded. Other attempts at the same round can also use the update.</summary>
     public TaskKey Key => key;
 
-    /// <summary>The SHA-256 of the update's float32 values.</summary>
-    public Sha256Digest Digest => digest;
+    /// <summary>The SHA-256 of the update's float32 values; zero while the node has not named it.</summary>
+    public Sha256Digest Digest => _name?.Value ?? digest;
 
     public long Total => total;
 
@@ -46,7 +49,10 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
     /// <summary>Whether the update was removed from the spool while still in use.</summary>
     public bool IsRemoved { get; set; }
 
-    public UploadReceipt ReceiptFor(TaskKey task) => new(client, task.Round, task.Attempt, task.Slot, digest, total, CompletedAt);
+    public UploadReceipt ReceiptFor(TaskKey task) => new(client, task.Round, task.Attempt, task.Slot, Digest, total, CompletedAt);
+
+    /// <summary>Sets the digest of an unnamed upload. Only the first call counts.</summary>
+    public void Name(Sha256Digest name) => Interlocked.CompareExchange(ref _name, new(name), null);
 
     /// <summary>Interrupts the previous writer and waits for it to finish, then grants exclusive write access.</summary>
     /// <param name="interrupt">Called when a newer request preempts this one.</param>
@@ -128,10 +134,15 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
         // them.
         float[]? values = place is MemoryPlace { IsPooled: false } && layout is SafetensorsLayout ? Read(source) : null;
         Sha256Digest found = HashOf(source, values);
-        if (found != digest)
+        if (digest == default && form.IsMasked)
+        {
+            Name(found);
+        }
+
+        if (found != Digest)
         {
             return new Problem(400, Reasons.DigestMismatch,
-                $"The digest of the uploaded values is {found.Short}, but the request path specifies {digest.Short}. The upload "
+                $"The digest of the uploaded values is {found.Short}, but the request path specifies {Digest.Short}. The upload "
                 + "was discarded; send it again from the beginning.", Retryable: true, Offset: 0);
         }
 

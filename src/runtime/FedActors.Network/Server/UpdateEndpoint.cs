@@ -45,6 +45,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
             return string.IsNullOrEmpty(run) ? problem : problem with { Detail = $"Run {run}: {problem.Detail}" };
         }
 
+        lane.Spool.Name(peer.Client, address.Key, address.Body);
         if (HttpMethods.IsHead(context.Request.Method))
         {
             return Tell(context, lane, peer.Client, address, receipt);
@@ -103,6 +104,12 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
 
         try
         {
+            // A new leader can reuse a task's key, so an unnamed upload never continues another.
+            if (address.Body == default && range.From == 0)
+            {
+                lane.Spool.Drop(peer.Client, address.Body);
+            }
+
             if (lane.Spool.Open(peer.Client, address.Key, address.Body, range.Total, out SpoolBody? body) is { } full)
             {
                 return full;
@@ -180,7 +187,11 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
         lane.Tasks.Receive(peer.Client, receipt);
         if (form.AnswerLength is not null && context.Request.Headers.ContainsKey(WirePaths.UploadOffers))
         {
-            lane.OfferAnswer(peer.Client, new AggregatorMessage.UpdateReady(address.Key, QueryWork.NoteOf(address.Body)));
+            lane.Offer(peer.Client, new AggregatorMessage.UpdateReady(address.Key, QueryWork.NoteOf(address.Body)));
+        }
+        else if (lane.Find(peer.Client)?.EarlyOffer is { } offer && (offer.Key, offer.Note.Body) == (address.Key, body.Digest))
+        {
+            lane.Offer(peer.Client, offer);
         }
 
         return await Acknowledge(context, receipt);

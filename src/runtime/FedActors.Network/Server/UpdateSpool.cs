@@ -83,7 +83,7 @@ internal sealed class UpdateSpool : IUpdateStore
     public IUpdateSource? Find(ClientId client, Sha256Digest digest)
     {
         SpoolBody? body = Peek(client, digest);
-        if (body is null || body.Received < body.Total || FormFor(client) is not { } form)
+        if (body is null || digest == default || body.Received < body.Total || FormFor(client) is not { } form)
         {
             return null;
         }
@@ -157,6 +157,15 @@ internal sealed class UpdateSpool : IUpdateStore
         lock (_lock)
         {
             return _bodies.TryGetValue(client, out List<SpoolBody>? bodies) ? bodies.Find(body => body.Digest == digest) : null;
+        }
+    }
+
+    /// <summary>Gives a task's unnamed upload its digest, so that it can be resumed under that digest.</summary>
+    internal void Name(ClientId client, TaskKey key, Sha256Digest digest)
+    {
+        if (Peek(client, default) is { } body && body.Key == key && Peek(client, digest) is null)
+        {
+            body.Name(digest);
         }
     }
 

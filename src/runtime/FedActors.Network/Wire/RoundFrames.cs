@@ -46,7 +46,7 @@ internal sealed class RoundFrames
             case WireMessage.FromSeed { Message: ClientMessage.TrainTask task } seed:
                 WriteTask(TrainTaskFrame.Of(task, null), frame.Byte(TaskKind)).Body(seed.Enclosed);
                 break;
-            case WireMessage.FromNode { Message: AggregatorMessage.UpdateReady(var key, var note) } node:
+            case WireMessage.FromNode { Message: AggregatorMessage.UpdateReady(var key, var note), IsEarly: false } node:
                 frame.Byte(UpdateKind).Key(key).Digest(note.Body)
                     .Block(JsonOf(new UpdateReadyFrame(AnyKey, note with { Body = default }, null))).Body(node.Enclosed);
                 break;

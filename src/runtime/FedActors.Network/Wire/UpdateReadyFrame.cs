@@ -5,7 +5,11 @@ namespace FedActors.Network.Wire;
 /// <summary>The wire form of <see cref="AggregatorMessage.UpdateReady"/>, with the update inline if it is small.</summary>
 internal sealed record UpdateReadyFrame(TaskKey Task, UpdateNote Note, [property: MaxLength(EnclosedBody.BytesMax)] EnclosedBody? Enclosed) : IFrame
 {
-    public WireMessage ToMessage() => new WireMessage.FromNode(new AggregatorMessage.UpdateReady(Task, Note), Enclosed);
+    [System.ComponentModel.DefaultValue(false)]
+    public bool Early { get; init; }
+
+    public WireMessage ToMessage() =>
+        new WireMessage.FromNode(new AggregatorMessage.UpdateReady(Task, Note), Enclosed) { IsEarly = Early };
 }
 
 /// <summary>

@@ -54,6 +54,10 @@ internal sealed record WelcomeTerms
     [DefaultValue(0)]
     public int AnswerBytesMax { get; init; }
 
+    /// <summary>Whether a masked update may be uploaded before its digest is known, and offered before it has arrived.</summary>
+    [DefaultValue(false)]
+    public bool StreamsUpdates { get; init; }
+
     /// <summary>
     /// The additional channel that the seed node selected from the node's list of supported channels; null for none.
     /// </summary>

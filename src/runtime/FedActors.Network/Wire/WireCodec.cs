@@ -46,7 +46,8 @@ internal static class WireCodec
     /// <summary>Returns the record to serialise: the message itself, or a frame type if its JSON has a different shape.</summary>
     private static object RecordOf(WireMessage message) => message switch
     {
-        WireMessage.FromNode { Message: AggregatorMessage.UpdateReady ready } node => new UpdateReadyFrame(ready.Key, ready.Note, node.Enclosed),
+        WireMessage.FromNode { Message: AggregatorMessage.UpdateReady ready } node =>
+            new UpdateReadyFrame(ready.Key, ready.Note, node.Enclosed) { Early = node.IsEarly },
         WireMessage.FromNode { Message: AggregatorMessage.Secured secured } => SecuredFrames.Of(secured),
         WireMessage.FromNode node => node.Message,
         WireMessage.FromSeed { Message: ClientMessage.TrainTask task } seed => TrainTaskFrame.Of(task, seed.Enclosed),

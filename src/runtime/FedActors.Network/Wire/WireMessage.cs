@@ -28,7 +28,11 @@ internal abstract record WireMessage
     /// <param name="Enclosed">
     /// The offered update if it is small enough to send inline; only with <see cref="AggregatorMessage.UpdateReady"/>.
     /// </param>
-    public sealed record FromNode(AggregatorMessage Message, EnclosedBody? Enclosed = null) : WireMessage;
+    public sealed record FromNode(AggregatorMessage Message, EnclosedBody? Enclosed = null) : WireMessage
+    {
+        /// <summary>Whether the message offers an update whose upload is still in progress.</summary>
+        public bool IsEarly { get; init; }
+    }
 
     /// <summary>A control message from the aggregator's state machine.</summary>
     /// <param name="Enclosed">

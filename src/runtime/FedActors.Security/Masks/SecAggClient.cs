@@ -24,14 +24,28 @@ internal sealed class SecAggClient(
                 $"The body is {body.Length} bytes long; expected {Setting.BodyLength}.", nameof(body));
         }
 
-        Hide(inbox, MemoryMarshal.Cast<byte, float>(body));
+        using SiteMasks masks = OpenMasks(inbox);
+        for (int at = 0; at < Setting.BodyValues; at += MaskStream.ChunkValues)
+        {
+            masks.Apply(MemoryMarshal.Cast<byte, float>(body), at);
+        }
     }
 
-    /// <summary>Masks a vector of any length in place.</summary>
-    internal void Hide(ShareInbox inbox, Span<float> body)
+    /// <summary>Accepts the neighbours' shares, and derives the masks. This succeeds only once.</summary>
+    internal SiteMasks OpenMasks(ShareInbox inbox)
     {
         AcceptShares(inbox);
-        AddMasks(body);
+        KeyValuePair<int, Neighbour>[] masking = [.. _neighbours.Where(one => one.Value.HasShares)];
+        byte[][] agreements = MaskKey!.Agree([.. masking.Select(one => one.Value.MaskKey)]);
+        var masks = new SiteMasks(Setting);
+        masks.Add(Cohort.Key(_selfSecret, KeyPurpose.SelfMask, Slot, Slot), isSubtracted: false);
+        for (int i = 0; i < masking.Length; i++)
+        {
+            masks.Add(Cohort.PairKey(agreements[i], Slot, masking[i].Key), isSubtracted: Slot > masking[i].Key);
+            CryptographicOperations.ZeroMemory(agreements[i]);
+        }
+
+        return masks;
     }
 
     /// <summary>
@@ -137,27 +151,6 @@ internal sealed class SecAggClient(
         var opened = (SecretShare.Read(Slot, plain[..SecretShare.Length])!.Value, SecretShare.Read(Slot, plain[SecretShare.Length..])!.Value);
         CryptographicOperations.ZeroMemory(plain);
         return opened;
-    }
-
-    private void AddMasks(Span<float> body)
-    {
-        using var scratch = new MaskScratch(Math.Min(body.Length, MaskStream.ChunkValues) * sizeof(float));
-        AddMask(body, Cohort.Key(_selfSecret, KeyPurpose.SelfMask, Slot, Slot), isSubtracted: false, scratch);
-        KeyValuePair<int, Neighbour>[] masking = [.. _neighbours.Where(one => one.Value.HasShares)];
-        byte[][] agreements = MaskKey!.Agree([.. masking.Select(one => one.Value.MaskKey)]);
-        for (int i = 0; i < masking.Length; i++)
-        {
-            int slot = masking[i].Key;
-            AddMask(body, Cohort.PairKey(agreements[i], Slot, slot), isSubtracted: Slot > slot, scratch);
-            CryptographicOperations.ZeroMemory(agreements[i]);
-        }
-    }
-
-    private void AddMask(Span<float> body, byte[] key, bool isSubtracted, MaskScratch scratch)
-    {
-        using var stream = new MaskStream(key, scratch);
-        stream.Apply(body, Setting.Encoding.RingBits, isSubtracted);
-        CryptographicOperations.ZeroMemory(key);
     }
 
     /// <summary>

@@ -18,9 +18,11 @@ internal static class RingPacker
     /// <param name="secret">
     /// Determines the stochastic rounding. A seed node that knew it could tell which site had rounded a value up.
     /// </param>
+    /// <param name="packed">Is told from time to time how many leading words are final.</param>
     /// <exception cref="ArgumentException">A value is not finite, or is out of range.</exception>
     public static void Pack(
-        SecAggSetting setting, ReadOnlySpan<float> update, long weight, ReadOnlySpan<byte> secret, Span<int> words)
+        SecAggSetting setting, ReadOnlySpan<float> update, long weight, ReadOnlySpan<byte> secret, Span<int> words,
+        Action<int>? packed = null)
     {
         int longest = Math.Clamp(update.Length, RingPart.BlockMin, RingPart.BlockMax), chunk = 0;
         (var rotated, var units, var dither) = (new float[longest], new int[longest], new ushort[longest + 1]);
@@ -28,6 +30,7 @@ internal static class RingPacker
         using var random = new MaskStream(SHA256.HashData(secret), scratch);
         foreach (RingBlock block in RingBlock.Of(setting))
         {
+            packed?.Invoke(block.Word);
             ReadOnlySpan<float> values = update.Slice(block.Offset, block.Length);
             RequireRange(values, block.Part.Bits == RingPart.BufferBits ? RingPart.BufferMax : setting.Encoding.ValueMax);
             random.Apply(MemoryMarshal.AsBytes(dither.AsSpan(0, block.Padded)), chunk++, SecAggOptions.RingBits, false);
@@ -53,7 +56,7 @@ internal static class RingPacker
         if (!(Math.Abs(TensorPrimitives.MaxMagnitude(values)) <= bound))
         {
             throw new ArgumentException("A value of the update is not finite, or exceeds run.update-value-max (2^34 in a "
-                + "buffer). Scale the inputs, or lower the learning rate. Nothing was sent.");
+                + "buffer). Scale the inputs, or lower the learning rate.");
         }
     }
 

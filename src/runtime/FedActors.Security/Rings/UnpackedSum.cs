@@ -15,29 +15,15 @@ internal sealed class UnpackedSum : IClosedSum
     private readonly float[] _values;
 
     /// <exception cref="SumWrappedException">Too many values of a block have wrapped.</exception>
-    public UnpackedSum(SecAggSetting setting, SecAggSum words)
+    public UnpackedSum(SecAggSetting setting, SecAggSum words, IRangeRunner? runner = null)
     {
         (_words, _values) = (words, LargeVectors.AllocateUninitialized(setting.Dimension));
         IReadOnlyList<RingPart> parts = setting.Layout!.Parts;
-        int longest = Math.Clamp(Dimension, RingPart.BlockMin, RingPart.BlockMax);
-        (var rotated, var units) = (new float[longest], new int[longest]);
-        (var energies, var peaks) = (new double[parts.Count], new double[parts.Count]);
-        foreach (RingBlock block in RingBlock.Of(setting))
+        RingBlock[] blocks = [.. RingBlock.Of(setting)];
+        (var ofBlocks, var energies, var peaks) = (new double[blocks.Length], new double[parts.Count], new double[parts.Count]);
+        (runner ?? InlineRangeRunner.Instance).Run(blocks.Length, index => ofBlocks[index] = Unpack(blocks[index]));
+        foreach ((RingBlock block, double energy) in blocks.Zip(ofBlocks))
         {
-            Span<float> values = _values.AsSpan(block.Offset, block.Length);
-            ReadOnlySpan<int> own = words.Words(block.Word, block.Words);
-            if (block.Part.IsNarrow)
-            {
-                UnpackNarrow(own, block.Part.Bits, units.AsSpan(0, block.Padded));
-                TensorPrimitives.ConvertTruncating<int, float>(units.AsSpan(0, block.Padded), rotated);
-                TurnBack(rotated.AsSpan(0, block.Padded), block, values);
-            }
-            else
-            {
-                UnpackWide(own, block.Part, values);
-            }
-
-            double energy = Reductions.NormSquared(values);
             energies[block.PartIndex] += energy;
             peaks[block.PartIndex] = Math.Max(peaks[block.PartIndex], energy / block.Padded);
         }
@@ -66,6 +52,27 @@ internal sealed class UnpackedSum : IClosedSum
     }
 
     public Sha256Digest Digest() => _words.Digest();
+
+    /// <summary>Decodes a block, and returns its squared norm.</summary>
+    private double Unpack(RingBlock block)
+    {
+        Span<float> values = _values.AsSpan(block.Offset, block.Length);
+        ReadOnlySpan<int> own = _words.Words(block.Word, block.Words);
+        if (block.Part.IsNarrow)
+        {
+            Span<int> units = stackalloc int[block.Padded];
+            Span<float> rotated = block.Padded == block.Length ? values : new float[block.Padded];
+            UnpackNarrow(own, block.Part.Bits, units);
+            TensorPrimitives.ConvertTruncating<int, float>(units, rotated);
+            TurnBack(rotated, block, values);
+        }
+        else
+        {
+            UnpackWide(own, block.Part, values);
+        }
+
+        return Reductions.NormSquared(values);
+    }
 
     private static void UnpackNarrow(ReadOnlySpan<int> words, int bits, Span<int> units)
     {

@@ -70,7 +70,8 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         {
             long weight = task.Deferred?.Weight ?? update.Note.Examples;
             client.Enter(ClientPhase.Masking);
-            client.Emit(new ClientEffect.Mask(task.Key, new UpdateMasking(update, weight, _part.Client, inbox, _part.Task.Masked!, secrets)));
+            var order = new UpdateMasking(update, weight, _part.Client, inbox, _part.Task.Masked!, secrets);
+            client.Emit(new ClientEffect.Mask(task.Key, order with { Growing = _part.Grow() }));
         }
     }
 
@@ -85,7 +86,9 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
                 _pending = null;
                 Reply(client, _part!, answered.Reply, answered.Refusal);
                 break;
-            case ClientInput.Masked masked when client.IsAt(masked.Key, ClientPhase.Masking): client.Upload(masked.Update); break;
+            case ClientInput.Masked masked when client.IsAt(masked.Key, ClientPhase.Masking):
+                client.Upload(masked.Update, offersEarly: _part?.Growing is not null);
+                break;
             case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking):
                 if (failed.IsSpoilt)
                 {

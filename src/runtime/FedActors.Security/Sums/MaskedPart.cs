@@ -31,6 +31,12 @@ internal sealed class MaskedPart : IDisposable
     /// <summary>The neighbours' shares, which are required to mask the update; null until they arrive.</summary>
     public ShareInbox? Inbox { get; private set; }
 
+    /// <summary>
+    /// The update while it is masked; null if it is short or encrypted. It is closed before the secrets are erased, because a
+    /// thread that is still masking would go on with predictable keys.
+    /// </summary>
+    public GrowingUpdate? Growing { get; private set; }
+
     /// <summary>The protocol client that masks the update. Masking may run on any thread, but only once.</summary>
     public CohortClient Client => _client;
 
@@ -42,6 +48,13 @@ internal sealed class MaskedPart : IDisposable
 
     /// <summary>Returns the reply that was sent in the given stage, or null if none was sent.</summary>
     public SecAggReply? SentIn(SecAggStage stage) => _sent.GetValueOrDefault(stage);
+
+    /// <summary>Each masking gets its own update, so that its progress cannot release the plain words of another.</summary>
+    public GrowingUpdate? Grow()
+    {
+        Growing?.Masked.Close();
+        return Growing = Setting is { IsMasked: true, RingValues: >= GrowingUpdate.WordsMin } ? new GrowingUpdate() : null;
+    }
 
     public void Remember(SecAggReply reply) => _sent[reply.Stage] = reply;
 
@@ -57,7 +70,9 @@ internal sealed class MaskedPart : IDisposable
             {
                 case null: return new SecAggReply.Keys(_client.Advertise(), _trust.Certificate);
                 case SecAggAsk.Share share: return Share(share);
-                case SecAggAsk.Sign sign: return new SecAggReply.Signature(_client.Sign(sign.Survivors));
+                case SecAggAsk.Sign sign:
+                    Growing?.Masked.Close();
+                    return new SecAggReply.Signature(_client.Sign(sign.Survivors));
                 case SecAggAsk.Reveal reveal: return new SecAggReply.Revealed(_client.Reveal(reveal.Request));
                 case SecAggAsk.Mask mask: Inbox ??= mask.Inbox; break;
             }
@@ -70,7 +85,11 @@ internal sealed class MaskedPart : IDisposable
         return null;
     }
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        Growing?.Masked.Close();
+        _client.Dispose();
+    }
 
     private SecAggReply.Shares Share(SecAggAsk.Share share)
     {

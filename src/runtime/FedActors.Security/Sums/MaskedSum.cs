@@ -76,7 +76,7 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
 
     /// <summary>Unmasks the sum, and unpacks it if it has a layout.</summary>
     public IClosedSum Total(IRangeRunner? runner) =>
-        task.Setting.Layout is null ? Unmask(runner) : new UnpackedSum(task.Setting, Unmask(runner));
+        task.Setting.Layout is null ? Unmask(runner) : new UnpackedSum(task.Setting, Unmask(runner), runner);
 
     private string? TakeKeys(RoundPlan plan, int slot, SecAggReply.Keys keys)
     {

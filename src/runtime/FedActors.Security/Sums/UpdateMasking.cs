@@ -1,8 +1,9 @@
+using System.Security.Cryptography;
+
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// Encodes an update, adds the site's share of the noise, and masks or encrypts the result. Masking takes one pass over the
-/// update for each neighbour.
+/// Encodes an update, adds the site's share of the noise, and masks or encrypts the result.
 /// </summary>
 internal sealed record UpdateMasking(
     LocalUpdate.Ready Update, long Weight, CohortClient Client, ShareInbox Inbox, MaskedTask Task, ISecretRandomness Secrets)
@@ -15,13 +16,24 @@ internal sealed record UpdateMasking(
     public override LocalUpdate.Ready? Run(out string? refusal)
     {
         SecAggSetting setting = Task.Setting;
+        long length = Update.Note.Region is null ? setting.Dimension : RegionBody.LengthFor(setting.Dimension);
+        if (Update.Values.Length != length)
+        {
+            throw new ArgumentException($"The update has {Update.Values.Length} values; the masked vector has room for {length} "
+                + "values.");
+        }
+
         float[] ring = LargeVectors.AllocateUninitialized(setting.RingValues), body = setting.IsMasked
             ? ring
             : new float[setting.BodyValues];
         IReadOnlyList<NamedMetric>? metrics = setting.MetricSlots > 0 ? Update.Note.Metrics : null;
         Span<byte> digits = setting.Encoding.BytesOf(ring, setting.CountsClip ? 1 : 0, setting.MetricElements);
         setting.Encoding.Write(MetricDigits.Write(metrics, setting.MetricSlots), digits);
-        Encode(setting, ring);
+        if (setting.Layout is null)
+        {
+            Encode(setting, ring);
+        }
+
         if (Task.CountDeviation is { } ofCount)
         {
             Span<long> bit = [Update.Note.WithinClip == true ? NoiseShare.CountUnits / 2 : -NoiseShare.CountUnits / 2];
@@ -30,14 +42,16 @@ internal sealed record UpdateMasking(
         }
 
         refusal = null;
+        Sha256Digest? digest = null;
         try
         {
             if (Client is SecAggClient masking)
             {
-                masking.Hide(Inbox, ring);
+                digest = Mask(masking, ring);
             }
             else
             {
+                Pack(ring, packed: null);
                 Client.Hide(Inbox, MemoryMarshal.AsBytes(ring.AsSpan()), MemoryMarshal.AsBytes(body.AsSpan()));
             }
         }
@@ -47,38 +61,55 @@ internal sealed record UpdateMasking(
             return null;
         }
 
-        var note = new UpdateNote(Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null)
+        var note = new UpdateNote(digest ?? Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null)
         {
             Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(metrics), HasMetricProblem = Update.Note.HasMetricProblem,
         };
         return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = metrics };
     }
 
-    /// <summary>The rounding follows from the unmasked update's digest, which is reproducible but stays at the site.</summary>
-    private void Pack(SecAggSetting setting, Span<int> words)
+    /// <summary>Masks and hashes each chunk as soon as it is packed, and then lets the upload read it.</summary>
+    private Sha256Digest Mask(SecAggClient client, float[] ring)
     {
-        words[^1] = (int)Math.Clamp(Weight, 1, setting.Encoding.WeightMax);
+        using SiteMasks masks = client.OpenMasks(Inbox);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        int masked = 0;
+        Growing?.Words = ring;
+        Pack(ring, words => MaskUpTo(words / MaskStream.ChunkValues * MaskStream.ChunkValues));
+        MaskUpTo(ring.Length);
+        return new Sha256Digest(hash.GetHashAndReset());
+
+        void MaskUpTo(int end)
+        {
+            while (masked < end)
+            {
+                Span<byte> chunk = masks.Apply(ring, masked);
+                hash.AppendData(chunk);
+                masked += chunk.Length / sizeof(float);
+                Growing?.Masked.Raise(masked);
+            }
+        }
+    }
+
+    /// <summary>The rounding follows from the unmasked update's digest, which is reproducible but stays at the site.</summary>
+    private void Pack(float[] ring, Action<int>? packed)
+    {
+        if (Task.Setting.Layout is null)
+        {
+            return;
+        }
+
+        int first = Task.Setting.MetricElements;
+        Span<int> words = MemoryMarshal.Cast<float, int>(ring.AsSpan(first));
+        words[^1] = (int)Math.Clamp(Weight, 1, Task.Setting.Encoding.WeightMax);
         byte[] secret = System.Text.Encoding.ASCII.GetBytes($"rounding {Update.Note.Body} {Client.Slot}");
-        RingPacker.Pack(setting, Update.Values, words[^1], secret, words);
+        RingPacker.Pack(Task.Setting, Update.Values, words[^1], secret, words, count => packed?.Invoke(first + count));
     }
 
     /// <summary>Writes the update and its weight to the end of the vector, in pieces.</summary>
     private void Encode(SecAggSetting setting, float[] ring)
     {
         RingEncoding encoding = setting.Encoding;
-        long length = Update.Note.Region is null ? setting.Dimension : RegionBody.LengthFor(setting.Dimension);
-        if (Update.Values.Length != length)
-        {
-            throw new ArgumentException($"The update has {Update.Values.Length} values; the masked vector has room for {length} "
-                + "values.");
-        }
-
-        if (setting.Layout is not null)
-        {
-            Pack(setting, MemoryMarshal.Cast<float, int>(ring.AsSpan(setting.MetricElements)));
-            return;
-        }
-
         RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;
         for (int at = 0, first = setting.Elements - setting.Dimension - 1; at < setting.Dimension; at += LargeVectors.PieceValues)
         {

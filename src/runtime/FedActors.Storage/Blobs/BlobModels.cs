@@ -36,7 +36,11 @@ internal sealed class BlobModels : IModelStore
         Sha256Digest digest = ModelFile.Digest(model);
         lock (_lock)
         {
-            _blobs.Put(digest, stream => SafetensorsWriter.Write(stream, model));
+            _blobs.Put(digest, stream =>
+            {
+                (stream as PartFile)?.Known = digest;
+                SafetensorsWriter.Write(stream, model);
+            });
             Forget(_recent.Touch(digest));
         }
 

@@ -42,7 +42,10 @@ internal sealed class PartFile : Stream
     public byte[]? Small => _memory?.ToArray();
 
     /// <summary>Returns the digest of the content. Call it only once.</summary>
-    public Sha256Digest Digest() => new(_hash.GetHashAndReset());
+    public Sha256Digest Digest() => Known ?? new(_hash.GetHashAndReset());
+
+    /// <summary>The digest, if the writer has just computed it from the same memory. The content is then not hashed.</summary>
+    public Sha256Digest? Known { get; set; }
 
     public override bool CanRead => false;
 
@@ -64,7 +67,7 @@ internal sealed class PartFile : Stream
         for (; !buffer.IsEmpty; buffer = buffer[Math.Min(buffer.Length, PieceBytes)..])
         {
             ReadOnlySpan<byte> piece = buffer[..Math.Min(buffer.Length, PieceBytes)];
-            _hash.AppendData(piece);
+            _hash.AppendData(Known is null ? piece : []);
             (_memory ?? _file!).Write(piece);
             _length += piece.Length;
             if (IsDurable && _file is { } file && _length - _begun >= StretchBytes)

@@ -1,4 +1,4 @@
-namespace FedActors.Data.Tables.Columns;
+namespace FedActors.Core.Vectors;
 
 /// <summary>
 /// Asks Linux to use huge pages. In a virtual machine, 4 KiB page faults can cost as much time as parsing the numbers.
