@@ -43,7 +43,7 @@ internal static class LargeModelBench
     private static double Rounds(
         BenchReport report, SeedProcess seed, LoadFleet fleet, int nodes, double? secondsMax, double megabytesMax)
     {
-        int rounds = report.IsQuick ? 2 : 6;
+        int rounds = report.IsQuick ? 2 : nodes == 8 ? 50 : 10;
         fleet.AwaitPast(WarmRounds, RoundMax);
         (double Seed, double Load) before = (ProcessFacts.ProcessorSeconds(seed.Id), Environment.CpuUsage.TotalTime.TotalSeconds);
         for (int round = WarmRounds + 1; round <= WarmRounds + rounds; round++)
@@ -72,7 +72,7 @@ internal static class LargeModelBench
         double bare = peer.TransferSeconds(nodes, (int)ModelBytes);
         report.Peer($"Kestrel and HttpClient, 100 MB down and up for {nodes} nodes", bare, "s",
             "over TLS, one process, no storage or validation");
-        report.Ours("the round over bare Kestrel", seconds / bare, "times", atMost: nodes == 8 ? 1.1 : null);
+        report.Ours("the round over bare Kestrel", seconds / bare, "times", atMost: 1.1);
         double copy = TlsCopy.BytesPerSecond(cluster, connections: 2, TimeSpan.FromSeconds(report.IsQuick ? 2 : 5));
         report.Limit("raw TLS copy on loopback, 2 connections", copy / 1e9, "GB/s");
         report.Limit($"raw TLS copy of 100 MB down and up for {nodes} nodes", 2 * nodes * ModelBytes / copy, "s");

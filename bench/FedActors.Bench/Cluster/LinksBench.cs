@@ -1,62 +1,125 @@
 using System.Diagnostics;
+using System.Text.Json;
 using FedActors.Bench.Harness;
+using FedActors.Bench.Python;
+using FedActors.Bench.Rounds;
+using FedActors.Data.Published;
 using Shared;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Rounds of real processes with generated updates of ResNet-18's size, on limited links and on loopback.</summary>
+/// <summary>Rounds of real processes with recorded updates of ResNet-18, on limited links and on loopback.</summary>
 internal static class LinksBench
 {
-    private const int Sites = 4, Parameters = 11_200_000;
+    private const int Sites = 4, Recorded = 10;
     private const double BytesPerSecond = 50e6 / 8;
     private const string Masks = "aggregation.encryption = secagg-plus\n", Automatic = "compression.automatic = true\n";
 
+    private static readonly string Recording =
+        Path.Combine(Path.GetDirectoryName(Repository.Find("FedActors.sln"))!, "artifacts", "resnet-updates");
+
     public static void Masked(BenchReport report)
     {
-        (double narrow, double bytes) = Round(Masks + Automatic, isLimited: true, rounds: 5);
-        (double wide, _) = Round(Masks + "training.clip-norm = 10", isLimited: true, rounds: 1);
-        report.Ours("a masked round at 50 Mbit/s and 50 ms", narrow, "s", note: $"{bytes / 1e6:0.0} MB for each site");
-        report.Ours("over the time of its bytes on the wire", narrow * BytesPerSecond / bytes, "times", atMost: 1.2);
-        report.Ours("over 32-bit masks and whole models", narrow / wide, "times", atMost: 0.25);
-        report.Limit("a round with 32-bit masks and whole models", wide, "s");
+        if (!HasRecording(report))
+        {
+            return;
+        }
+
+        (double seconds, double bytes) = Round(Masks + Automatic, isLimited: true, Recorded - 1);
+        report.Ours("a masked round at 50 Mbit/s and 50 ms", seconds, "s", note: $"{bytes / 1e6:0.0} MB for each site");
+        report.Ours("over the time of its bytes on the wire", seconds * BytesPerSecond / bytes, "times", atMost: 1.2);
+        if (!report.IsQuick)
+        {
+            Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
+            (double wide, _) = Round(Masks + "training.clip-norm = 10", isLimited: true, rounds: 2);
+            report.Peer("32-bit masks and whole models", wide, "s", Programs.OtherClone is null ? "this clone" : "another clone");
+            report.Ours("over 32-bit masks and whole models", seconds / wide, "times", atMost: 0.25);
+        }
     }
 
     public static void Loopback(BenchReport report)
     {
-        double chosen = Round(Automatic, isLimited: false, rounds: 11).Seconds;
-        double none = Round("", isLimited: false, rounds: 11).Seconds;
-        report.Ours("automatic compression on loopback, over none", chosen / none, "times", atMost: 1.05);
-        report.Limit("an uncompressed round on loopback", none, "s");
+        if (HasRecording(report))
+        {
+            // The order cancels a steady drift in the machine's speed.
+            double[] seconds =
+                Array.ConvertAll([Automatic, "", "", Automatic], settings => Round(settings, false, Recorded - 1).Seconds);
+            double chosen = (seconds[0] + seconds[3]) / 2, none = (seconds[1] + seconds[2]) / 2;
+            report.Ours("automatic compression on loopback, over none", chosen / none, "times", atMost: 1.05);
+            report.Limit("an uncompressed round on loopback", none, "s");
+        }
     }
 
-    /// <summary>Returns the median time of the rounds after the first, and a site's mean bytes in them.</summary>
-    private static (double Seconds, double Bytes) Round(string settings, bool isLimited, int rounds)
+    public static void Memory(BenchReport report)
+    {
+        double few = SeedMegabytes(Sites), many = SeedMegabytes(10 * Sites);
+        report.Ours("the seed node's peak memory for ten times the sites", many / few, "times", atMost: 1.2);
+        report.Limit($"its peak memory for {Sites} masked sites", few, "MB");
+    }
+
+    /// <summary>Forty trainers would not fit on one machine, so these sites send constant updates of the same size.</summary>
+    private static double SeedMegabytes(int sites)
     {
         using var cluster = new BenchCluster();
-        int port = FreePorts.Take();
-        var line = new DelayLine(port, TimeSpan.FromMilliseconds(25), BytesPerSecond);
-        string address = $"https://127.0.0.1:{(isLimited ? line.Port : port)}";
-        var plan = new SeedPlan
-        {
-            Cohort = Sites, Parameters = Parameters, Port = port, Settings = [settings, $"seed-node.advertise = \"{address}\""],
-        };
-        List<SeedProcess> all = [];
+        var plan = new SeedPlan { Parameters = 11_200_000, Cohort = sites, Settings = [Masks, "compression.download = int4"] };
+        using SeedProcess seed = SeedProcess.Start("seed-1", cluster.Configure(plan));
+        var fleet = new LoadFleet(new LoadPlan { Kits = cluster.Kits(sites), Seeds = [seed.Address] });
         try
         {
-            all.Add(SeedProcess.Start("seed-1", cluster.Configure(plan)));
-            all.AddRange(cluster.Kits(Sites).Select((kit, site) => SeedProcess.LaunchNode(kit, cluster.Write($"{site}.conf", $$"""
-                node { kit = "{{kit}}", seeds = ["{{address}}"], state = state-{{site}}, log.format = json }
-                {{plan.RunSettings}}
-                """))));
-            (long At, long Bytes)[] ends = [.. Enumerable.Range(1, rounds + 1).Select(round =>
-                (all[0].Await("round", TimeSpan.FromMinutes(2), said => said.Word("round") == $"{round}").At, line.Delivered))];
-            TimeSpan[] times = [.. ends.Zip(ends.Skip(1), (from, to) => Stopwatch.GetElapsedTime(from.At, to.At)).Order()];
-            return (times[rounds / 2].TotalSeconds, (double)(ends[^1].Bytes - ends[0].Bytes) / rounds / Sites);
+            fleet.Connect(TimeSpan.FromMinutes(1));
+            seed.Await("round", TimeSpan.FromMinutes(8), said => said.Word("round") == "4");
+            return fleet.Rounds.Others == 0 ? ProcessFacts.Megabytes(seed.Id, "VmHWM")
+                : throw new InvalidOperationException($"An update was not counted: {fleet.Rounds.LastOther}");
         }
         finally
         {
-            all.Reverse();
-            all.ForEach(process => process.Dispose());
+            fleet.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+    }
+
+    /// <summary>Records the updates on the first call, which takes about two minutes and 1.8 GB.</summary>
+    private static bool HasRecording(BenchReport report)
+    {
+        if (Directory.Exists(Recording))
+        {
+            return true;
+        }
+
+        if (DatasetLocation.Find("fashion-mnist") is not { } data)
+        {
+            report.Peer("ResNet-18", null, "s", "fashion-mnist was not found: set FEDACTORS_DATA");
+            return false;
+        }
+
+        using var recorder = new ScriptFederation("record_updates.py", "{}");
+        string unfinished = Directory.CreateDirectory($"{Recording}.part").FullName;
+        recorder.Run(ScriptFederation.Python, "train.py", Path.GetFullPath(data), unfinished, $"{Sites}", $"{Recorded}");
+        Directory.Move(unfinished, Recording);
+        return true;
+    }
+
+    /// <summary>Returns the mean time of the rounds after the first, and a site's mean bytes in them.</summary>
+    private static (double Seconds, double Bytes) Round(string settings, bool isLimited, int rounds)
+    {
+        int port = FreePorts.Take();
+        var line = new DelayLine(port, TimeSpan.FromMilliseconds(25), BytesPerSecond);
+        string address = $"https://127.0.0.1:{(isLimited ? line.Port : port)}";
+        try
+        {
+            string recording = JsonSerializer.Serialize(new { folder = Recording, sites = Sites });
+            using var federation = new ScriptFederation("replay_updates.py", recording)
+            {
+                Sites = Sites, Address = address,
+                Settings = $"seed-node {{ listen = \"127.0.0.1:{port}\", advertise = \"{address}\" }}\n{settings}",
+            };
+            federation.Start(rounds + 1);
+            (SeedLine Line, long Bytes)[] ends =
+                [.. Enumerable.Range(1, rounds + 1).Select(round => (federation.AwaitRound(round), line.Delivered))];
+            return (Stopwatch.GetElapsedTime(ends[0].Line.At, ends[^1].Line.At).TotalSeconds / rounds,
+                (double)(ends[^1].Bytes - ends[0].Bytes) / rounds / Sites);
+        }
+        finally
+        {
             line.DisposeAsync().AsTask().GetAwaiter().GetResult();
         }
     }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace FedActors.Bench.Cluster;
 
 internal static class Programs
@@ -21,5 +23,18 @@ internal static class Programs
         string path =
             Path.GetFullPath(Path.Combine(binaries, project, new DirectoryInfo(AppContext.BaseDirectory).Name, $"{project}.dll"));
         return File.Exists(path) ? path : throw new FileNotFoundException($"{path} is missing: build src/{project} first.", path);
+    }
+
+    /// <summary>Runs a command of the command line, which must succeed.</summary>
+    public static void Execute(string[] arguments)
+    {
+        using Process command =
+            Process.Start(new ProcessStartInfo("dotnet", [Cli, .. arguments]) { RedirectStandardOutput = true })!;
+        string output = command.StandardOutput.ReadToEnd();
+        command.WaitForExit();
+        if (command.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"{arguments[0]} exited with code {command.ExitCode}:\n{output}");
+        }
     }
 }

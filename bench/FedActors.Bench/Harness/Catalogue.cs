@@ -72,7 +72,9 @@ internal static class Catalogue
         new("links-scenario", "bytes, time and accuracy of narrow masks at 2 Mbit/s, compared with float32",
             LinkScenarioBench.Traffic, LinkScenarioBench.FewSites, LinkScenarioBench.ManySites) { QuickParts = 2 },
         new("links-cluster", "a masked round of 45 MB on real processes at 50 Mbit/s; automatic compression on loopback",
-            LinksBench.Masked, LinksBench.Loopback) { QuickParts = 1 },
+            LinksBench.Masked, LinksBench.Loopback, LinksBench.Memory) { QuickParts = 1, StartsOtherClone = true },
+        new("links-training", "a masked CNN at five nodes and 10 Mbit/s, through a dropout and a failover",
+            LinkTrainingBench.Run),
         new("safetensors", "writing and reading a model of 25 million floats", SafetensorsBench.Run),
         new("accounting", "epsilon of 14,062 steps with both accountants; sampling discrete "
             + "noise", AccountingBench.Accountants, AccountingBench.Samplers),

@@ -4,13 +4,14 @@ using FedActors.Bench.Cluster;
 
 namespace FedActors.Bench.Python;
 
-/// <summary>A seed node with SQLite, a node and its Python script, each in a separate process.</summary>
+/// <summary>A seed node with SQLite, nodes and their Python scripts, each in a separate process.</summary>
 internal sealed class ScriptFederation : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15), LookEvery = TimeSpan.FromMilliseconds(100);
 
     private readonly BenchCluster _cluster = new();
-    private SeedProcess? _seed, _node;
+    private readonly List<SeedProcess> _nodes = [];
+    private SeedProcess? _seed;
 
     /// <param name="script">The name of a script in this folder.</param>
     /// <param name="model">The contents of model.json, which the script reads.</param>
@@ -24,7 +25,15 @@ internal sealed class ScriptFederation : IDisposable
 
     public int Seed => _seed!.Id;
 
-    public int Node => _node!.Id;
+    public int Node => _nodes[0].Id;
+
+    public int Sites { get; init; } = 1;
+
+    /// <summary>Further settings of the seed node and its run.</summary>
+    public string Settings { get; init; } = "";
+
+    /// <summary>The address of a proxy through which the nodes connect; null for none.</summary>
+    public string? Address { get; init; }
 
     /// <summary>The trainer's peak resident memory during the rounds awaited so far.</summary>
     public double TrainerMegabytes { get; private set; }
@@ -43,12 +52,12 @@ internal sealed class ScriptFederation : IDisposable
             + $"{process.ExitCode}.");
     }
 
-    /// <summary>Writes the initial model, then starts the seed node and the node.</summary>
+    /// <summary>Writes the initial model, then starts the seed node and the nodes.</summary>
     public void Start(int rounds)
     {
         string script = $$"""
             model { kind = python, script = train.py }
-            data { source = none, centres = 1 }
+            data { source = none, centres = {{Sites}} }
             trainer.python = "{{Python}}"
 
             """;
@@ -56,31 +65,40 @@ internal sealed class ScriptFederation : IDisposable
         Run("dotnet", Programs.Cli, "model", "first", "first.conf", "--to", "first.safetensors");
         File.WriteAllText(PathOf("seed.conf"), $$"""
             name = bench
-            run { rounds = {{rounds}}, cohort = 1, members-min = 1, deadline = 1 h }
+            run { rounds = {{rounds}}, cohort = {{Sites}}, members-min = {{Sites}}, deadline = 1 h }
             model { kind = python, from = first.safetensors }
-            data { source = none, centres = 1 }
+            data { source = none, centres = {{Sites}} }
             training { epochs = 1, learning-rate = 0.01 }
             seed-node { kit = "{{_cluster.SeedKit("seed-1")}}", listen = "127.0.0.1:0", store = "sqlite:store", state = seed }
             seed-node { models-kept = 2, log.format = json }
+            {{Settings}}
             """);
         _seed = SeedProcess.Start("seed-1", PathOf("seed.conf"));
-        File.WriteAllText(PathOf("node.conf"), $$"""
-            {{script}}node { kit = "{{_cluster.Kits(1)[0]}}", seeds = ["{{_seed.Address}}"], state = node, log.format = json }
-            """);
-        _node = SeedProcess.LaunchNode("node", PathOf("node.conf"));
+        foreach ((int site, string kit) in _cluster.Kits(Sites).Index())
+        {
+            _nodes.Add(SeedProcess.LaunchNode($"node-{site}", _cluster.Write($"node-{site}.conf", $$"""
+                {{script}}
+                node { kit = "{{kit}}", seeds = ["{{Address ?? _seed.Address}}"], state = node-{{site}}, log.format = json }
+                """)));
+        }
+
         File.WriteAllText(PathOf("hosts.txt"), $"{Seed} {Node}");
     }
+
+    /// <summary>Returns the seed node's log line as soon as it has committed the round.</summary>
+    public SeedLine AwaitRound(int round) =>
+        _seed!.Await("round", TimeSpan.FromMinutes(2), said => said.Word("round") == $"{round}");
 
     /// <summary>Waits until the seed node has committed the given number of rounds.</summary>
     public void AwaitRounds(int rounds)
     {
         for (long began = Stopwatch.GetTimestamp(); _seed!.Lines("round").Count < rounds; Thread.Sleep(LookEvery))
         {
-            if (_seed.HasExited || _node!.HasExited || _seed.Lines("run-ended").Count > 0 && _seed.Lines("round").Count < rounds
+            if (_seed.HasExited || _nodes[0].HasExited || _seed.Lines("run-ended").Count > 0 && _seed.Lines("round").Count < rounds
                 || Stopwatch.GetElapsedTime(began) > Patience)
             {
                 throw new InvalidOperationException($"Round {rounds} was not committed.\nSeed "
-                    + $"node:\n{_seed.Tail()}\nNode:\n{_node!.Tail()}");
+                    + $"node:\n{_seed.Tail()}\nNode:\n{_nodes[0].Tail()}");
             }
 
             // The trainer exits when the run ends, so its peak memory must be read while it runs.
@@ -90,7 +108,7 @@ internal sealed class ScriptFederation : IDisposable
 
     public void Dispose()
     {
-        _node?.Dispose();
+        _nodes.ForEach(node => node.Dispose());
         _seed?.Dispose();
         _cluster.Dispose();
     }

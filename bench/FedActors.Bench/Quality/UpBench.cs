@@ -38,24 +38,12 @@ internal static class UpBench
     {
         Programs.OtherClone = clone;
         string study = Path.Combine(folder, "study");
-        Execute([.. task.InitArguments(folder, family, study), "--port", $"{FreePorts.Take()}"]);
+        Programs.Execute([.. task.InitArguments(folder, family, study), "--port", $"{FreePorts.Take()}"]);
         long began = Stopwatch.GetTimestamp();
-        Execute(["up", study, "--exit-when-run-ends"]);
+        Programs.Execute(["up", study, "--exit-when-run-ends"]);
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         bool hasModel = File.Exists(Path.Combine(study, "results", "study", "model.safetensors"));
         Directory.Delete(study, recursive: true);
         return hasModel ? seconds : throw new InvalidOperationException("up has saved no model.");
-    }
-
-    private static void Execute(string[] arguments)
-    {
-        using Process command =
-            Process.Start(new ProcessStartInfo("dotnet", [Programs.Cli, .. arguments]) { RedirectStandardOutput = true })!;
-        string output = command.StandardOutput.ReadToEnd();
-        command.WaitForExit();
-        if (command.ExitCode != 0)
-        {
-            throw new InvalidOperationException($"{arguments[0]} exited with code {command.ExitCode}:\n{output}");
-        }
     }
 }
