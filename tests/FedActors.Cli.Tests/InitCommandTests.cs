@@ -115,6 +115,22 @@ public sealed class InitCommandTests : IDisposable
         Assert.Equal("the outcome", TrainedModel.Open(model).Card.Schema!.Label.Name);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Init_compresses_automatically_and_says_what_the_seed_node_sees(bool masks)
+    {
+        string[] arguments = ["init", "--to", "study", "a=a.csv", "b=b.csv", "c", "--label", "the outcome"];
+        CliOutcome init = Run(masks ? [.. arguments, "--masks"] : arguments);
+
+        string visibility = Assert.Single(init.Output.Split('\n'), line => line.Contains("only their sum"));
+        string[] run = File.ReadAllLines(_directory["study/run.conf"]);
+        Assert.Equal(masks, visibility.StartsWith("Updates are masked", StringComparison.Ordinal));
+        Assert.Equal(masks, run.Contains("aggregation.encryption = secagg-plus"));
+        Assert.Contains("compression.automatic = true", run);
+        Assert.DoesNotContain(run, line => line.Contains("clip-norm"));
+    }
+
     [Fact]
     public void Up_for_a_script_fails_if_the_sites_decline_the_run()
     {

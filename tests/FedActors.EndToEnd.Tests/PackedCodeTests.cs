@@ -26,6 +26,7 @@ public sealed class PackedCodeTests : IDisposable
         Array.ForEach(nodes, StandingCluster.Stop);
         (code, errors) = Start("--label", "died", "--set", "model.files=[step.txt]");
         Assert.True(code == 0 && errors.Contains("2 features and 2 classes: 4 parameters", StringComparison.Ordinal), errors);
+        Assert.Contains("With --masks and at least three sites, it sees only their sum", errors, StringComparison.Ordinal);
         string digest = Regex.Match(errors, "[0-9a-f]{64}").Value;
         StandingCluster.Stop(seed);
         seed = _cluster.Seed();

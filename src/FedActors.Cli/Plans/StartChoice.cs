@@ -17,12 +17,18 @@ internal static class StartChoice
 
         IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
         string[] changes = RunChoice.Changes(parsed, parsed.Settings);
-        return (file is null ? RunChoice.FileOf(parsed) : ConfigurationFile.Require(file)) is { } path
+        FederationOptions run = (file is null ? RunChoice.FileOf(parsed) : ConfigurationFile.Require(file)) is { } path
             ? SettingWarnings.Read(SettingPlace.Start, ConfigurationLoader.Load(path, changes))
             : chosen is [] ? throw new UsageException("fedactors start needs FILE.conf, or options that say what to compute: "
                 + "--label COLUMN trains a model, --model cnn classifies images, and --analysis KIND computes statistics.")
             : Compose(
                 new RemoteRun([.. chosen, .. RunChoice.NetworkOf(parsed)?.Settings(".") ?? [], .. changes]), cluster);
+        if (chosen is not [] || parsed.GetValue(RunChoice.Masks))
+        {
+            Array.ForEach(RunChoice.Visibility(run), Console.Error.WriteLine);
+        }
+
+        return run;
     }
 
     private static FederationOptions Compose(RemoteRun plan, ClusterConnection cluster)
@@ -47,7 +53,6 @@ internal static class StartChoice
                         + (run.Model.IsOfSiteCode ? " If your code loads its own data, add --set data.source=none." : "")));
         }
 
-        Array.ForEach(RunChoice.Visibility(run), Console.Error.WriteLine);
         return plan.BringsCode && RunCode.NamedBy(run.Model) is { } code
             ? run with { Model = run.Model with { Code = code with { IsRequired = true } } } : run;
     }

@@ -70,9 +70,15 @@ internal sealed class ExitSession(
 
     public void BeginUpload(TaskKey key, GrowingUpdate update, IInbox<ClientInput> replyTo)
     {
-        const string Summary = "began to send a masked update; its end waits until the update's digest is logged";
-        if (Admitted() is { } part && exit.Record(
-            exit.Release(part, "message", Summary) with { Round = key.Round.Value, Masked = true }, first: part.PrepareUpdate))
+        SiteLogEntry Entry(SiteRun run) =>
+            exit.Release(run, "message", $"began to send a masked update of {update.Bytes} bytes") with
+            {
+                Round = key.Round.Value, Masked = true,
+                Values = update.Metrics is not { } named ? null
+                    : SiteExit.ElementOf(new JsonObject { ["metrics"] = ReleaseText.Of(named) }),
+            };
+
+        if (Admitted() is { } part && exit.Record(Entry(part), first: part.PrepareUpdate))
         {
             link.BeginUpload(key, update, replyTo);
         }

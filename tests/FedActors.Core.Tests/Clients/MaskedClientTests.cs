@@ -82,22 +82,37 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task A_masking_that_was_replaced_releases_no_more_words(int attempt)
+    public async Task A_masking_that_was_replaced_releases_no_more_words_and_its_result_is_ignored(int attempt)
     {
-        GrowingUpdate Growing() => _effects.OfType<ClientEffect.Mask>().Single().Order.Growing!;
         Hears(MaskedTask(1, GrowingUpdate.WordsMin));
         Hears(Shares());
         Does(new ClientInput.Fetched(KeyOf(1), Samples.Digest("model"), Model));
         Does(new ClientInput.Trained(KeyOf(1), Update));
-        GrowingUpdate first = Growing();
+        MaskingOrder replaced = _effects.OfType<ClientEffect.Mask>().Single().Order;
+        GrowingUpdate first = replaced.Growing!;
         first.Masked.Raise(10);
 
         Hears(new ClientMessage.Cancel(KeyOf(1)));
         Hears(MaskedTask(attempt, GrowingUpdate.WordsMin));
         first.Masked.Raise(20);
 
+        Hears(Shares(attempt));
+        Expect(Does(new ClientInput.Masked(KeyOf(1, attempt), Update) { Order = replaced }));
+        Expect(Does(new ClientInput.MaskingFailed(KeyOf(1, attempt), "erased", true) { Order = replaced }));
+        Assert.Equal(ClientPhase.Masking, _machine.Phase);
         Assert.True(await first.Masked.ReachAsync(10, TestContext.Current.CancellationToken));
         Assert.False(await first.Masked.ReachAsync(11, TestContext.Current.CancellationToken));
+    }
+
+    [Theory]
+    [InlineData(7, 0)]
+    [InlineData(8, RingPart.ScaleMax + 1)]
+    public void A_task_with_a_ring_beyond_the_bounds_is_declined(int bits, int scale)
+    {
+        ClientMessage.TrainTask task = MaskedTask(1, 2048);
+        Hears(With(task, task.Masked!.Setting with { Layout = new RingLayout([new RingPart(2048, bits, scale)]) }));
+        AggregatorMessage said = _effects.OfType<ClientEffect.Send>().Single().Message;
+        Assert.Contains("part of the ring", Assert.IsType<AggregatorMessage.TaskDeclined>(said).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

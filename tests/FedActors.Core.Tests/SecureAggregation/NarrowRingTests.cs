@@ -100,8 +100,12 @@ public sealed class NarrowRingTests
     [Theory]
     [InlineData(float.NaN)]
     [InlineData(-1.5f)]
-    public void A_value_beyond_the_bound_is_not_sent(float value) =>
-        Assert.Throws<ArgumentException>(() => Errors(SettingOf(RingPart.Of(2, 32, 1e-6)), [[0, value]]));
+    public void Nothing_is_sent_of_an_update_with_a_value_beyond_the_bound(float value)
+    {
+        SecAggSetting setting = SettingOf(RingPart.Of(2048, 8, 1), RingPart.Of(2, 32, 1e-6));
+        Assert.All([value, -value], last => Assert.Throws<ArgumentException>(() => RingPacker.Pack(
+            setting, [.. new float[2049], last], 1, [], new int[setting.RingValues], _ => Assert.Fail("Words were released."))));
+    }
 
     [Theory]
     [InlineData(-1)]

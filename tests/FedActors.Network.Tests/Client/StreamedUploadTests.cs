@@ -97,6 +97,25 @@ public sealed class StreamedUploadTests : IAsyncLifetime
         await FinishAsync();
     }
 
+    [Theory]
+    [InlineData(3 * Words, 0, Reasons.TooLarge)]
+    [InlineData(Words / 5, 0, Reasons.BadTensors)]
+    [InlineData(Words / 3, 4, Reasons.Truncated)]
+    public async Task A_narrow_update_of_an_impossible_length_is_not_kept(int words, int missing, string reason)
+    {
+        _seed.Sessions.Lead(_seed.Terms with { IsAdaptive = true });
+        var image = SafetensorsImage.OfRing(words);
+        var start = new byte[1000];
+        image.CopyTo(new float[words], 0, start);
+        using HttpClient http = _seed.Http();
+        using var body = new ByteArrayContent(start) { Headers = { ContentRange = new(0, 999, image.Length - missing) } };
+
+        using HttpResponseMessage answer =
+            await http.PutAsync(WirePaths.Update(_seed.Ask(), default), body, TestContext.Current.CancellationToken);
+
+        Assert.Equal((reason, 0), ((await answer.Problem()).Reason, _seed.Spool.Count));
+    }
+
     [Fact]
     public async Task An_unmasked_update_needs_its_digest()
     {

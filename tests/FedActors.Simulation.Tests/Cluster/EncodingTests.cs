@@ -46,6 +46,18 @@ public sealed class EncodingTests
     }
 
     [Fact]
+    public void A_newcomer_with_large_updates_costs_one_repetition()
+    {
+        Outcome masked = Play(
+            run => Masked(run) with { MembersMin = Sites - 1 }, jumpsAt: 1, jumper: 3,
+            faults: TestWorld.At(0, FaultKind.CentreCrash, centre: 3));
+
+        RoundRecord first = masked.Records.First(record => record.Accepted.Count == Sites);
+        Assert.Equal(RingKind.Repeated, first.Encoding!.Ring);
+        Assert.Same(first, Assert.Single(masked.Records, record => record.Attempt > 1));
+    }
+
+    [Fact]
     public void A_new_leader_begins_with_a_wide_ring()
     {
         Outcome masked = Play(Masked, faults: TestWorld.At(3.5, FaultKind.AggregatorCrash));
@@ -82,12 +94,14 @@ public sealed class EncodingTests
 
     private static long RowsOf(int site) => (long)Math.Pow(10, site + 1);
 
-    private static Outcome Play(Func<RunOptions, RunOptions> change, double link = 1e8, int jumpsAt = 99, params Fault[] faults)
+    private static Outcome Play(
+        Func<RunOptions, RunOptions> change, double link = 1e8, int jumpsAt = 99, int? jumper = null, params Fault[] faults)
     {
         ClusterOptions options = TestWorld.Options(Sites, Sites - 1, Rounds, faults);
         var speed = new SpeedOptions { Median = link };
         using var cluster = new SimulatedCluster(
-            TestWorld.Task(Sites, trainerOf: site => new Trainer(RowsOf(site.Value), jumpsAt))
+            TestWorld.Task(Sites, trainerOf: site =>
+                    new Trainer(RowsOf(site.Value), jumper is null || jumper == site.Value ? jumpsAt : 99))
                 with { InitialModel = new ModelVector(Shape), ExamplesOf = site => RowsOf(site.Value) },
             options with
             {
@@ -126,7 +140,7 @@ public sealed class EncodingTests
             {
                 for (int i = 0; i < tensor.Length; i++)
                 {
-                    update[tensor.Offset + i] = (float)(size * random.NextDouble() * (task.Round.Value < jumpsAt ? 1 : 100));
+                    update[tensor.Offset + i] = (float)(size * random.NextDouble() * (task.Round.Value < jumpsAt ? 1 : 500));
                 }
             }
 

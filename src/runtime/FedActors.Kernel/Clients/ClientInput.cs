@@ -38,11 +38,19 @@ public abstract record ClientInput
 
     public sealed record TrainingFailed(TaskKey Key, string Reason) : ClientInput;
 
-    public sealed record Masked(TaskKey Key, LocalUpdate.Ready Update) : ClientInput;
+    public sealed record Masked(TaskKey Key, LocalUpdate.Ready Update) : ClientInput
+    {
+        /// <summary>The order that gave this result.</summary>
+        internal MaskingOrder? Order { get; init; }
+    }
 
     /// <summary>The update could not be masked.</summary>
     /// <param name="IsSpoilt">Whether the update itself is invalid, so that masking would fail in any other attempt too.</param>
-    public sealed record MaskingFailed(TaskKey Key, string Reason, bool IsSpoilt) : ClientInput;
+    public sealed record MaskingFailed(TaskKey Key, string Reason, bool IsSpoilt) : ClientInput
+    {
+        /// <summary>The order that gave this result.</summary>
+        internal MaskingOrder? Order { get; init; }
+    }
 
     /// <summary>The reply to a stage of secure aggregation has been computed.</summary>
     /// <param name="Reply">The reply, or null if there is none.</param>

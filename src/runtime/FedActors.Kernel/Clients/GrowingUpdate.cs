@@ -6,6 +6,11 @@ internal sealed class GrowingUpdate
     /// <summary>A shorter update is masked too quickly to gain from that.</summary>
     public const int WordsMin = 1 << 15;
 
+    public long Bytes { get; init; }
+
+    /// <inheritdoc cref="LocalUpdate.Ready.HiddenMetrics"/>
+    public IReadOnlyList<NamedMetric>? Metrics { get; init; }
+
     /// <summary>The ring's words, as the bits of floats. It is set before <see cref="Masked"/> first rises.</summary>
     public float[] Words { get; set; } = [];
 

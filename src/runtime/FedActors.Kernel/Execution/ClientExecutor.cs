@@ -130,10 +130,13 @@ public sealed class ClientExecutor(
 
     private static void Mask(ClientEffect.Mask mask, IExecutorHost<ClientInput> host) => host.RunWork(
         () => (Update: mask.Order.Run(out string? refusal), Refusal: refusal),
-        outcome => outcome.Status != WorkStatus.Completed
-            ? new ClientInput.MaskingFailed(mask.Key, outcome.Error?.Message ?? "cancelled", outcome.Error is ArgumentException)
-            : outcome.Result.Update is { } update ? new ClientInput.Masked(mask.Key, update)
-            : new ClientInput.MaskingFailed(mask.Key, outcome.Result.Refusal ?? "refused", IsSpoilt: false));
+        outcome => outcome is { Status: WorkStatus.Completed, Result.Update: { } update }
+            ? new ClientInput.Masked(mask.Key, update) { Order = mask.Order }
+            : new ClientInput.MaskingFailed(
+                mask.Key,
+                outcome.Status == WorkStatus.Completed ? outcome.Result.Refusal ?? "refused"
+                    : outcome.Error?.Message ?? "cancelled",
+                IsSpoilt: outcome.Error is ArgumentException) { Order = mask.Order });
 
     private static void Answer(StageOrder order, IExecutorHost<ClientInput> host) => host.RunWork(
         () => (Reply: order.Run(out string? refusal), Refusal: refusal),

@@ -8,6 +8,9 @@ internal sealed class GrowingFile(GrowingUpdate update, SafetensorsImage image, 
 
     public long Length => image.Length;
 
+    /// <summary>Whether the upload has reached the last byte.</summary>
+    public bool IsRead => Volatile.Read(ref _readable) == Length;
+
     /// <summary>Waits until the given number of leading bytes may be sent.</summary>
     /// <exception cref="IOException">The masking was abandoned.</exception>
     public async ValueTask ReachAsync(long bytes, CancellationToken cancellation)

@@ -46,9 +46,21 @@ internal sealed class UpdateSend
         // If the upload also acts as the UpdateReady message, the task can end before the upload's response arrives. Cancelling
         // at that point would close the connection, so cancellation is delayed briefly.
         using var patient = new CancellationTokenSource();
-        using (cancellation.Register(() => patient.CancelAfter(TimeSpan.FromMilliseconds(250))))
+        using (cancellation.Register(Cancel))
         {
-            await TryAllAsync(leader, IsOffer || _file is GrowingFile ? patient.Token : cancellation);
+            await TryAllAsync(leader, patient.Token);
+        }
+
+        void Cancel()
+        {
+            if (IsOffer || _file is GrowingFile { IsRead: true })
+            {
+                patient.CancelAfter(TimeSpan.FromMilliseconds(250));
+            }
+            else
+            {
+                patient.Cancel();
+            }
         }
     }
 

@@ -24,6 +24,13 @@ internal static class RingPacker
         SecAggSetting setting, ReadOnlySpan<float> update, long weight, ReadOnlySpan<byte> secret, Span<int> words,
         Action<int>? packed = null)
     {
+        // All values are checked first, because the length of an abandoned upload would show where the large one is.
+        foreach (RingBlock block in RingBlock.Of(setting))
+        {
+            RequireRange(update.Slice(block.Offset, block.Length),
+                block.Part.Bits == RingPart.BufferBits ? RingPart.BufferMax : setting.Encoding.ValueMax);
+        }
+
         int longest = Math.Clamp(update.Length, RingPart.BlockMin, RingPart.BlockMax), chunk = 0;
         (var rotated, var units, var dither) = (new float[longest], new int[longest], new ushort[longest + 1]);
         using var scratch = new MaskScratch(dither.Length * sizeof(ushort));
@@ -32,7 +39,6 @@ internal static class RingPacker
         {
             packed?.Invoke(block.Word);
             ReadOnlySpan<float> values = update.Slice(block.Offset, block.Length);
-            RequireRange(values, block.Part.Bits == RingPart.BufferBits ? RingPart.BufferMax : setting.Encoding.ValueMax);
             random.Apply(MemoryMarshal.AsBytes(dither.AsSpan(0, block.Padded)), chunk++, SecAggOptions.RingBits, false);
             Span<int> own = words.Slice(block.Word, block.Words);
             double factor = weight / block.Part.Step;
@@ -51,12 +57,17 @@ internal static class RingPacker
         }
     }
 
+    /// <summary>Floats of one sign are ordered like their bits, with NaN last, and integers are quicker to compare.</summary>
+    private static bool AreWithin(ReadOnlySpan<float> values, float bound) =>
+        TensorPrimitives.Max(MemoryMarshal.Cast<float, int>(values)) <= BitConverter.SingleToInt32Bits(bound)
+        && TensorPrimitives.Max(MemoryMarshal.Cast<float, uint>(values)) <= BitConverter.SingleToUInt32Bits(-bound);
+
     private static void RequireRange(ReadOnlySpan<float> values, float bound)
     {
-        if (!(Math.Abs(TensorPrimitives.MaxMagnitude(values)) <= bound))
+        if (!AreWithin(values, bound))
         {
             throw new ArgumentException("A value of the update is not finite, or exceeds run.update-value-max (2^34 in a "
-                + "buffer). Scale the inputs, or lower the learning rate.");
+                + "buffer). Scale the inputs, or lower the learning rate. Nothing was sent.");
         }
     }
 
@@ -66,7 +77,7 @@ internal static class RingPacker
     /// </summary>
     private static void Round(ReadOnlySpan<float> values, ReadOnlySpan<ushort> dither, float bound, Span<int> units)
     {
-        bool fits = Math.Abs(TensorPrimitives.MaxMagnitude(values)) <= bound;
+        bool fits = AreWithin(values, bound);
         for (int at = 0; at < values.Length; at += Vector256<float>.Count)
         {
             Vector256<int> drawn = Vector256.WidenLower(Vector128.Create(dither[at..]).ToVector256()).AsInt32();

@@ -12,6 +12,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     // The protocol reply that is currently being computed on the work pool.
     private StageOrder? _pending;
     private PaillierKey? _sumKey;
+    private MaskingOrder? _masking;
 
     public string? Validate(ClientMessage.TrainTask task)
     {
@@ -71,7 +72,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
             long weight = task.Deferred?.Weight ?? update.Note.Examples;
             client.Enter(ClientPhase.Masking);
             var order = new UpdateMasking(update, weight, _part.Client, inbox, _part.Task.Masked!, secrets);
-            client.Emit(new ClientEffect.Mask(task.Key, order with { Growing = _part.Grow() }));
+            client.Emit(new ClientEffect.Mask(task.Key, _masking = order with { Growing = _part.Grow(order.Metrics) }));
         }
     }
 
@@ -86,10 +87,10 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
                 _pending = null;
                 Reply(client, _part!, answered.Reply, answered.Refusal);
                 break;
-            case ClientInput.Masked masked when client.IsAt(masked.Key, ClientPhase.Masking):
+            case ClientInput.Masked masked when client.IsAt(masked.Key, ClientPhase.Masking) && IsLatest(masked.Order):
                 client.Upload(masked.Update, offersEarly: _part?.Growing is not null);
                 break;
-            case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking):
+            case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking) && IsLatest(failed.Order):
                 if (failed.IsSpoilt)
                 {
                     // Masking this update would also fail in every later attempt, so discard it and train again.
@@ -107,9 +108,14 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         {
             // A thread may still be masking with these secrets. That thread's result is ignored, so it is safe to erase them.
             _part.Dispose();
-            (_part, _pending) = (null, null);
+            (_part, _pending, _masking) = (null, null, null);
         }
     }
+
+    /// <summary>
+    /// A key can be reused, and an earlier masking may have run with erased secrets. A program's own host names no order.
+    /// </summary>
+    private bool IsLatest(MaskingOrder? order) => order is null || ReferenceEquals(order, _masking);
 
     private void OnAsk(ClientMachine client, MaskedPart part, SecAggAsk ask)
     {

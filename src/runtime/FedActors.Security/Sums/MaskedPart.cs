@@ -50,10 +50,11 @@ internal sealed class MaskedPart : IDisposable
     public SecAggReply? SentIn(SecAggStage stage) => _sent.GetValueOrDefault(stage);
 
     /// <summary>Each masking gets its own update, so that its progress cannot release the plain words of another.</summary>
-    public GrowingUpdate? Grow()
+    public GrowingUpdate? Grow(IReadOnlyList<NamedMetric>? metrics)
     {
         Growing?.Masked.Close();
-        return Growing = Setting is { IsMasked: true, RingValues: >= GrowingUpdate.WordsMin } ? new GrowingUpdate() : null;
+        return Growing = Setting is { IsMasked: true, RingValues: >= GrowingUpdate.WordsMin }
+            ? new GrowingUpdate { Bytes = sizeof(float) * (long)Setting.RingValues, Metrics = metrics } : null;
     }
 
     public void Remember(SecAggReply reply) => _sent[reply.Stage] = reply;

@@ -9,6 +9,9 @@ internal sealed record UpdateMasking(
     LocalUpdate.Ready Update, long Weight, CohortClient Client, ShareInbox Inbox, MaskedTask Task, ISecretRandomness Secrets)
     : MaskingOrder(Update, Weight)
 {
+    /// <summary>The metrics that travel under the masks.</summary>
+    public IReadOnlyList<NamedMetric>? Metrics => Task.Setting.MetricSlots > 0 ? Update.Note.Metrics : null;
+
     /// <returns>
     /// The masked or encrypted update, with its bytes stored in a float array, or null if the client refuses to send it. The
     /// update's metadata omits metric values, which would otherwise leave the site unmasked.
@@ -26,9 +29,8 @@ internal sealed record UpdateMasking(
         float[] ring = LargeVectors.AllocateUninitialized(setting.RingValues), body = setting.IsMasked
             ? ring
             : new float[setting.BodyValues];
-        IReadOnlyList<NamedMetric>? metrics = setting.MetricSlots > 0 ? Update.Note.Metrics : null;
         Span<byte> digits = setting.Encoding.BytesOf(ring, setting.CountsClip ? 1 : 0, setting.MetricElements);
-        setting.Encoding.Write(MetricDigits.Write(metrics, setting.MetricSlots), digits);
+        setting.Encoding.Write(MetricDigits.Write(Metrics, setting.MetricSlots), digits);
         if (setting.Layout is null)
         {
             Encode(setting, ring);
@@ -63,9 +65,9 @@ internal sealed record UpdateMasking(
 
         var note = new UpdateNote(digest ?? Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null)
         {
-            Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(metrics), HasMetricProblem = Update.Note.HasMetricProblem,
+            Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(Metrics), HasMetricProblem = Update.Note.HasMetricProblem,
         };
-        return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = metrics };
+        return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = Metrics };
     }
 
     /// <summary>Masks and hashes each chunk as soon as it is packed, and then lets the upload read it.</summary>

@@ -1,0 +1,73 @@
+using FedActors.Core.Clients;
+using FedActors.Core.Payloads;
+using FedActors.Core.Privacy;
+using FedActors.Core.Protocol;
+using FedActors.Core.Records;
+using FedActors.Core.Rounds;
+using FedActors.Core.SecureAggregation;
+using FedActors.Core.Vectors;
+using FedActors.Security.Rings;
+
+namespace FedActors.Core.Tests.Rounds;
+
+/// <summary>Which rounds get a ring that adapts, and how wide it is.</summary>
+public sealed class RingChoiceTests
+{
+    private const int Dimension = 4096;
+
+    [Theory]
+    [InlineData("defaults", true)]
+    [InlineData("older node", false)]
+    [InlineData("clipping norm", false)]
+    [InlineData("privacy", false)]
+    public void Only_plain_masks_among_current_nodes_leave_the_fixed_ring(string variant, bool adapts)
+    {
+        RunOptions options = Masked(4) with
+        {
+            Local = new LocalTraining { ClipNorm = variant == "clipping norm" ? 1 : null },
+            Privacy = variant != "privacy" ? null : new ClientPrivacy
+            {
+                Mechanism = PrivacyMechanism.Distributed, PopulationSize = 4, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 0.1,
+                Accountant = AccountantKind.Rdp,
+            },
+        };
+
+        RoundPlan plan = Begun(options, older: variant == "older node" ? 1 : 0).Plan;
+
+        Assert.Equal((adapts, adapts), (plan.Masked!.Setting.Layout is not null, plan.Local.ClipNorm is null));
+    }
+
+    [Theory]
+    [InlineData(4, 8)]
+    [InlineData(100, 10)]
+    [InlineData(600, 16)]
+    public void The_width_grows_with_the_cohort(int sites, int bits)
+    {
+        RoundPlan plan = Begun(Masked(sites)).Plan;
+        RunDriver earlier = Begun(Masked(sites) with { Encryption = null });
+        Array.ForEach(earlier.Cohort, site => earlier.Delivers(site));
+        RoundRecord last = earlier.Closed().Effects.OfType<RoundEffect.Commit>().Single().Record
+            with { Encoding = new RoundEncoding(32, 32) { Spreads = [new SumSpread(0.01f, 0.01f)] } };
+
+        RingLayout? ring = RingPlanner.Plan(ModelShape.Flat(Dimension), plan with { Guide = last }, plan.Masked!.Setting.Encoding);
+
+        Assert.Equal(bits, ring!.Parts.Single().Bits);
+    }
+
+    private static RunOptions Masked(int sites) => Samples.Options with
+    {
+        CohortSize = sites, MembersMin = sites, UploadsMin = sites,
+        Encryption = new SecAggOptions { Dimension = Dimension, DropoutRate = 0, CorruptionRate = 0 },
+    };
+
+    private static RunDriver Begun(RunOptions options, int older = 0)
+    {
+        RunDriver run = new RunDriver(options).Start();
+        for (int site = 0; site < options.CohortSize; site++)
+        {
+            run.Says(site, new AggregatorMessage.Hello(100, null, new(1, 1 << 30, []) { AdaptsEncoding = site >= older }));
+        }
+
+        return run;
+    }
+}
