@@ -100,6 +100,8 @@ public sealed class ClientExecutorTests : IClientPort, ITrainingService, IFinish
         Assert.Equal(["save 1"], _stored);
         Tell(new ClientInput.FromAggregator(new ClientMessage.Answer(Key, UpdateAnswer.Counted)));
         Tell(new ClientInput.FromAggregator(new ClientMessage.RoundCommitted(Key.Round)));
+        Assert.Equal(["save 1"], _stored);
+        Tell(new ClientInput.TimerDue(ClientTimer.Heartbeat));
         Assert.Equal(["save 1", "drop"], _stored);
     }
 

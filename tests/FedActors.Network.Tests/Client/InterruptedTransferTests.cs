@@ -1,5 +1,6 @@
 using Contracts;
 using FedActors.Core.Clients;
+using FedActors.Core.Compression;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Safetensors;
@@ -120,7 +121,9 @@ public sealed class InterruptedTransferTests : IAsyncDisposable
         float[] values = Model().Values.ToArray();
         var update = new LocalUpdate.Ready(values, new UpdateNote(Sha256Digest.Of(values), 1, 1, null, null, null));
         string path = WirePaths.Update(WireSamples.Key, update.Note.Body);
-        byte[] file = SafetensorsWriter.ToArray(new ModelVector(Shape, values));
+        var image = new SafetensorsImage(Shape, ValueCode.Float32);
+        var file = new byte[image.Length];
+        image.CopyTo(values, 0, file);
         seed.Problems.Enqueue(new Problem(410, Reasons.StaleRound, "not now", Retryable: false));
         link.Upload(WireSamples.Key, update, _bench.Inbox);
         await _bench.Inbox.NextAsync<ClientInput.UploadFailed>();

@@ -49,8 +49,8 @@ public sealed class EncodingTests
     public void A_newcomer_with_large_updates_costs_one_repetition()
     {
         Outcome masked = Play(
-            run => Masked(run) with { MembersMin = Sites - 1 }, jumpsAt: 1, jumper: 3,
-            faults: TestWorld.At(0, FaultKind.CentreCrash, centre: 3));
+            run => Masked(run) with { MembersMin = Sites - 1 }, jumpsAt: 1, jumper: 4,
+            faults: TestWorld.At(0, FaultKind.CentreCrash, centre: 4, duration: 0.5));
 
         RoundRecord first = masked.Records.First(record => record.Accepted.Count == Sites);
         Assert.Equal(RingKind.Repeated, first.Encoding!.Ring);
@@ -140,7 +140,7 @@ public sealed class EncodingTests
             {
                 for (int i = 0; i < tensor.Length; i++)
                 {
-                    update[tensor.Offset + i] = (float)(size * random.NextDouble() * (task.Round.Value < jumpsAt ? 1 : 500));
+                    update[tensor.Offset + i] = (float)(size * random.NextDouble() * (task.Round.Value < jumpsAt ? 1 : 100));
                 }
             }
 

@@ -105,7 +105,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
         try
         {
             // A new leader can reuse a task's key, so an unnamed upload never continues another.
-            if (address.Body == default && range.From == 0)
+            if (form.IsMasked && address.Body == default && range.From == 0)
             {
                 lane.Spool.Drop(peer.Client, address.Body);
             }
