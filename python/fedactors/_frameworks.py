@@ -75,10 +75,13 @@ class SeedAtImport:
             return None
         self._names.remove(name)
         spec: Any = importlib.util.find_spec(name)
+        # A library such as transformers looks a framework up before it imports it.
+        self._names.add(name)
         if spec is not None and spec.loader is not None:
             run = spec.loader.exec_module
 
             def run_and_seed(module: Any) -> None:
+                self._names.discard(name)
                 run(module)
                 seed_all(self._number)
 
