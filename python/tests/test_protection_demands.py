@@ -53,6 +53,10 @@ class ComparisonTests(unittest.TestCase):
         others = {"run.cohort": 4, "training.clip-norm": "null"}
         self.assertEqual({**{f"privacy.{name}": value for name, value in wanted.items()}, **others}, settings)
 
+    def test_the_advice_for_masks_has_a_clipping_norm_only_if_the_app_clips(self) -> None:
+        self.assertEqual({"aggregation.encryption": "secagg-plus", "run.cohort": 4}, settings_for([Masks("A")], Offer(4)))
+        self.assertEqual(2, settings_for([Masks("A"), Clipping("B", 2)], Offer(4))["training.clip-norm"])
+
     def test_a_waiver_covers_only_the_protections_that_it_names(self) -> None:
         demands = [Noise("A", 1), Masks("B")]
         with self.assertRaisesRegex(UnprotectedRun, r"^B asks for secure aggregation, but .* = \[noise, secure-aggregation\]$"):

@@ -220,7 +220,7 @@ class FlowerProtectionTests(ProtectionCase):
             with self.subTest(code):
                 self.write_app(OLDER_APP % code)
                 self.assertAlmostEqual(2, self.assert_advice_works(part, settings=f"data.centres = {sites}"), places=2)
-        weak = "data.centres = 10, aggregation.encryption = secagg, training.clip-norm = 8"
+        weak = "data.centres = 10, aggregation.encryption = secagg"
         self.assertIn("5 colluding sites can remove", self.refusal(weak))
 
     def test_noise_with_secure_aggregation_is_distributed(self) -> None:

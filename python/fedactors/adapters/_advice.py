@@ -27,9 +27,9 @@ def settings_for(demands: Sequence[Demand], run: Offer) -> dict[str, Any]:
         # Noise needs a fixed cohort, and the run may have cohort = all.
         settings["run.cohort"] = run.cohort
     norms = [norm for norm in (run.clip_norm, *(each.norm for each in clippings)) if norm is not None]
-    settings["privacy.clip-norm" if is_private else "training.clip-norm"] = min(
-        norms or [each.clip_norm for each in masks] or [1]
-    )
+    # Masks need no clipping norm, and one would widen them to 32 bits.
+    if is_private or clippings:
+        settings["privacy.clip-norm" if is_private else "training.clip-norm"] = min(norms, default=1)
     if is_private and run.noise_multiplier is None and run.clip_norm is not None:
         settings["training.clip-norm"] = "null"
     if noises and clippings and all(each.adaptive for each in clippings):

@@ -74,8 +74,6 @@ class Masks:
     source: str
     shares: float = 1.0
     threshold: float = 2
-    #: Secure aggregation needs a bound on updates. This one is advised if nothing else sets one.
-    clip_norm: float = 10
     weight_max: float | None = None
 
     def describe(self) -> str:

@@ -119,4 +119,4 @@ def _adapting(source: str, wrapper: Any, norm: float, quantile: float, count_noi
 
 
 def _workflow(source: str, workflow: Any) -> Iterator[Demand]:
-    yield Masks(source, workflow.num_shares, workflow.reconstruction_threshold, workflow.clipping_range, workflow.max_weight)
+    yield Masks(source, workflow.num_shares, workflow.reconstruction_threshold, workflow.max_weight)
