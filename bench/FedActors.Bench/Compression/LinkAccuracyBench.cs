@@ -18,7 +18,7 @@ internal static class LinkAccuracyBench
     // The accuracy on non-IID sites varies from round to round, so a run's score is the mean over its last models.
     private const int LastRounds = 5;
 
-    private const string Cnn = "model.kind=cnn", BatchNorm = "model.normalisation=batch", FewerTests = "data.idx.test-max=4000";
+    private const string Cnn = "model.kind=cnn", BatchNorm = "model.normalisation=batch", FewerTests = "data.idx.test-max=2000";
     private const string SmallCnn = "model.layers=[conv 8 5x5 valid, pool 2, conv 16 5x5 valid, pool 2, dense 128]";
 
     // Fewer neighbours save key agreements, and give the same sums.
@@ -27,7 +27,7 @@ internal static class LinkAccuracyBench
     public static Action<BenchReport>[] Parts =>
     [
         report => Compare(report, "MLP", sites: 4, rounds: 40, steps: 40),
-        report => Compare(report, "MLP", sites: 100, rounds: 40, steps: 10),
+        report => Compare(report, "MLP", sites: 100, rounds: 20, steps: 10),
         report => Compare(report, "BatchNorm", sites: 4, rounds: 40, steps: 40, BatchNorm),
         report => Compare(report, "BatchNorm", sites: 100, rounds: 30, steps: 5, BatchNorm),
         report => Compare(report, "CNN", sites: 4, rounds: 20, steps: 10, Cnn, FewerTests),
