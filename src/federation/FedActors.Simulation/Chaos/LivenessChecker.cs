@@ -76,7 +76,8 @@ internal sealed class LivenessChecker : WorldChecker
 
     /// <summary>
     /// Whether too few sites can still help to unmask the open round's sum. Each site helps to unmask a round only a limited
-    /// number of times. Repeated leader crashes between unmasking and commit can exhaust this limit.
+    /// number of times. Repeated leader crashes between unmasking and commit can exhaust this limit. The repetition of a
+    /// wrapped sum needs every one of its sites, and no other site can stand in.
     /// </summary>
     private bool HasReachedRevealLimit()
     {
@@ -85,8 +86,9 @@ internal sealed class LivenessChecker : WorldChecker
             return false;
         }
 
-        int left = Enumerable.Range(0, Cluster.Centres)
-            .Count(centre => Run.DiskOf(new ClientId(centre)).Seen.RevealFlaw(setting.RunId, _plan.Round, setting.Model) is null);
-        return left < Math.Max(setting.ParticipantsMin, _plan.UploadsMin);
+        IEnumerable<ClientId> sites = _plan.IsRepetition ? _plan.Slots.Select(slot => slot.Client)
+            : Enumerable.Range(0, Cluster.Centres).Select(centre => new ClientId(centre));
+        int left = sites.Count(site => Run.DiskOf(site).Seen.RevealFlaw(setting.RunId, _plan.Round, setting.Model) is null);
+        return left < (_plan.IsRepetition ? _plan.Slots.Count : Math.Max(setting.ParticipantsMin, _plan.UploadsMin));
     }
 }

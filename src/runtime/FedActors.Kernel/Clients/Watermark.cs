@@ -1,4 +1,4 @@
-namespace FedActors.Core.Execution;
+namespace FedActors.Core.Clients;
 
 /// <summary>Tells a reader how much of a buffer another thread has written. Thread-safe.</summary>
 internal sealed class Watermark
