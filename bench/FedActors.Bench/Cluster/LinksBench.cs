@@ -11,7 +11,7 @@ namespace FedActors.Bench.Cluster;
 /// <summary>Rounds of real processes with recorded updates of ResNet-18, on limited links and on loopback.</summary>
 internal static class LinksBench
 {
-    private const int Sites = 4, Recorded = 10;
+    private const int Sites = 4, Recorded = 10, Pairs = 7;
     private const double BytesPerSecond = 50e6 / 8;
     private const string Masks = "aggregation.encryption = secagg-plus\n", Automatic = "compression.automatic = true\n";
 
@@ -41,12 +41,21 @@ internal static class LinksBench
     {
         if (HasRecording(report))
         {
-            // The order cancels a steady drift in the machine's speed.
-            double[] seconds =
-                Array.ConvertAll([Automatic, "", "", Automatic], settings => Round(settings, false, Recorded - 1).Seconds);
-            double chosen = (seconds[0] + seconds[3]) / 2, none = (seconds[1] + seconds[2]) / 2;
-            report.Ours("automatic compression on loopback, over none", chosen / none, "times", atMost: 1.05);
-            report.Limit("an uncompressed round on loopback", none, "s");
+            // The first run reads the recording from disk, and does not count.
+            static double Seconds(string settings) => Round(settings, isLimited: false, Recorded - 1).Seconds;
+            _ = Seconds("");
+            List<(double Ratio, double None)> pairs = [];
+            for (int pair = 0; pair < Pairs; pair++)
+            {
+                bool isAutomaticFirst = pair % 2 == 0;
+                double first = Seconds(isAutomaticFirst ? Automatic : ""), second = Seconds(isAutomaticFirst ? "" : Automatic);
+                pairs.Add(isAutomaticFirst ? (first / second, second) : (second / first, first));
+            }
+
+            pairs.Sort();
+            report.Ours("automatic compression on loopback, over none", pairs[Pairs / 2].Ratio, "times", atMost: 1.05,
+                note: $"median of {Pairs} pairs, {pairs[0].Ratio:0.00} to {pairs[^1].Ratio:0.00}");
+            report.Limit("an uncompressed round on loopback", pairs.Average(pair => pair.None), "s");
         }
     }
 

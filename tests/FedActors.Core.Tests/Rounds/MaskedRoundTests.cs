@@ -82,6 +82,20 @@ public sealed class MaskedRoundTests
     }
 
     [Fact]
+    public void A_third_run_of_the_same_model_gets_advice_with_its_first_failure()
+    {
+        RunDriver run = new RunDriver(Options).Start().Joins(0, 1, 2, 3);
+        foreach (int client in run.Cohort.ToArray().TakeWhile(_ => run.Machine.Round is not null))
+        {
+            run.Says(client, new AggregatorMessage.TaskDeclined(run.KeyOf(client), SeenRun.SpentModelWords));
+        }
+
+        RunEvent.RoundFailed failed =
+            Assert.Single(run.Effects.OfType<RoundEffect.Report>().Select(report => report.Event).OfType<RunEvent.RoundFailed>());
+        Assert.EndsWith("another random seed: --set seed=NUMBER", DeclineAdvice.Explain(failed), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Centres_that_open_no_more_sums_of_a_round_are_asked_for_it_only_where_others_are_too_few()
     {
         RunDriver run = new RunDriver(Options).Start().Joins(0, 1, 2, 3, 4, 5, 6, 7, 8);

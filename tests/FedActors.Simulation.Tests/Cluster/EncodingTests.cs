@@ -90,6 +90,17 @@ public sealed class EncodingTests
         Assert.InRange(summary.FaultCounts["SumWrapped"], 20, 200);
     }
 
+    [Fact]
+    public void Other_sites_do_not_stand_in_when_a_repetition_has_used_up_its_unmaskings()
+    {
+        // Four of this world's seven sites repeat a sum, and two of them drop out while it is unmasked.
+        ChaosSummary summary = ChaosRunner.Run(11272, 1, null, null, () => 0, CancellationToken.None, masks: true);
+
+        Assert.Empty(summary.Failures);
+        Assert.Equal(1, summary.FaultCounts["SumWrapped"]);
+        Assert.Equal(1, summary.FaultCounts["RunSpent"]);
+    }
+
     private static RunOptions Masked(RunOptions run) => run with { Encryption = new SecAggOptions { WeightMax = 1 << 24 } };
 
     private static long RowsOf(int site) => (long)Math.Pow(10, site + 1);

@@ -569,11 +569,12 @@ public sealed class RoundMachine
     {
         if (Abandon(reason))
         {
+            string[] declines =
+                [.. Slots.Where(outcome => outcome == SlotOutcome.Declined).Select(slot => Slots.DetailOf(slot) ?? "")];
             Report(new RunEvent.RoundFailed(Plan.Round, Plan.Attempt, reason)
             {
-                Refusal = Slots.Where(outcome => outcome == SlotOutcome.Declined)
-                    .Select(slot => TaskRefusal.Decode(Slots.DetailOf(slot) ?? ""))
-                        .FirstOrDefault(refusal => refusal is not null),
+                Refusal = declines.Select(TaskRefusal.Decode).FirstOrDefault(refusal => refusal is not null),
+                FirstDecline = declines.FirstOrDefault(),
             });
         }
     }

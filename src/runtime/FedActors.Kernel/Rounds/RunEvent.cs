@@ -86,6 +86,9 @@ public abstract record RunEvent
     {
         /// <summary>The first deliberate refusal of the round's task by a site; null if there was none.</summary>
         internal TaskRefusal? Refusal { get; init; }
+
+        /// <summary>The reason of the first site that declined the task, as the protocol carried it; null if none did.</summary>
+        internal string? FirstDecline { get; init; }
     }
 
     /// <summary>The store failed to write a record or a model. The write is retried until it succeeds.</summary>
