@@ -34,6 +34,17 @@ public sealed class LongBlocksTests
     }
 
     [Fact]
+    public void A_burst_gets_short_blocks_unless_it_asks_for_long_ones()
+    {
+        IMemoryOwner<byte>[] burst = [.. Enumerable.Range(0, 2000).Select(_ => _blocks.Rent())];
+        Assert.InRange(burst.Sum(block => block.Memory.Length), 1, 48 << 20);
+        Assert.Equal(_blocks.MaxBufferSize, _blocks.Rent(20_000).Memory.Length);
+
+        Array.ForEach(burst, block => block.Dispose());
+        Assert.Equal(_blocks.MaxBufferSize, _blocks.Rent().Memory.Length);
+    }
+
+    [Fact]
     public void Many_threads_never_share_a_block()
     {
         Parallel.For(0, 10_000, i =>

@@ -121,6 +121,8 @@ internal static class WireSamples
         ["welcome.full"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with { Channel = "akka-1", Rest = Model, Design = "softmax", Description = Model, UpdateDtype = "float16" }),
         ["update-ready.full"] = FromNode(new AggregatorMessage.UpdateReady(
             Key, new UpdateNote(Body, 6000, 600, 0.25, null, null, WithinClip: true, Seal, new SiteScore(ModelMeasure.F1, 0.5)))),
+        ["welcome.streams"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with { StreamsUpdates = true }),
+        ["update-ready.early"] = (WireMessage.FromNode)All["update-ready"] with { IsEarly = true },
         ["train-task.full"] = FromSeed(new ClientMessage.TrainTask(
             Key, Model, 7,
             new LocalTraining
