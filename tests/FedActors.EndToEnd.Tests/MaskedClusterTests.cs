@@ -40,7 +40,7 @@ public sealed class MaskedClusterTests
         string model = seed.Until("run-ended").GetProperty("model").GetString()!;
         Assert.All(nodes.Append(seed), site => Assert.Equal((0, ""), site.End()));
         Assert.Equal(cluster.InProcess().Model.ToString(), model);
-        Assert.InRange(AssertSound(cluster, 3)[^1].Encoding!.UploadBits, 8, 11);
+        Assert.InRange(Network.Admin.RoundRow.Of(AssertSound(cluster, 3)[^1]).UploadBits!.Value, 8, 11);
         // The site logs each upload before it begins, and its digest before it ends.
         Assert.Equal(
             [(1, false), (1, true), (2, false), (2, true), (3, false), (3, true)],

@@ -60,13 +60,24 @@ internal static class ClusterTables
             }
 
             var named = new NamedColumns(rounds.Select(row => row.NamedMetrics));
-            var table = new FittedTable([("round", 0), ("accuracy", 0), ("loss", 1), .. named.Heads, ("asked", 5), ("counted", 1), ("late", 2), ("vanished", 3), ("epsilon", 8), ("seconds", 4), ("epoch", 6), ("model", 7)]);
+            bool hasBits = rounds.Any(row => row.UploadBits is not null);
+            (string, int)[] encoding = hasBits ? [("attempt", 4), ("bits up/down", 3)] : [];
+            var table = new FittedTable(
+            [
+                ("round", 0), ("accuracy", 0), ("loss", 1), .. named.Heads, ("asked", 5), ("counted", 1), ("late", 2),
+                ("vanished", 3), ("epsilon", 8), ("seconds", 4), ("epoch", 6), ("model", 7), .. encoding,
+            ]);
             foreach (Network.Admin.RoundRow row in rounds)
             {
-                table.Add([$"{row.Round}", Figures.Percent(row.EvaluatedAccuracy), Figures.Loss(row.EvaluatedLoss ?? row.TrainLoss), .. named.Cells(row.NamedMetrics),
-                    $"{row.Asked}", row.Centres is { } centres ? $"{row.Accepted} ({centres} "
-                        + "sites)" : $"{row.Accepted}", $"{row.Stragglers}",
-                    $"{row.Dropouts}", Figures.Epsilon(row.Epsilon), $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}", $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)]]);
+                string[] bits = hasBits ? [$"{row.Attempt}", $"{row.UploadBits:0.#}/{row.DownloadBits}"] : [];
+                table.Add(
+                [
+                    $"{row.Round}", Figures.Percent(row.EvaluatedAccuracy), Figures.Loss(row.EvaluatedLoss ?? row.TrainLoss),
+                    .. named.Cells(row.NamedMetrics), $"{row.Asked}",
+                    row.Centres is { } centres ? $"{row.Accepted} ({centres} sites)" : $"{row.Accepted}", $"{row.Stragglers}",
+                    $"{row.Dropouts}", Figures.Epsilon(row.Epsilon), $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}",
+                    $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)], .. bits,
+                ]);
             }
 
             table.WriteOr($"run {name} has no committed round numbered {first} or higher");

@@ -15,7 +15,7 @@ internal static class ResultsCommand
         Option<string?> report = Options.Text("--report", "DIR", "Write the report to this directory: an HTML page, and its "
             + "tables as CSV.");
         Option<string?> to = Options.Text("--to", "DIR", "Write the JSON result, the fitted models and the report to this "
-            + "directory, as fedactors run does.");
+            + "directory. For a network, it writes only the report; fedactors model export fetches the model.");
         return new DocumentedCommand(
             "results", "Fetch a run's results from a cluster: a model's scores, estimates, tables, the report and the fitted "
                 + "models.",

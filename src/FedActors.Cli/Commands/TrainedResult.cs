@@ -49,9 +49,9 @@ internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
         ];
         string[] written = [.. new[] { directory is null ? null : Path.Combine(directory, "report"), report }.OfType<string>()
             .Select(folder => Path.Combine(folder, Path.GetFileName(ReportWriter.Write(folder, files))))];
-        string last = written.Length > 0 ? $"Written: {string.Join(", ", written)}"
-            : $"To fetch the model: {CommandText.Of("model", "export", "--run", Run.RunId, "--to", "model.safetensors")}";
+        string[] saved = written.Length > 0 ? [$"Written: {string.Join(", ", written)}"] : [];
+        string fetch = $"To fetch the model: {CommandText.Of("model", "export", "--run", Run.RunId, "--to", "model.safetensors")}";
         JsonAnswer.Print(parsed, () => json.And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null),
-            StudyText.Lines(Summary).Concat(["", last]).Select(Screen.Printable));
+            StudyText.Lines(Summary).Concat(["", fetch, .. saved]).Select(Screen.Printable));
     }
 }

@@ -26,6 +26,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     /// <summary>Says that training overfitted, diverged or stopped too soon; null if it did none of that.</summary>
     public string? TrainingWarning { get; init; }
 
+    /// <summary>Says that the pooled score hides a site at which the model fails; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SiteWarning { get; init; }
+
     /// <summary>Adds a warning about the training, for which a run without test rows also gets a summary.</summary>
     public static ModelSummary? Warned(ModelSummary? summary, string? warning) => warning is null ? summary
         : (summary ?? None("the sites hold no test rows of their own")) with { TrainingWarning = warning };

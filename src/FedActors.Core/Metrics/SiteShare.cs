@@ -11,7 +11,7 @@ internal sealed record SiteShare(
     /// <summary>Whether the site is missing from most rounds.</summary>
     public bool IsLeftOut { get; init; }
 
-    /// <summary>One of computing, link, absence or refusal; null if the site does most of its work.</summary>
+    /// <summary>One of computing, link, absence or refusal; null if there is no finding.</summary>
     public string? Cause { get; init; }
 
     public string? Finding { get; init; }

@@ -18,8 +18,11 @@ internal static class ClusterSummary
         int all = Math.Max(1, centres.TookPart);
         if (sources.MaxBy(source => source?.Sites ?? 0) is var (summary, sites))
         {
-            return summary.Covering(sites, all, Causes)
-                with { IsOptimistic = run.Run.SelectsOnTestRows(run.Run.Local.WantsMetrics) };
+            return summary.Covering(sites, all, Causes) with
+            {
+                IsOptimistic = run.Run.SelectsOnTestRows(run.Run.Local.WantsMetrics),
+                SiteWarning = SiteWarning(summary.Find(SummaryMetric.Accuracy)?.Estimate, centres),
+            };
         }
 
         return centres.IsOfCentresOnly ? ModelSummaries.OnlyPersonal
@@ -28,6 +31,17 @@ internal static class ClusterSummary
             : run.Run is not { Privacy: null, Local.ExamplePrivacy: null }
                 ? ModelSummary.None("the privacy budget does not pay for one. Each site's own score is in its node's log")
             : ModelSummary.None($"too few sites gave scores. {Causes}");
+    }
+
+    /// <summary>Warns if a site's accuracy is below half of the pooled one. It uses only figures that are published.</summary>
+    public static string? SiteWarning(double? accuracy, CentresSummary centres)
+    {
+        double? worst = centres.WorstFrom + (1.0 / ScoreDigits.Steps)
+            ?? centres.Rows.Where(row => row.Round == centres.ExportedRound).Min(row => row.Accuracy);
+        return !(2 * worst < accuracy) ? null
+            : $"at one or more sites, the model is right for at most {Figures.Percent(worst)} of the test rows. Check that all "
+                + "sites mean the same by their columns. If a large site holds other classes than the rest, begin with all sites "
+                + "(run.members-min), and limit its weight with run.examples-max.";
     }
 
     /// <summary>

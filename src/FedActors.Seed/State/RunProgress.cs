@@ -239,6 +239,7 @@ internal sealed class RunProgress
                     _counted += ended.Outcome == SlotOutcome.Counted ? 1 : 0;
                     _working.Remove(ended.Client);
                     break;
+                case RunEvent.RoundFailed { HasWrapped: true }: (_open, _notTaken) = (null, null); break;
                 case RunEvent.RoundFailed failed:
                     (_open, _notTaken, _notice) = (null, null,
                         new RunNotice.AttemptFailed(failed.Round.Value, failed.Attempt, DeclineAdvice.Explain(failed)));

@@ -72,6 +72,8 @@ public sealed class SeedStateTests : IDisposable
         Assert.Equal("waiting for nodes: 1 of 2 can take part", Status().Run!.Detail);
         _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         Assert.Null(Status().Run!.Detail);
+        _state.Current.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "it is repeated") { HasWrapped = true });
+        Assert.Null(Status().Run!.Detail);
         _state.Current.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "0 of 2 updates came."));
         _state.Current.Hear(new RunEvent.RoundStarted(Plan(attempt: 2)));
         Assert.Equal("round 1, attempt 1 failed: 0 of 2 updates came", Status().Run!.Detail);

@@ -37,7 +37,8 @@ public sealed class EncodingTests
     [Fact]
     public void A_sudden_large_update_costs_one_repetition_without_training()
     {
-        Outcome plain = Play(run => run, jumpsAt: 3), masked = Play(Masked, jumpsAt: 3);
+        static double Jump(int site, int round) => round < 3 ? 1 : 100;
+        Outcome plain = Play(run => run, scaleOf: Jump), masked = Play(Masked, scaleOf: Jump);
 
         Assert.Equal([1, 1, 2, 1, 1, 1], masked.Records.Select(record => record.Attempt));
         Assert.Equal([RingKind.Narrow, RingKind.Repeated, RingKind.Narrow], masked.Rings[1..4]);
@@ -46,10 +47,19 @@ public sealed class EncodingTests
     }
 
     [Fact]
+    public void A_small_jump_makes_room_for_a_larger_one()
+    {
+        Outcome warned = Play(Masked, scaleOf: (_, round) => round switch { 2 => 2.5, 4 => 25, _ => 1 });
+        Outcome surprised = Play(Masked, scaleOf: (_, round) => round == 4 ? 25 : 1);
+
+        Assert.Equal((RingKind.Narrow, RingKind.Repeated), (warned.Rings[3], surprised.Rings[3]));
+    }
+
+    [Fact]
     public void A_newcomer_with_large_updates_costs_one_repetition()
     {
         Outcome masked = Play(
-            run => Masked(run) with { MembersMin = Sites - 1 }, jumpsAt: 1, jumper: 4,
+            run => Masked(run) with { MembersMin = Sites - 1 }, scaleOf: (site, _) => site == 4 ? 100 : 1,
             faults: TestWorld.At(0, FaultKind.CentreCrash, centre: 4, duration: 0.5));
 
         RoundRecord first = masked.Records.First(record => record.Accepted.Count == Sites);
@@ -106,13 +116,13 @@ public sealed class EncodingTests
     private static long RowsOf(int site) => (long)Math.Pow(10, site + 1);
 
     private static Outcome Play(
-        Func<RunOptions, RunOptions> change, double link = 1e8, int jumpsAt = 99, int? jumper = null, params Fault[] faults)
+        Func<RunOptions, RunOptions> change, double link = 1e8, Func<int, int, double>? scaleOf = null, params Fault[] faults)
     {
         ClusterOptions options = TestWorld.Options(Sites, Sites - 1, Rounds, faults);
         var speed = new SpeedOptions { Median = link };
         using var cluster = new SimulatedCluster(
             TestWorld.Task(Sites, trainerOf: site =>
-                    new Trainer(RowsOf(site.Value), jumper is null || jumper == site.Value ? jumpsAt : 99))
+                    new Trainer(RowsOf(site.Value), round => scaleOf?.Invoke(site.Value, round) ?? 1))
                 with { InitialModel = new ModelVector(Shape), ExamplesOf = site => RowsOf(site.Value) },
             options with
             {
@@ -139,7 +149,7 @@ public sealed class EncodingTests
             Math.Sqrt(Reductions.ChangeSquared(exact.Model[tensor], Model[tensor]) / Reductions.NormSquared(exact.Model[tensor]));
     }
 
-    private sealed class Trainer(long examples, int jumpsAt) : ITrainer
+    private sealed class Trainer(long examples, Func<int, double> scaleOf) : ITrainer
     {
         public long Examples => examples;
 
@@ -151,7 +161,7 @@ public sealed class EncodingTests
             {
                 for (int i = 0; i < tensor.Length; i++)
                 {
-                    update[tensor.Offset + i] = (float)(size * random.NextDouble() * (task.Round.Value < jumpsAt ? 1 : 100));
+                    update[tensor.Offset + i] = (float)(size * random.NextDouble() * scaleOf(task.Round.Value));
                 }
             }
 

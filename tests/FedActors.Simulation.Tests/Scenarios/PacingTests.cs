@@ -88,6 +88,28 @@ public sealed class PacingTests
         Assert.Equal(1, run.Summary.Centres.Participation!.Sum(each => each.WorkShare), 6);
     }
 
+    [Theory]
+    [InlineData("speed = 100, upload = 200000, download = 200000", "computing")]
+    [InlineData("speed = 1000, upload = 20000, download = 20000", "link")]
+    public void Under_narrow_masks_only_the_slow_site_is_named_with_its_own_cause(string machine, string cause)
+    {
+        Played run = Played.Of(
+            "fleet", Fleet([machine, .. Enumerable.Repeat("speed = 1000, upload = 200000, download = 200000", 4)]), Masked,
+            "compression.automatic=true", "model.kind=mlp", "model.hidden=[200, 200]", "run.rounds=10");
+        SiteShare site = Assert.Single(ParticipationReport.Findings(run.Summary.Centres!.Participation));
+        Assert.Equal(("s0", cause), (site.Name, site.Cause));
+    }
+
+    [Fact]
+    public void A_site_whose_link_delays_every_round_is_named_although_it_does_all_its_work()
+    {
+        Played run = With(
+            "speed = 1000, upload = 5000", "run.deadline=1d", "run.rounds=10", "compression.automatic=true", "model.kind=mlp",
+            "model.hidden=[200, 200]");
+        SiteShare site = Assert.Single(ParticipationReport.Findings(run.Summary.Centres!.Participation));
+        Assert.Equal(("s0", "link", 10, 1.0), (site.Name, site.Cause, site.Counted, site.TaskShare));
+    }
+
     [Fact]
     public void A_run_that_commits_nothing_still_names_its_straggler()
     {

@@ -5,6 +5,7 @@ namespace FedActors.Reports.Summaries;
 internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, Func<int, string> nameOf)
 {
     private const int NamedMax = 3;
+    private const double DelaySecondsMin = 1;
 
     private enum Cause { Computing, Link, Outage, Absence, Refusal, Objection }
 
@@ -14,13 +15,13 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     /// <summary>The names of the sites that have declined the run or have not approved it.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
-    /// <summary>Returns the lines for the sites with most data that are left out or do little of their work.</summary>
+    /// <summary>Returns the lines for the sites with most data that are left out, do little of their work or are slow.</summary>
     public static IEnumerable<string> Lines(IReadOnlyList<SiteShare>? shares)
     {
         SiteShare[] found = [.. Findings(shares)];
         return found.Take(NamedMax).Select(site => $"{(site.IsLeftOut ? "warning" : "note")}: {site.Finding}. {site.Fix}")
             .Concat(found.Length > NamedMax ? [$"note: {Figures.Count(found.Length - NamedMax, "more site")} did less than half "
-                + "of their work; --json lists all sites under \"participation\""] : []);
+                + "of their work or had a slow link; --json lists all sites under \"participation\""] : []);
     }
 
     public static IEnumerable<SiteShare> Findings(IReadOnlyList<SiteShare>? shares) =>
@@ -30,8 +31,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     /// Returns the seconds that a site spends on the transfers of one task; 0 if they were too quick to measure.
     /// </summary>
     public static double TransferSeconds(FleetEstimate fleet, SiteEstimate site, RunOptions run) =>
-        (4.0 * fleet.Dimension / site.DownloadBytesPerSecond ?? 0)
-        + (fleet.Dimension * run.Local.Compression.BitsPerValue / 8 / site.UploadBytesPerSecond ?? 0);
+        (fleet.Dimension * (fleet.DownloadBits ?? run.Download.BitsPerValue) / 8 / site.DownloadBytesPerSecond ?? 0)
+        + (fleet.Dimension * (fleet.UploadBits ?? run.Local.Compression.BitsPerValue) / 8 / site.UploadBytesPerSecond ?? 0);
 
     /// <summary>Returns every site's share, or null if there are too many sites or nothing has happened.</summary>
     /// <param name="expected">The sites that should take part, with their rows if known. One that never joined is absent.</param>
@@ -52,7 +53,30 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
         double rows = sites.Values.Sum(site => site.Examples);
         int median = sites.Values.Select(site => site.Counted).Order().ElementAt(sites.Count / 2);
-        return [.. sites.Select(site => ShareOf(site.Key, site.Value, rows, median))];
+        SiteEstimate[] timed = [.. sites.Values.Where(site => site.TimedTasks > 1).OrderBy(site => site.RecentSeconds)];
+        SiteEstimate? usual = timed.ElementAtOrDefault((timed.Length - 1) / 2);
+        return [.. sites.Select(site => WithDelay(ShareOf(site.Key, site.Value, rows, median), site.Value, usual))];
+    }
+
+    /// <summary>Names a site that does its work, but whose link makes the others wait.</summary>
+    /// <param name="usual">The site with the median task time.</param>
+    private SiteShare WithDelay(SiteShare share, SiteEstimate site, SiteEstimate? usual)
+    {
+        if (share.Finding is not null || usual is null || site.TimedTasks <= 1 || run.Versions is not null)
+        {
+            return share;
+        }
+
+        double delay = Math.Min(
+            site.RecentSeconds - usual.RecentSeconds, TransferSeconds(fleet, site, run) - TransferSeconds(fleet, usual, run));
+        return delay < Math.Max(DelaySecondsMin, usual.RecentSeconds / 2) ? share : share with
+        {
+            Cause = "link",
+            Finding = $"{share.Name} needs {site.RecentSeconds:0.0} s for a task that usually takes {usual.RecentSeconds:0.0} s, "
+                + "because its link is slower",
+            Fix = fleet.DownloadBits < 32 || !run.Download.IsPlain ? "A faster link or a smaller model would shorten that."
+                : "A faster link or compression would shorten that.",
+        };
     }
 
     private SiteShare ShareOf(int number, SiteEstimate site, double rows, int medianCounted)

@@ -86,6 +86,10 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 break;
             case RunEvent.SlotEnded ended: OnSlotEnded(now, ended); break;
             case RunEvent.RoundCommitted committed: OnCommitted(now, committed.Record); break;
+            case RunEvent.RoundFailed { HasWrapped: true } failed:
+                Say(LogLevel.Information, "round-failed", failed.Reason,
+                    ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
+                break;
             case RunEvent.RoundFailed failed:
                 Say((failed.Round, failed.Reason) == _failure ? LogLevel.Debug : LogLevel.Warning, "round-failed",
                     $"round {failed.Round}, attempt {failed.Attempt} failed and will be retried: "

@@ -103,5 +103,10 @@ internal sealed record FleetEstimate
     /// <summary>The number of values in the model.</summary>
     public int Dimension { get; set; }
 
+    /// <summary>The bits for a value in the last round; null if the run's settings fix them.</summary>
+    public double? UploadBits { get; set; }
+
+    public double? DownloadBits { get; set; }
+
     public FleetEstimate Copy() => this with { Sites = new(Sites.ToDictionary(site => site.Key, site => site.Value with { })) };
 }

@@ -173,6 +173,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         }
 
         (Fleet.Rounds, Fleet.LastRound) = (Fleet.Rounds + 1, record.Round.Value);
+        (Fleet.UploadBits, Fleet.DownloadBits) = (record.Encoding?.UploadBits, record.Encoding?.DownloadBits);
         OnAttemptEnded(counted);
     }
 

@@ -31,5 +31,5 @@ internal enum RingKind
 }
 
 /// <param name="Rms">The root mean square of the values.</param>
-/// <param name="Peak">The same for the widest block. In a record, earlier rounds count too, with a discount.</param>
+/// <param name="Peak">The same for the widest block. In a record, it also allows for earlier rounds and for a jump.</param>
 internal sealed record SumSpread(float Rms, float Peak);

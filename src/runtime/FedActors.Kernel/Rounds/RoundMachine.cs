@@ -490,7 +490,7 @@ public sealed class RoundMachine
         }
         else if (Phase == RoundPhase.Closing)
         {
-            Fail(failed.Reason);
+            Fail(failed.Reason, failed.HasWrapped);
         }
     }
 
@@ -565,7 +565,7 @@ public sealed class RoundMachine
 
     // Methods that end an attempt without a result.
 
-    internal void Fail(string reason)
+    internal void Fail(string reason, bool hasWrapped = false)
     {
         if (Abandon(reason))
         {
@@ -575,6 +575,7 @@ public sealed class RoundMachine
             {
                 Refusal = declines.Select(TaskRefusal.Decode).FirstOrDefault(refusal => refusal is not null),
                 FirstDecline = declines.FirstOrDefault(),
+                HasWrapped = hasWrapped,
             });
         }
     }

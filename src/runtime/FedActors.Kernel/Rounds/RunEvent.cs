@@ -89,6 +89,9 @@ public abstract record RunEvent
 
         /// <summary>The reason of the first site that declined the task, as the protocol carried it; null if none did.</summary>
         internal string? FirstDecline { get; init; }
+
+        /// <summary>Whether the sum wrapped, so that the same sites repeat it at once. Nobody is at fault.</summary>
+        internal bool HasWrapped { get; init; }
     }
 
     /// <summary>The store failed to write a record or a model. The write is retried until it succeeds.</summary>

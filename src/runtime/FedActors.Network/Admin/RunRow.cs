@@ -87,6 +87,14 @@ internal sealed record RoundRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? ValidationLoss { get; init; }
 
+    /// <summary>The mean bits for a value of an update; null if the run's settings fix the encoding.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? UploadBits { get; init; }
+
+    /// <summary>The same for the download of the round's result.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? DownloadBits { get; init; }
+
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
         record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt),
         record.Cohort.Count, record.Accepted.Count,
@@ -96,6 +104,8 @@ internal sealed record RoundRow(
         Problem = record.Metrics.Problem,
         Pacing = record.Pacing,
         ValidationLoss = record.Metrics.ValidationLoss,
+        UploadBits = record.Encoding?.UploadBits,
+        DownloadBits = record.Encoding?.DownloadBits,
     };
 }
 

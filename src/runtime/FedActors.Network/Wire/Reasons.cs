@@ -60,10 +60,12 @@ internal static class Reasons
 
     /// <summary>
     /// Whether a refusal is routine and indicates no fault. Examples include a seed node that is starting, stopping or on
-    /// standby; a late update; an ended run; a replaced connection; and a request for a model that is no longer kept.
+    /// standby; a late update; an ended run; a replaced connection; an interrupted upload; and a request for a model that is no
+    /// longer kept.
     /// </summary>
     public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NotInCohort or NoResult
-        or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced or UnknownBlob;
+        or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced or UnknownBlob
+        or UploadReplaced or OffsetMismatch;
 
     public static int StatusOf(string reason) => reason switch
     {

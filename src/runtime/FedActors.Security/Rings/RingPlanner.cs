@@ -17,6 +17,9 @@ internal static class RingPlanner
 
     private const float PeakKept = 0.8f, AfterWrap = 4;
 
+    // A tensor whose sum has doubled within a round tends to jump further, so its peak counts for more.
+    private const float JumpMin = 2, AfterJump = 3;
+
     // A smaller sum gives no scale.
     private const double SpreadMin = 1e-12;
 
@@ -48,9 +51,10 @@ internal static class RingPlanner
     /// <summary>Returns the spreads for a round's record, whose peaks remember the earlier rounds.</summary>
     public static SumSpread[] Remember(IReadOnlyList<SumSpread> measured, IReadOnlyList<SumSpread>? earlier, bool hasWrapped) =>
     [
-        .. measured.Select((spread, part) => spread with
+        .. measured.Select((spread, part) => earlier?.ElementAtOrDefault(part) is not { } last ? spread : spread with
         {
-            Peak = Math.Max(spread.Peak, (earlier?.ElementAtOrDefault(part)?.Peak ?? 0) * (hasWrapped ? AfterWrap : PeakKept)),
+            Peak = Math.Max(
+                spread.Peak * (spread.Rms > JumpMin * last.Rms ? AfterJump : 1), last.Peak * (hasWrapped ? AfterWrap : PeakKept)),
         }),
     ];
 
