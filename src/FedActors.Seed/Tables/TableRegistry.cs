@@ -24,7 +24,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private readonly ChangeSignal _news = new();
     private RunBrief? _brief;
     private bool _isBriefExpected;
-    private int _version;
+
+    // Versions start at a random value, so that a node does not mistake a new leader's step for one that it has answered.
+    private int _version = Random.Shared.Next(1 << 30);
     private (RunDescription Description, Sha256Digest Digest)? _described;
 
     public SiteDecisions Decisions { get; private set; } = new(time);

@@ -31,6 +31,19 @@ public sealed class TableRegistryTests
     }
 
     [Fact]
+    public async Task A_new_leader_does_not_repeat_the_version_of_a_step_that_a_node_has_answered()
+    {
+        var restarted = new TableRegistry(() => null, TimeProvider.System);
+        _tables.Judge(new RunBrief("first", RunStage.Judge));
+        restarted.Judge(new RunBrief("second", RunStage.Judge));
+        int answered = (await Ask(Anna, after: -1)).Version;
+
+        (byte[]? next, _) = await restarted.AnswerAsync(Anna, null, answered, TestContext.Current.CancellationToken);
+
+        Assert.NotEqual(answered, JsonSerializer.Deserialize(next, AgreementJson.Default.RunBrief)!.Version);
+    }
+
+    [Fact]
     public void A_node_that_cannot_hold_out_its_latest_rows_is_told_to_upgrade()
     {
         _tables.Describe(RunDescription.Of(
