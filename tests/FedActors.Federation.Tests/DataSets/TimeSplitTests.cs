@@ -85,6 +85,18 @@ public sealed class TimeSplitTests
             .Any(note => note.Contains("warning: most test rows are earlier")));
     }
 
+    [Theory]
+    [InlineData("Day", true)]
+    [InlineData("cycle", false)]
+    public void A_column_that_may_be_part_of_a_date_is_recommended_only_with_a_condition(string name, bool hasCondition)
+    {
+        using var table = new Wards(Enumerable.Range(0, 90)
+            .Select(row => $"{1 + (row % 30)},{row % 7},{row % 2},{"abc"[row % 3]}").Prepend($"{name},age,died,name"));
+
+        string warning = Assert.Single(table.Load("label = died").Notes, note => note.Contains("time series"));
+        Assert.Equal(hasCondition, warning.Contains("whole dates"));
+    }
+
     private static Wards Table(Func<int, string> timeOf, bool isShuffled = true) => new(Enumerable.Range(0, 100)
         .Select(at => isShuffled ? at * 37 % 100 : at)
         .Select(row => $"{timeOf(row)},{100 + row},{(row % 2 == 0 ? "no" : "yes")},{"abc"[row % 3]}")

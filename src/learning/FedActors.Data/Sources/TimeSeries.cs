@@ -8,12 +8,16 @@ internal static class TimeSeries
     // The share of steps that must fit a pattern. The rest allows for gaps, and for several series in one table.
     private const double Most = 0.85;
 
+    private static readonly string[] PartsOfDates = ["hour", "day", "week", "month"];
+
     private static readonly string[] Names =
-        ["time", "timestamp", "time stamp", "datetime", "date", "epoch", "step", "cycle", "hour", "day", "week", "month", "year"];
+        ["time", "timestamp", "time stamp", "datetime", "date", "epoch", "step", "cycle", "year", .. PartsOfDates];
 
     public static string Warning(string column) =>
         $"the rows look like a time series by \"{column}\", so scores on randomly chosen test rows can be far too optimistic "
-        + $"for later rows. To test on the latest rows, set data.time-column = \"{column}\"";
+        + $"for later rows. To test on the latest rows, set data.time-column = \"{column}\""
+        + (PartsOfDates.Contains(Wording.Key(column))
+            ? " only if its values never start again; for a part of a date, name a column with whole dates instead" : "");
 
     /// <summary>Returns the first column whose times are in order or on a regular grid, or null. Dates are preferred.</summary>
     public static string? Find(Table table, Func<string, bool> mayRead)
