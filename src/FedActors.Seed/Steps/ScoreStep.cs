@@ -64,7 +64,7 @@ internal sealed class ScoreStep : IRunStep
         {
             await AddAsync(run, last, cohort, cancellation);
         }
-        else if (results.Length > 0)
+        else if (results.Length > 0 || (isMasked && !sites.All(evaluated.ContainsKey)))
         {
             LogUnknown(run, problem);
         }
@@ -86,7 +86,7 @@ internal sealed class ScoreStep : IRunStep
             tables.Judge(new RunBrief(run.Name, RunStage.Judge));
         });
         long began = TimeProvider.System.GetTimestamp();
-        bool hasQuorum = false, isMasked = options.Encryption is not null;
+        bool hasQuorum = false, hasReported = false, isMasked = options.Encryption is not null;
         TimeSpan limit = sites.Length == 0 ? ReturnMax
             : (options.Local.WantsMetrics || options.IsEvaluation) && options.Deadline > EvaluateMax ? options.Deadline
             : EvaluateMax;
@@ -106,6 +106,14 @@ internal sealed class ScoreStep : IRunStep
                 || (needsConnection && !IsAnyConnected(run, sites.Except(results.Keys))))
             {
                 return results;
+            }
+
+            if (passed >= ReturnMax && sites.Length > 0 && !hasReported)
+            {
+                hasReported = true;
+                string awaited = string.Join(", ", sites.Except(results.Keys).Take(5).Select(run.Lane.NameOf));
+                run.Log.Event(LogLevel.Information, "waiting",
+                    $"run {run.Name}: waiting for sites to evaluate the last model, among them {awaited}", ("run", run.Name));
             }
 
             await heard.WaitAsync(left < OthersMin ? left : OthersMin, cancellation);
