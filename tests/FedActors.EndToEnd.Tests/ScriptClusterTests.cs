@@ -90,6 +90,47 @@ public sealed class ScriptClusterTests
     }
 
     [Fact]
+    public void A_script_trains_under_narrow_masks_through_a_sudden_large_update()
+    {
+        const int Length = 100_000;
+        RequirePython();
+        using var cluster = new Cluster("""
+            name = narrow
+            run { rounds = 4, cohort = 4, members-min = 4, deadline = 120 s }
+            aggregation { encryption = secagg-plus, stage-timeout = 60 s }
+            model { kind = python, from = first.safetensors }
+            data { source = declared, declared.classes = 2 }
+            """);
+        string PathOf(string file) => Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, file);
+        File.WriteAllText(PathOf("train.py"), $$"""
+            import array, math, fedactors
+            weights = array.array("f", [0] * {{Length}})
+            for task in fedactors.tasks({"weights": weights}, data=([[0.0]], [0])):
+                for i in range({{Length}}):
+                    weights[i] += math.sin(i) * (task.centre + 1) / 2.5 * (0.01 if task.round < 3 else 0.49)
+            """);
+        File.WriteAllText(PathOf("node.conf"),
+            "model { kind = python, script = train.py }, data.source = none, node.seeds = [\"https://localhost:1\"]");
+        OperatorCommand.Run("model", "first", PathOf("node.conf"), "--to", PathOf("first.safetensors"));
+        Site seed = cluster.Seed();
+        foreach (int site in Enumerable.Range(0, 4))
+        {
+            cluster.Node(site, "model.from=null", $"model.script=\"{PathOf("train.py")}\"", "data.source=none", "data.centres=4");
+        }
+
+        seed.Until("run-ended");
+        OperatorCommand.Ask("model", "export", "--to", PathOf("result.safetensors"), "--kit", cluster.Operator());
+
+        byte[] weights = File.ReadAllBytes(PathOf("result.safetensors"))[^(sizeof(float) * Length)..];
+        double error = Math.Sqrt(Enumerable.Range(0, Length)
+            .Average(i => Math.Pow(BitConverter.ToSingle(weights, sizeof(float) * i) - Math.Sin(i), 2)));
+        Assert.Contains("round 3", Assert.Single(seed.Said("round-failed")).Sentence, StringComparison.OrdinalIgnoreCase);
+
+        // A wide ring in the last round would be more exact than the lower bound.
+        Assert.InRange(error, 1e-3, 0.08);
+    }
+
+    [Fact]
     public void A_site_whose_model_has_other_tensors_is_turned_away_and_the_others_train_on()
     {
         RequirePython();

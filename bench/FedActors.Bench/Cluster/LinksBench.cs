@@ -25,13 +25,13 @@ internal static class LinksBench
             return;
         }
 
-        (double seconds, double bytes) = Round(Masks + Automatic, isLimited: true, Recorded - 1);
+        (double seconds, double bytes, _) = Round(Masks + Automatic, isLimited: true, Recorded - 1);
         report.Ours("a masked round at 50 Mbit/s and 50 ms", seconds, "s", note: $"{bytes / 1e6:0.0} MB for each site");
         report.Ours("over the time of its bytes on the wire", seconds * BytesPerSecond / bytes, "times", atMost: 1.2);
         if (!report.IsQuick)
         {
             Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
-            (double wide, _) = Round(Masks + "training.clip-norm = 10", isLimited: true, rounds: 2);
+            (double wide, _, _) = Round(Masks + "training.clip-norm = 10", isLimited: true, rounds: 2);
             report.Peer("32-bit masks and whole models", wide, "s", Programs.OtherClone is null ? "this clone" : "another clone");
             report.Ours("over 32-bit masks and whole models", seconds / wide, "times", atMost: 0.25);
         }
@@ -41,9 +41,9 @@ internal static class LinksBench
     {
         if (HasRecording(report))
         {
-            // The first run reads the recording from disk, and does not count.
-            static double Seconds(string settings) => Round(settings, isLimited: false, Recorded - 1).Seconds;
-            _ = Seconds("");
+            // The first run reads the recording from disk, so its time does not count.
+            string? exact = Round("", isLimited: false, Recorded - 1).Model;
+            int compressed = 0;
             List<(double Ratio, double None)> pairs = [];
             for (int pair = 0; pair < Pairs; pair++)
             {
@@ -56,6 +56,14 @@ internal static class LinksBench
             report.Ours("automatic compression on loopback, over none", pairs[Pairs / 2].Ratio, "times", atMost: 1.05,
                 note: $"median of {Pairs} pairs, {pairs[0].Ratio:0.00} to {pairs[^1].Ratio:0.00}");
             report.Limit("an uncompressed round on loopback", pairs.Average(pair => pair.None), "s");
+            report.Ours("runs whose model differs from the uncompressed one", compressed, "runs", atMost: 0);
+
+            double Seconds(string settings)
+            {
+                (double seconds, _, string? model) = Round(settings, isLimited: false, Recorded - 1);
+                compressed += model == exact ? 0 : 1;
+                return seconds;
+            }
         }
     }
 
@@ -107,8 +115,8 @@ internal static class LinksBench
         return true;
     }
 
-    /// <summary>Returns the mean time of the rounds after the first, and a site's mean bytes in them.</summary>
-    private static (double Seconds, double Bytes) Round(string settings, bool isLimited, int rounds)
+    /// <summary>Returns the mean time of the rounds after the first, a site's mean bytes in them, and the last digest.</summary>
+    private static (double Seconds, double Bytes, string? Model) Round(string settings, bool isLimited, int rounds)
     {
         int port = FreePorts.Take();
         var line = new DelayLine(port, TimeSpan.FromMilliseconds(25), BytesPerSecond);
@@ -125,7 +133,7 @@ internal static class LinksBench
             (SeedLine Line, long Bytes)[] ends =
                 [.. Enumerable.Range(1, rounds + 1).Select(round => (federation.AwaitRound(round), line.Delivered))];
             return (Stopwatch.GetElapsedTime(ends[0].Line.At, ends[^1].Line.At).TotalSeconds / rounds,
-                (double)(ends[^1].Bytes - ends[0].Bytes) / rounds / Sites);
+                (double)(ends[^1].Bytes - ends[0].Bytes) / rounds / Sites, ends[^1].Line.Word("model"));
         }
         finally
         {

@@ -172,6 +172,19 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public void Masks_add_two_round_trips_to_a_round_because_keys_and_shares_travel_during_training()
+    {
+        static double RoundSeconds(string setting)
+        {
+            Played run = Played.Of("fleet", Fleet([.. Enumerable.Repeat("speed = 1000", 5)]), "run.deadline=1d",
+                "network.latency=100ms", "network.latency-sigma=0", setting);
+            return (run.Rows[^1].ClosedSeconds - run.Rows[0].ClosedSeconds) / (run.Rows.Count - 1);
+        }
+
+        Assert.InRange((RoundSeconds(Masked) - RoundSeconds("description=plain")) / 0.2, 1.9, 2.1);
+    }
+
+    [Fact]
     public void A_newcomer_displaces_nobody()
     {
         Played run = With("speed = 1000, joins = 10s");
