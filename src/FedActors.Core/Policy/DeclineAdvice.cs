@@ -10,8 +10,8 @@ internal static class DeclineAdvice
         + "was restarted on purpose, give it another name, or delete the file memory.json in each node's state directory "
         + "(node.state)";
 
-    private const string SameModel = "Earlier runs trained the same model, and further sums could reveal single updates. Stop "
-        + "this run, and start it with another random seed: --set seed=NUMBER";
+    private const string SameModel = "Earlier runs trained the same model, and further sums could reveal single updates. "
+        + "Replace this run by one with another random seed: --set seed=NUMBER";
 
     /// <summary>
     /// Appends advice to the reason for a failed round, if the cause is a site's rule that has a known fix.

@@ -55,7 +55,7 @@ internal sealed class LivenessChecker : WorldChecker
 
     public void RequireProgress(TimeSpan limit)
     {
-        IsSpent = !IsSatisfied && HasReachedRevealLimit();
+        IsSpent = (!IsSatisfied || Run.End is { Reason: RunEndReason.Failed }) && HasReachedRevealLimit();
         SimulatedRun? resting =
             Cluster.Runs.FirstOrDefault(other => other != Run && (other.IsClosed || other.DesiredState != RunWish.Run));
         string name = Cluster.HasConcurrentRuns ? $"run {Run.Name}: " : "";
@@ -69,7 +69,7 @@ internal sealed class LivenessChecker : WorldChecker
     private bool IsOwnReason(RunEndReason reason) => reason switch
     {
         RunEndReason.Stopped => Run.DesiredState == RunWish.Stop,
-        RunEndReason.Failed => Options.AttemptsMax != int.MaxValue,
+        RunEndReason.Failed => Options.AttemptsMax != int.MaxValue || HasReachedRevealLimit(),
         RunEndReason.BudgetSpent => Options.Privacy?.EpsilonMax < double.MaxValue,
         _ => Run.Journal.LastRound == Options.RoundsMax,
     };

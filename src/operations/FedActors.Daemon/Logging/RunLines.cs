@@ -92,8 +92,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 break;
             case RunEvent.RoundFailed failed:
                 Say((failed.Round, failed.Reason) == _failure ? LogLevel.Debug : LogLevel.Warning, "round-failed",
-                    $"round {failed.Round}, attempt {failed.Attempt} failed and will be retried: "
-                    + $"{DeclineAdvice.Explain(failed)}",
+                    $"round {failed.Round}, attempt {failed.Attempt} failed: {DeclineAdvice.Explain(failed)}",
                     ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
                 _failure = (failed.Round, failed.Reason);
                 _declined.Clear();

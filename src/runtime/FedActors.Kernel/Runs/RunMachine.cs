@@ -162,7 +162,7 @@ public sealed class RunMachine
             return;
         }
 
-        if (input.Message is AggregatorMessage.TaskDeclined { Reason: var reason })
+        if (input.Message is AggregatorMessage.TaskDeclined(var key, var reason) && key.Round == Committed.Next)
         {
             _limits.OnDeclined(client, Committed.Next, reason);
         }
@@ -471,7 +471,7 @@ public sealed class RunMachine
 
     internal void RetryOrFail(RoundNumber failed, string? reason)
     {
-        if (Attempt >= Options.AttemptsMax)
+        if (Attempt >= Options.AttemptsMax || (_limits.Unwilling.Count > 0 && !_schedule.CanDoWithout(_limits.Unwilling)))
         {
             Stop(RunEndReason.Failed, $"round {failed} {ShownText.Failed(Attempt)}; {_limits.FailureAdvice}last failure: "
                 + $"{reason}");

@@ -80,6 +80,9 @@ internal abstract class Schedule(RunMachine run)
     {
     }
 
+    /// <summary>Whether a retry can succeed although these members will decline it. If not, the run fails at once.</summary>
+    public virtual bool CanDoWithout(IReadOnlySet<ClientId> unwilling) => true;
+
     public virtual void OnFailed(Instant now, RoundMachine failed) => Run.RetryOrFail(failed.Plan.Round, failed.FailureReason);
 }
 

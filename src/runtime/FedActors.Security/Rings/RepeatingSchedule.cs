@@ -32,6 +32,9 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape shape) : Sync
         }
     }
 
+    public override bool CanDoWithout(IReadOnlySet<ClientId> unwilling) =>
+        _wrapped is { } wrapped ? !wrapped.Slots.Any(slot => unwilling.Contains(slot.Client)) : base.CanDoWithout(unwilling);
+
     public override void OnCommitted(Instant now, RoundPlan plan, RoundRecord record) => (_wrapped, _wasUnmasked) = (null, false);
 
     public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)

@@ -18,7 +18,8 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
 
     public override string FailureAdvice => _atRevealLimit.Count == 0 ? ""
         : $"{_atRevealLimit.Count} site(s) reached the limit of {RevealLimit.Max} unmasked sums from the same model and will "
-            + "not unmask another (add other sites, or start a new run with another random seed); ";
+            + "not unmask another, which could reveal single updates (add other sites, or start a new run with another random "
+            + "seed: --set seed=NUMBER); ";
 
     /// <summary>
     /// Returns the reason why the privacy budget does not allow another round, or null if it does. Checking in advance avoids
