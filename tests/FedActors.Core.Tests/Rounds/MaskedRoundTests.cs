@@ -62,7 +62,7 @@ public sealed class MaskedRoundTests
     [Fact]
     public void Run_whose_centres_open_no_more_sums_of_a_round_ends_and_says_so()
     {
-        RunDriver run = new RunDriver(Options with { AttemptsMax = 2, Population = 8 }).Start().Joins(0, 1, 2, 3);
+        RunDriver run = new RunDriver(Options with { AttemptsMax = 2 }).Start().Joins(0, 1, 2, 3);
         for (int attempt = 1; attempt <= 2; attempt++)
         {
             foreach (int client in run.Cohort.ToArray())
@@ -96,7 +96,9 @@ public sealed class MaskedRoundTests
     }
 
     [Theory]
-    [InlineData(0, true)]
+    [InlineData(0, false)]
+    [InlineData(3, false)]
+    [InlineData(4, true)]
     [InlineData(5, true)]
     [InlineData(6, false)]
     public void A_run_fails_at_once_unless_absent_sites_could_still_unmask_its_round(int population, bool fails)
@@ -112,9 +114,19 @@ public sealed class MaskedRoundTests
     }
 
     [Fact]
+    public void Only_the_site_whose_keys_are_missing_holds_up_the_exchange()
+    {
+        RunDriver run = Started();
+        Array.ForEach([0, 1, 3], slot => Answer(run, slot, SecAggStage.Advertising));
+
+        Assert.Equal([true, true, false, true], Enumerable.Range(0, 4).Select(run.Machine.Round!.WaitsForOthers));
+        Assert.DoesNotContain(Enumerable.Range(0, 4), ToBodies(Started()).Machine.Round!.WaitsForOthers);
+    }
+
+    [Fact]
     public void Centres_that_open_no_more_sums_of_a_round_are_asked_for_it_only_where_others_are_too_few()
     {
-        RunDriver run = new RunDriver(Options with { Population = 12 }).Start().Joins(0, 1, 2, 3, 4, 5, 6, 7, 8);
+        RunDriver run = new RunDriver(Options).Start().Joins(0, 1, 2, 3, 4, 5, 6, 7, 8);
         int[] first = SpendAll(run);
         Assert.Equal(4, run.Cohort.Length);
         Assert.Empty(run.Cohort.Intersect(first));

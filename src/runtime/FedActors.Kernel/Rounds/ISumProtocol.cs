@@ -41,6 +41,9 @@ internal interface ISumSteps
     /// <summary>The reason why clients cannot send updates yet, or null if they can.</summary>
     string? Pending => null;
 
+    /// <summary>Whether the client in this slot cannot send its update until other clients have replied.</summary>
+    bool WaitsForOthers(int slot) => false;
+
     /// <summary>Adds the differential privacy guarantee to the run description that is sent in each task.</summary>
     RunTerms Promise(RunTerms plain) => plain;
 

@@ -642,6 +642,9 @@ public sealed class RoundMachine
     public bool Awaits(ClientId client) => Slots.Find(client) is { } slot
         && (Slots.IsOpen(slot) || Slots.OutcomeOf(slot) is SlotOutcome.Folding or SlotOutcome.GoesOn);
 
+    /// <inheritdoc cref="ISumSteps.WaitsForOthers"/>
+    internal bool WaitsForOthers(int slot) => _sum.WaitsForOthers(slot);
+
     internal bool HasRoom => _buffer?.HasRoom ?? true;
 
     /// <summary>

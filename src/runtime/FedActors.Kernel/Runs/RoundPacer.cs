@@ -118,7 +118,7 @@ internal sealed class RoundPacer(RunMachine run)
         bool lacksData = open.Where(slot => IsResponsive(now, plan.Slots[slot].Client)).Sum(RowsOf)
             > round.Slots.Where(outcome => outcome == SlotOutcome.Counted).Sum(RowsOf);
         bool lacksQuorum = round.Slots.CountedSlots < Math.Max(plan.UploadsMin, plan.Masked?.Setting.SurvivorsMin ?? 0);
-        ClientId[] awaited = [.. open.Where(IsAwaited).Select(slot => plan.Slots[slot].Client)];
+        int[] awaited = Array.FindAll(open, IsAwaited);
         if (awaited.Length == 0 && open.Length > 0)
         {
             run.StepRound(now, new RoundInput.DeadlineDue());
@@ -126,7 +126,8 @@ internal sealed class RoundPacer(RunMachine run)
         else if (now >= _nextCheck)
         {
             CheckAt(now, plan.StartedAt + (elapsed < pace * Grace ? pace * Grace : elapsed * Grace));
-            ReportWait(now, plan.StartedAt, elapsed > 2 * pace ? awaited : []);
+            ReportWait(now, plan.StartedAt, elapsed <= 2 * pace ? []
+                : [.. awaited.Where(slot => !round.WaitsForOthers(slot)).Select(slot => plan.Slots[slot].Client)]);
         }
 
         bool IsAwaited(int slot)

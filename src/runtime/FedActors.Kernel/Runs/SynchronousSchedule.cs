@@ -36,10 +36,10 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         }
     }
 
-    /// <summary>Sites that are away count, because they may return.</summary>
+    /// <summary>Sites that are away may return, so a run that does not know all of its sites keeps trying.</summary>
     public override bool CanDoWithout(IReadOnlySet<ClientId> unwilling) =>
-        Math.Max(Run.Options.Population - unwilling.Count, Run.Roster.Count - unwilling.Count(Run.Roster.IsPresent))
-        >= Run.Options.UploadsMin;
+        Run.Options.Population < Math.Max(Run.Roster.Count, unwilling.Count)
+        || Run.Options.Population - unwilling.Count >= Run.Options.UploadsMin;
 
     /// <summary>Moves the open round's deadline, unless a parent run has set it.</summary>
     public override void OnDeadlineChanged(Instant now)

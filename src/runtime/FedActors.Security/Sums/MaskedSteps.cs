@@ -28,6 +28,8 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     /// <summary>Whether the stage collects protocol replies instead of masked updates.</summary>
     private bool AwaitsReplies => _stages.Stage is not (SecAggStage.Masking or SecAggStage.Done);
 
+    public bool WaitsForOthers(int slot) => AwaitsReplies && !_stages.Expected.Contains(slot);
+
     public RunTerms Promise(RunTerms plain) => plain with { Privacy = budget?.Terms };
 
     public void Begin()
