@@ -1,5 +1,6 @@
 using FedActors.Configuration.Sections;
 using FedActors.Core.Clients;
+using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Payloads;
 using FedActors.Core.Rounds;
@@ -92,5 +93,29 @@ public sealed class AutomaticPartsTests
 
         Assert.Equal(expected is null, said is null);
         Assert.Contains(expected ?? "", said ?? "");
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(9)]
+    public void Validation_rows_count_towards_the_weight_of_a_site_that_skips_its_last_batch(int skipped)
+    {
+        float[] values = [.. Enumerable.Range(0, 400).Select(row => (float)row)];
+        var trainer = new AutomaticTrainer(ExampleSet.Regression(values, 1, values, 1), null, false,
+            rows => new Skipping(rows.Count, skipped),
+            rows => TrainedSites.EvaluatorOn(ModelSpec.LinearRegression(1), null, rows, threadsMax: 1)!);
+        var task = new TrainingTask(1, new(1), new(0), new() { BatchSize = 10, Automatic = new(true, false) });
+
+        var trained = (TrainingOutcome.Trained)trainer.Train(task, new float[2], new float[2], CancellationToken.None);
+
+        Assert.Equal((400 - skipped, AutomaticTask.LossName), (trained.Examples, trained.Metrics!.Single().Name));
+    }
+
+    private sealed record Skipping(long Examples, int Skipped) : ITrainer
+    {
+        public TrainingOutcome Train(
+            TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation) =>
+            new TrainingOutcome.Trained(Examples - Skipped, 1, null, null);
     }
 }

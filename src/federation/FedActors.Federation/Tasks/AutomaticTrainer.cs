@@ -45,8 +45,10 @@ internal sealed class AutomaticTrainer(
             return outcome;
         }
 
-        // The site keeps its weight, whatever share it holds out.
-        long weight = trained.Examples == trainer.Examples ? Examples : trained.Examples;
+        // The site keeps its weight, whatever share it holds out. A trainer may have skipped an incomplete last batch.
+        long skipped = trainer.Examples - trained.Examples;
+        bool countsRows = skipped == 0 || (skipped > 0 && skipped < Math.Min(task.Local.BatchSize, trained.Examples));
+        long weight = countsRows ? Examples - skipped : trained.Examples;
         IEnumerable<NamedMetric> metrics = trained.Metrics ?? [];
         if (loss / (examples.TargetDeviation * examples.TargetDeviation) is { } scaled)
         {
