@@ -34,7 +34,8 @@ internal static class ClusterResults
 
             // A seed node of an earlier release answers at once.
             Thread.Sleep(status.Lifecycle is null ? OutagePause : TimeSpan.Zero);
-            bool isStalled = status.Detail is not null && (status.Lifecycle != "running" || status.IsFailing);
+            bool isStalled = status.Detail is not null
+                && (status.Lifecycle != "running" || status.IsFailing || status.Phase == "collecting");
             return (status.Phase == "ended" ? status : null,
                 isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
         }, CancellationToken.None, advice);

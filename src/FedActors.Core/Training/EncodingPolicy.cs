@@ -53,12 +53,19 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
 
     /// <summary>Says why a round could not use the encoding that the run asks for, or returns null.</summary>
     public string? Obstacle(RoundPlan plan) => options.AdaptsRing && plan.Masked!.Setting.Layout is null
-        ? "masks take 32 bits, because a node of an earlier release or a region takes part, or the model has too many tensors. "
-            + $"Updates are clipped to a norm of {options.UpdateValueMax}, and very small changes are lost. Upgrade the nodes, "
-            + "or choose training.clip-norm"
+        ? $"masks take 32 bits, because {WhyFixed(plan)}. Updates are clipped to a norm of {options.UpdateValueMax}, and very "
+            + "small changes are lost unless you set a smaller training.clip-norm"
         : options.CompressesAutomatically && !IsUnderstood(plan) && Choose(plan, node => node.DownloadBytesPerSecond) < Whole
-            ? "a model with buffers is not compressed while a node of an earlier release takes part. Upgrade the nodes"
+            ? $"a model with buffers is not compressed, because {OlderNodes(plan)}"
             : null;
+
+    private string WhyFixed(RoundPlan plan) => plan.Slots.Any(slot => slot.Region is not null) ? "a region takes part"
+        : OlderNodes(plan) ?? "the model has too many tensors";
+
+    private string? OlderNodes(RoundPlan plan) =>
+        plan.Slots.Select(slot => slot.Client).Where(site => capabilitiesOf(site) is { AdaptsEncoding: false })
+            .OrderBy(site => site.Value).ToArray() is [var first, .. var more]
+            ? $"the node of {first} needs an upgrade{(more is [] ? "" : $", like {more.Length} more")}" : null;
 
     /// <summary>An older node would round a buffer together with the weights beside it, which may be far smaller.</summary>
     private bool IsUnderstood(RoundPlan plan) =>

@@ -54,6 +54,15 @@ public sealed class RingChoiceTests
         Assert.Equal(bits, ring!.Parts.Single().Bits);
     }
 
+    [Fact]
+    public void An_older_node_is_named_as_the_cause_of_the_fixed_ring()
+    {
+        RunDriver run = MaskedSteps.ToBodies(Begun(Masked(4), older: 2));
+        Array.ForEach(run.Cohort, site => run.Delivers(site));
+
+        Assert.Contains("the node of client-0 needs an upgrade, like 1 more.", MaskedSteps.Commit(run).Metrics.Problem);
+    }
+
     private static RunOptions Masked(int sites) => Samples.Options with
     {
         CohortSize = sites, MembersMin = sites, UploadsMin = sites,

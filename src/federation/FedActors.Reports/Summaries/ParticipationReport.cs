@@ -74,7 +74,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             Cause = "link",
             Finding = $"{share.Name} needs {site.RecentSeconds:0.0} s for a task that usually takes {usual.RecentSeconds:0.0} s, "
                 + "because its link is slower",
-            Fix = fleet.DownloadBits < 32 || !run.Download.IsPlain ? "A faster link or a smaller model would shorten that."
+            Fix = fleet.DownloadBits < 32 || fleet.UploadBits < 32 || !run.Download.IsPlain
+                ? "A faster link or a smaller model would shorten that."
                 : "A faster link or compression would shorten that.",
         };
     }

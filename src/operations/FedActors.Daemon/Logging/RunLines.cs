@@ -182,6 +182,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         _declined.RemoveWhere(key => key.Round.Value <= round);
         if (record.Metrics.Problem is { } problem && _metricProblems.Count < ToldMax && _metricProblems.Add(problem))
         {
+            problem = NumberedSites.WithNames(problem, site => nameOf(new ClientId(site)));
             Say(LogLevel.Warning, "metrics-trouble", $"round {round}: {problem}", ("round", round), ("reason", problem));
         }
 
