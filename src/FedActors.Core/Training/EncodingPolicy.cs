@@ -24,14 +24,19 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
         modelBytes < LinkSpeed.BytesMin || bytesPerSecond is not < FastBytesPerSecond ? Whole
         : (modelBytes / bytesPerSecond) switch { >= Int4Seconds => 4, >= Int8Seconds => 8, _ => Whole };
 
-    /// <summary>Applies the last round's choice to the updates.</summary>
-    public RoundPlan Plan(RoundPlan plan, RoundEncoding? last) =>
-        last?.NextUploadBits is { } bits and < Whole && IsUnderstood(plan) && plan.Slots.All(slot => slot.Region is null)
-            ? plan.With(local => local with { Compression = Of(bits) })
+    /// <summary>Applies the last round's choice to the updates, or takes the buffers out of a stated quantisation.</summary>
+    public RoundPlan Plan(RoundPlan plan, RoundEncoding? last)
+    {
+        UpdateCompression? wanted = last?.NextUploadBits is { } bits and < Whole ? Of(bits)
+            : RoundsBuffers(plan.Local.Compression) ? plan.Local.Compression with { ExactBuffers = true } : null;
+        return wanted is { } compression && options.Versions is null && IsUnderstood(plan) && !HasRegion(plan)
+            ? plan.With(local => local with { Compression = compression })
             : plan;
+    }
 
-    public RoundPlan BeforeClose(RoundPlan plan) => options.CompressesAutomatically && IsUnderstood(plan)
-        ? plan with { Download = Of(Choose(plan, node => node.DownloadBytesPerSecond)) }
+    public RoundPlan BeforeClose(RoundPlan plan) => !IsUnderstood(plan) ? plan
+        : options.CompressesAutomatically ? plan with { Download = Of(Choose(plan, node => node.DownloadBytesPerSecond)) }
+        : RoundsBuffers(options.Download) ? plan with { Download = options.Download with { ExactBuffers = true } }
         : plan;
 
     /// <summary>Returns null for a run whose settings fix the encoding.</summary>
@@ -57,9 +62,18 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
             + "small changes are lost unless you set a smaller training.clip-norm"
         : options.CompressesAutomatically && !IsUnderstood(plan) && Choose(plan, node => node.DownloadBytesPerSecond) < Whole
             ? $"a model with buffers is not compressed, because {OlderNodes(plan)}"
+        : RoundsBuffers(plan.Local.Compression) || RoundsBuffers(plan.Download ?? options.Download)
+            ? "buffers, such as BatchNorm statistics, are quantised together with the weights, because "
+                + (OlderNodes(plan) ?? (options.Versions is null ? "a region takes part" : "the run is asynchronous"))
+                + ". That can ruin the model; compression.values = float16 with whole downloads avoids it"
             : null;
 
-    private string WhyFixed(RoundPlan plan) => plan.Slots.Any(slot => slot.Region is not null) ? "a region takes part"
+    private static bool HasRegion(RoundPlan plan) => plan.Slots.Any(slot => slot.Region is not null);
+
+    private bool RoundsBuffers(UpdateCompression compression) =>
+        HasBuffers && compression is { HasLevels: true, ExactBuffers: false };
+
+    private string WhyFixed(RoundPlan plan) => HasRegion(plan) ? "a region takes part"
         : OlderNodes(plan) ?? "the model has too many tensors";
 
     private string? OlderNodes(RoundPlan plan) =>

@@ -54,10 +54,13 @@ internal static class ModelStep
     }
 
     /// <summary>Returns the formats that a step or an automatically compressed update of this model can have.</summary>
-    public static CodePlan[] PlansFor(ModelShape shape) =>
+    public static CodePlan[] PlansFor(ModelShape shape) => PlansFor(shape, [Int4, Int8]);
+
+    /// <summary>Returns each format with and without exact buffers.</summary>
+    public static CodePlan[] PlansFor(ModelShape shape, UpdateCompression[] formats) =>
     [
         .. from isExact in shape.Buffers.Count > 0 ? [true, false] : (bool[])[false]
-           from usual in (UpdateCompression[])[Int4, Int8]
+           from usual in formats
            let compression = usual with { ExactBuffers = isExact }
            select new CodePlan(compression, SharedLayout.PartsOf(shape, compression)),
     ];

@@ -1,4 +1,5 @@
 using FedActors.Core.Clients;
+using FedActors.Core.Compression;
 using FedActors.Core.Edges;
 using FedActors.Core.Records;
 using FedActors.Core.Rounds;
@@ -89,6 +90,25 @@ public sealed class EncodingTests
         Assert.InRange((double)chosen.Bytes / plain.Bytes, 0, (32 + ((Rounds - 1) * (bits + 0.3))) / 32 / Rounds);
         Assert.InRange(chosen.Error(plain, Shape.Tensors[0]), 0, bits == 32 ? 0 : 0.1);
         Assert.All(Shape.Buffers, buffer => Assert.InRange(chosen.Error(plain, buffer), 0, 1e-6));
+    }
+
+    [Theory]
+    [InlineData(ValueCode.Float32, 1, true)]
+    [InlineData(ValueCode.Int4, 1, false)]
+    [InlineData(ValueCode.Sign, 1, false)]
+    [InlineData(ValueCode.Int8, 0.5, true)]
+    public void A_stated_quantisation_leaves_buffers_exact_too(ValueCode values, double share, bool quantisesDownloads)
+    {
+        var upload = new UpdateCompression { Values = values, TopShare = share, Rotation = values != ValueCode.Float32 };
+        Outcome plain = Play(run => run), stated = Play(run => run with
+        {
+            Local = run.Local with { Compression = upload },
+            Download = quantisesDownloads ? Core.Training.ModelStep.Int4 : UpdateCompression.None,
+        });
+
+        Assert.All(Shape.Buffers, buffer => Assert.InRange(stated.Error(plain, buffer), 0, 1e-6));
+        Assert.InRange(stated.Error(plain, Shape.Tensors[0]), 1e-3, 0.5);
+        Assert.Null(stated.Records[^1].Metrics.Problem);
     }
 
     [Fact]

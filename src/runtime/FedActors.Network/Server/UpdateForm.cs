@@ -18,7 +18,7 @@ internal sealed record UpdateForm(
 
     private readonly CodePlan[] _plans = IsMasked ? []
         : IsAdaptive && sizeof(float) * (long)Shape.Dimension >= LinkSpeed.BytesMin ? ModelStep.PlansFor(Shape)
-        : Compression.IsPlain ? [] : [new CodePlan(Compression, SharedLayout.PartsOf(Shape))];
+        : Compression.IsPlain ? [] : ModelStep.PlansFor(Shape, [Compression]);
 
     // A wide ring has up to two words for a parameter, and three for a buffer's value.
     private readonly long _wordsMax =
