@@ -64,7 +64,8 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
             ? $"a model with buffers is not compressed, because {OlderNodes(plan)}"
         : RoundsBuffers(plan.Local.Compression) || RoundsBuffers(plan.Download ?? options.Download)
             ? "buffers, such as BatchNorm statistics, are quantised together with the weights, because "
-                + (OlderNodes(plan) ?? (options.Versions is null ? "a region takes part" : "the run is asynchronous"))
+                + (options.Privacy is not null ? "the run has client-level privacy"
+                    : OlderNodes(plan) ?? (options.Versions is null ? "a region takes part" : "the run is asynchronous"))
                 + ". That can ruin the model; compression.values = float16 with whole downloads avoids it"
             : null;
 
@@ -82,8 +83,8 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
             ? $"the node of {first} needs an upgrade{(more is [] ? "" : $", like {more.Length} more")}" : null;
 
     /// <summary>An older node would round a buffer together with the weights beside it, which may be far smaller.</summary>
-    private bool IsUnderstood(RoundPlan plan) =>
-        !HasBuffers || plan.Slots.All(slot => capabilitiesOf(slot.Client) is not { AdaptsEncoding: false });
+    /// <remarks>A private run's sample can be secret, so its encoding must not depend on the selected nodes.</remarks>
+    private bool IsUnderstood(RoundPlan plan) => !HasBuffers || (options.Privacy is null && OlderNodes(plan) is null);
 
     /// <summary>The slowest link decides, also that of a straggler which this round could not select.</summary>
     private int Choose(RoundPlan plan, Func<Capabilities, double?> speedOf)

@@ -63,6 +63,31 @@ public sealed class RingChoiceTests
         Assert.Contains("the node of client-0 needs an upgrade, like 1 more.", MaskedSteps.Commit(run).Metrics.Problem);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_without_privacy_does_the_encoding_show_whether_an_older_node_was_selected(bool isPrivate)
+    {
+        RunOptions plain = Masked(4) with { Encryption = null, Download = Core.Training.ModelStep.Int4 };
+        RoundPlan plan = Begun(plain).Plan;
+        RunOptions options = plain.ForModel(ModelShape.Of(("w", [8]), ("variance", [8])).WithBuffers(name => name != "w")) with
+        {
+            Privacy = !isPrivate ? null : new ClientPrivacy
+            {
+                Mechanism = PrivacyMechanism.Central, PopulationSize = 40, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 0.1,
+            },
+        };
+
+        Assert.Equal(isPrivate, Shown(isCurrent: true) == Shown(isCurrent: false));
+
+        (bool?, string?) Shown(bool isCurrent)
+        {
+            var policy = new Core.Training.EncodingPolicy(options, _ => new(1, 1 << 30, []) { AdaptsEncoding = isCurrent });
+            RoundPlan closed = policy.BeforeClose(plan);
+            return (closed.Download?.ExactBuffers, policy.Obstacle(closed));
+        }
+    }
+
     private static RunOptions Masked(int sites) => Samples.Options with
     {
         CohortSize = sites, MembersMin = sites, UploadsMin = sites,
