@@ -30,9 +30,25 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SiteWarning { get; init; }
 
+    /// <summary>Null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Finding>? Findings { get; init; }
+
     /// <summary>Adds a warning about the training, for which a run without test rows also gets a summary.</summary>
     public static ModelSummary? Warned(ModelSummary? summary, string? warning) => warning is null ? summary
         : (summary ?? None("the sites hold no test rows of their own")) with { TrainingWarning = warning };
+
+    /// <summary>Adds findings, for which a run without test rows also gets a summary.</summary>
+    public static ModelSummary? AddFindings(ModelSummary? summary, IReadOnlyList<Finding> findings)
+    {
+        if (findings.Count == 0)
+        {
+            return summary;
+        }
+
+        summary ??= None("the sites hold no test rows of their own");
+        return summary with { Findings = [.. summary.Findings ?? [], .. findings] };
+    }
 
     public static ModelSummary None(string reason) => new([], []) { Unavailable = reason };
 

@@ -96,12 +96,15 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             };
             LeakWarning? leak = last is null
                 ? null : _leaks.Of(runs.Find(run)!, last, summary.Metrics, summary.MetricsRound, runs.Store);
+            string NameOf(int site) => rows.FirstOrDefault(row => row.Centre == site)?.Name ?? $"site {site}";
             bool isScoring = hasEnded && total is null && (holdsSites || (expectsReports && final.Length < summary.TookPart));
             summary = summary with
             {
                 IsScoring = isScoring,
                 Summary = !hasEnded || isScoring || last is null || options is not { Study: null } ? null
-                    : Warned(ClusterSummary.Of(options, summary, final, total, classes), options.Run, last),
+                    : ModelSummary.AddFindings(
+                        Warned(ClusterSummary.Of(options, summary, final, total, classes), options.Run, last),
+                        TrainingFindings.Collect(options.Run, last, NameOf)),
                 Leak = leak, Approximate = Approximation.Of(card),
                 SeriesWarning = SeriesWarnings.Load(runs.Store, run),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),

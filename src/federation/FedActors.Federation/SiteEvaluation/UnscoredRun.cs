@@ -43,7 +43,8 @@ internal sealed record UnscoredRun(
         RunSummary summary = Model is null || QualityOf(test!, sites) is not { } quality ? Summary
             : Summary with { Quality = quality with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
         string? warning = Model is null ? null : Log.WarningFor(Run, summary.Quality);
-        summary = summary with { Quality = ModelSummary.Warned(summary.Quality, warning) };
+        Finding[] findings = Model is null ? [] : Log.CollectFindings(Run, site => Name(NameOf, site) ?? $"site {site}");
+        summary = summary with { Quality = ModelSummary.AddFindings(ModelSummary.Warned(summary.Quality, warning), findings) };
         return summary.Measured(test?.Metrics(Task.ClassNames), "test")
             .With(sites with
             {

@@ -197,6 +197,10 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     public string? WarningFor(RunOptions run, ModelSummary? test) =>
         _last is null ? null : TrainingWarning.Of(run, _last, (from, count) => _metrics.Skip(from - 1).Take(count), test);
 
+    /// <inheritdoc cref="TrainingFindings.Collect"/>
+    public Finding[] CollectFindings(RunOptions run, Func<int, string> nameOf) =>
+        _last is null ? [] : TrainingFindings.Collect(run, _last, nameOf);
+
     public RunSummary Summarise(string scenario, RunOptions options, RunEnd end, long events, int threads) => new()
     {
         Scenario = scenario,

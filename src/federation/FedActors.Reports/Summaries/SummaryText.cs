@@ -11,7 +11,11 @@ internal sealed record SummaryText(
 
     public static SummaryText Of(ModelSummary summary)
     {
-        string[] warnings = [.. new[] { WarningOf(summary), summary.SiteWarning, summary.TrainingWarning }.OfType<string>()];
+        string[] warnings =
+        [
+            .. (summary.Findings ?? []).Select(finding => finding.Describe()),
+            .. new[] { WarningOf(summary), summary.SiteWarning, summary.TrainingWarning }.OfType<string>(),
+        ];
         if (summary.Scores is not [var main, ..])
         {
             return new($"There is no pooled test score: {summary.Unavailable}.", [], [], warnings);
