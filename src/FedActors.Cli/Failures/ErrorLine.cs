@@ -76,7 +76,7 @@ internal static class ExitCode
     /// <summary>Sites have declined the run that the command waited for.</summary>
     public const int Declined = 4;
 
-    /// <summary>The run that the command waited for has exceeded <c>run.wait-max</c>.</summary>
+    /// <summary>The run has exceeded <c>run.wait-max</c> or spent its unmaskings. Its result, if any, is partial.</summary>
     public const int Expired = 5;
 
     public const int Interrupted = 130;

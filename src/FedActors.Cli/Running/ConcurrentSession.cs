@@ -58,7 +58,10 @@ internal sealed class ConcurrentSession(ParseResult parsed)
             ErrorLine.Print($"{summary.Scenario}: the run failed after {rounds}: {summary.EndDetail}");
         }
 
-        return failed.Length == 0 ? ExitCode.Done : ExitCode.Failed;
+        List<RunSummary> expired = [.. summaries.Where(summary => summary.Outcome == RunOutcome.Expired)];
+        expired.ForEach(summary => ErrorLine.Print(RunEnding.DescribeExpiry(summary)));
+        int code = expired.Count == 0 ? ExitCode.Done : ExitCode.Expired;
+        return failed.Length == 0 ? code : ExitCode.Failed;
     });
 
     /// <summary>

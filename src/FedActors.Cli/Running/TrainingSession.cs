@@ -82,6 +82,12 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
             return ExitCode.Interrupted;
         }
 
+        if (summary.Outcome == RunOutcome.Expired)
+        {
+            ErrorLine.Print(RunEnding.DescribeExpiry(summary));
+            return ExitCode.Expired;
+        }
+
         if (summary.Outcome == RunOutcome.Failed)
         {
             ErrorLine.Print($"{job.Name}: the run {(summary.EndReason == "failed" ? "failed" : "stepped down")} after " +

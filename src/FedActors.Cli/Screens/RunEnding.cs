@@ -95,7 +95,7 @@ internal static class RunEnding
         }
 
         StudyText.Lines(summary.Quality).ToList().ForEach(Say);
-        if (summary.EndReason is "failed" or "stopped" or "stepped-down")
+        if (summary.EndReason is "failed" or "stopped" or "stepped-down" || summary.Outcome == RunOutcome.Expired)
         {
             return;
         }
@@ -107,6 +107,10 @@ internal static class RunEnding
             Say($"  {step}");
         }
     }
+
+    public static string DescribeExpiry(RunSummary summary) =>
+        $"{summary.Scenario}: the run has ended {(summary.Partial is null ? "without a" : "with a partial")} result after "
+        + $"{Figures.Count(summary.CommittedRounds, "committed round")}: {summary.EndDetail}";
 
     private static void PrintMetrics(IAnsiConsole console, ModelMetrics? metrics, Action<string> say)
     {

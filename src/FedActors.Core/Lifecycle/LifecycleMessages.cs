@@ -32,6 +32,13 @@ internal abstract record LifecycleInput
     /// <summary>A round has begun, either the step's first or the first after a stall.</summary>
     public sealed record Progressed(string Run) : OfRun(Run);
 
+    /// <summary>A round has been committed, either the step's first or the first after a stall.</summary>
+    public sealed record RoundCommitted(string Run) : OfRun(Run);
+
+    /// <summary>An operator has ended the run's wait before its limit.</summary>
+    /// <param name="Sites">The sites that the run no longer waits for.</param>
+    public sealed record WaitEnded(string Run, IReadOnlyList<string> Sites, string By) : OfRun(Run);
+
     /// <summary>The step has completed, has failed or was interrupted.</summary>
     /// <param name="End">The run's end, if the step has determined it.</param>
     public sealed record StepEnded(string Run, LifecycleState.Ended? End = null) : OfRun(Run);

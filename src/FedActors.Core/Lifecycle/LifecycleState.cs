@@ -29,7 +29,7 @@ internal abstract record LifecycleState
 
     public sealed record Paused : LifecycleState;
 
-    /// <param name="Reason">The reason as the rounds report it. Declined and expired runs count as failed there.</param>
+    /// <param name="Reason">The reason as the rounds report it. Declined runs count as failed there.</param>
     public sealed record Ended(RunOutcome Outcome, RunEndReason Reason) : LifecycleState
     {
         /// <summary>The step's own description of the end, if a step ended the run.</summary>
@@ -50,11 +50,16 @@ internal abstract record LifecycleState
         [JsonIgnore]
         public bool IsResumable => Outcome is RunOutcome.Declined or RunOutcome.Failed or RunOutcome.Expired;
 
+        /// <summary>Whether the run's last model is delivered and scored, as a complete or a partial result.</summary>
+        [JsonIgnore]
+        public bool Delivers => !IsResumable || Reason.IsCutShort();
+
         public static Ended Of(RunEndReason reason, string? detail = null) => new(
             reason switch
             {
                 RunEndReason.Failed or RunEndReason.SteppedDown => RunOutcome.Failed,
                 RunEndReason.Stopped => RunOutcome.Stopped,
+                RunEndReason.WaitExpired or RunEndReason.UnmaskingsSpent => RunOutcome.Expired,
                 _ => RunOutcome.Finished,
             },
             reason)
@@ -72,7 +77,7 @@ internal enum RunOutcome
     Declined,
     Failed,
 
-    /// <summary>The run waited for longer than <c>run.wait-max</c>.</summary>
+    /// <summary>The run waited for longer than <c>run.wait-max</c>, or has spent its unmaskings.</summary>
     Expired,
 }
 

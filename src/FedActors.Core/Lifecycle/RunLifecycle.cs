@@ -22,6 +22,7 @@ internal sealed class RunLifecycle
     private static readonly TimeSpan AnswersMax = TimeSpan.FromSeconds(1);
 
     private readonly RunSites _sites;
+    private readonly WaitAllowance _allowance;
 
     // When this leader took over a run that had been offered before. The run's sites may still be reconnecting.
     private readonly Instant? _takenOverAt;
@@ -44,6 +45,7 @@ internal sealed class RunLifecycle
 #endif
         (_stored, _sites, _end, HasRounds) = (Record, new RunSites(Plan), Record.End, Plan.HasRounds);
         _stalledAt = Record.State is LifecycleState.Waiting ? Record.Since : now;
+        _allowance = new WaitAllowance(Plan, Record);
         _takenOverAt = Record.Address == RunAddress.None ? null : now;
     }
 
@@ -111,7 +113,17 @@ internal sealed class RunLifecycle
             case LifecycleInput.Stalled stalled when IsInStep:
                 (_sites.Need, _stalledAt) = (stalled.Need, _stalledAt ?? now);
                 break;
+            case LifecycleInput.RoundCommitted when IsInStep:
+                _allowance.Renew();
+                break;
+            case LifecycleInput.WaitEnded ended:
+                _end ??= Expire(new LifecycleState.Waiting(WaitReason.Sites, ended.Sites)) with
+                {
+                    Detail = $"{ended.By} ended the wait for {string.Join(", ", ended.Sites)}",
+                };
+                break;
             case LifecycleInput.Progressed when IsInStep:
+                _allowance.Spend(now - (_stalledAt ?? now));
                 (_sites.Need, _stalledAt, _enoughAt, _lostAt, _isStepUnderWay) = (null, null, null, null, true);
                 HasRounds |= Step is RunStep.Train or RunStep.Compute;
                 break;
@@ -157,9 +169,9 @@ internal sealed class RunLifecycle
             _end = !IsOpen || _sites.HaveAnswered || clock.HasPassed(lostAt, AnswersMax) ? loss : null;
         }
         else if (Record.State is LifecycleState.Waiting wait && (Wait is not null || wait.For == WaitReason.PrivacyBudget)
-            && Plan.WaitMax is { } limit && clock.HasPassed(stalledAt, limit))
+            && _allowance.Left is { } left && clock.HasPassed(stalledAt, left))
         {
-            _end = new(RunOutcome.Expired, RunEndReason.Failed) { Wait = wait, SitesLeft = _sites.Available };
+            _end = Expire(wait);
         }
     }
 
@@ -190,6 +202,13 @@ internal sealed class RunLifecycle
             Drive(clock, grant, effects);
         }
     }
+
+    private LifecycleState.Ended Expire(LifecycleState.Waiting wait) =>
+        LifecycleState.Ended.Of(RunEndReason.WaitExpired) with { Wait = wait, SitesLeft = _sites.Available };
+
+    /// <summary>Whether people must act before the run can go on. A seed node's own run also waits for its kits to arrive.</summary>
+    private bool IsForSetup(LifecycleState.Waiting wait) =>
+        wait.For is not (WaitReason.Sites or WaitReason.Newcomers) || (!HasRounds && Record.Owner is null);
 
     private void OnStepEnded(Instant now, LifecycleState.Ended? end)
     {
@@ -229,7 +248,7 @@ internal sealed class RunLifecycle
         if (_enoughAt is not { } enoughAt)
         {
             LifecycleState.Waiting wait = _sites.Wait();
-            bool mayReconnect = wait.For is WaitReason.Sites or WaitReason.Newcomers;
+            bool mayReconnect = wait.For is WaitReason.Sites or WaitReason.Newcomers && !(_allowance.Left <= TimeSpan.Zero);
             return mayReconnect && (isRunning ? !clock.HasPassed(stalledAt, Grace) : earlier is null && IsReconnecting(clock))
                 ? null : wait;
         }
@@ -252,13 +271,38 @@ internal sealed class RunLifecycle
     {
         if (state != Record.State)
         {
-            Record = Record with { State = state, Since = state is LifecycleState.Waiting ? _stalledAt ?? now : now };
+            Record = state is LifecycleState.Waiting wait ? BeginWait(now, wait) : LeaveWait(now, state);
         }
 
         if (Record != _stored)
         {
             effects.Add(new LifecycleEffect.Store(_stored = Record));
         }
+    }
+
+    private RunRecord BeginWait(Instant now, LifecycleState.Waiting wait)
+    {
+        if (IsForSetup(wait))
+        {
+            _allowance.ExtendForSetup();
+        }
+
+        Instant since = (_stalledAt ?? now) + -_allowance.Spent;
+        return Record with { State = wait, Since = since, WaitEnds = since + _allowance.Limit };
+    }
+
+    private RunRecord LeaveWait(Instant now, LifecycleState state)
+    {
+        if ((Record.State, state) is (LifecycleState.Waiting { For: WaitReason.Sites }, LifecycleState.Queued))
+        {
+            _allowance.Spend(now - (_stalledAt ?? now));
+        }
+        else if (state is LifecycleState.Paused)
+        {
+            _allowance.Renew();
+        }
+
+        return Record with { State = state, Since = now, WaitEnds = null };
     }
 
     private void Drive(LifecycleClock clock, Grant grant, List<LifecycleEffect> effects)
@@ -306,7 +350,7 @@ internal sealed class RunLifecycle
         {
             _isAnnounced = true;
             effects.Add(new LifecycleEffect.Announce(Record));
-            if (IsOpen && (!end.IsResumable || Plan.ScoresAfterFailure) && Plan.Steps[^1] == RunStep.Score)
+            if (IsOpen && (end.Delivers || Plan.ScoresAfterFailure) && Plan.Steps[^1] == RunStep.Score)
             {
                 // The stop that ended the run must not end the scoring too.
                 (_step, IsInStep) = (Plan.Steps.Count - 1, true);

@@ -11,6 +11,9 @@ internal sealed record RunPlan(IReadOnlyList<RunStep> Steps)
 
     public TimeSpan? WaitMax { get; init; }
 
+    /// <inheritdoc cref="RunOptions.SetupWaitMax"/>
+    public TimeSpan? SetupWaitMax { get; init; }
+
     /// <summary>The population whose privacy budget the run spends, or null.</summary>
     public string? Population { get; init; }
 

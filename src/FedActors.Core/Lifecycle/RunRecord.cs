@@ -20,8 +20,12 @@ internal sealed record RunRecord(string Name, RunKind Kind)
 
     public LifecycleState State { get; init; } = new LifecycleState.Queued();
 
-    /// <summary>When the run entered its state. For a waiting run, when it last made progress.</summary>
+    /// <summary>When the run entered its state. A wait is backdated by the earlier waits since the last commit.</summary>
     public Instant Since { get; init; }
+
+    /// <summary>When a waiting run expires; null if it is not waiting, or waits without a limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Instant? WaitEnds { get; init; }
 
     public RunAddress Address { get; init; }
 

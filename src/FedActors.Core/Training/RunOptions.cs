@@ -9,6 +9,18 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>How long the run may wait for sites or people without progress; null for no limit.</summary>
     internal TimeSpan? WaitMax { get; init; }
 
+    /// <summary>
+    /// A longer limit for waits that need people: approvals, corrections, and the first round of a new federation. Null if
+    /// <see cref="WaitMax"/> applies to those as well.
+    /// </summary>
+    internal TimeSpan? SetupWaitMax { get; init; }
+
+    /// <summary>
+    /// Returns these options with <c>run.wait-max = auto</c>. A day covers a night and a change of shifts, and two weeks cover
+    /// a steward's holiday.
+    /// </summary>
+    internal RunOptions WithAutomaticWait() => this with { WaitMax = TimeSpan.FromDays(1), SetupWaitMax = TimeSpan.FromDays(14) };
+
     /// <summary>What the run chooses by itself; null if its settings are manual.</summary>
     internal AutomaticTraining? Automatic { get; init; }
 
@@ -212,6 +224,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         StartedBy = StartedBy,
         Seed = Seed,
         Queries = queries,
+        WaitMax = WaitMax,
         IsRegion = IsRegion,
         RoundsMax = int.MaxValue,
         CohortSize = queries.Cohort.Count,

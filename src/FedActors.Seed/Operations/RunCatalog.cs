@@ -78,7 +78,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
             return row;
         }
 
-        row = RunLife.Add(row, record) with { IsConcurrent = record.IsConcurrent };
+        row = RunLife.Add(row, record, row.Committed) with { IsConcurrent = record.IsConcurrent };
         RunStatus? status = record.State is LifecycleState.Waiting or LifecycleState.Paused
             ? StatusOf(run.RunId) : state.Find(run.RunId)?.Status();
         return record.State switch

@@ -62,7 +62,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
 
         // Read the wait first: once it is over, the scores are in the store.
         RunProgress? led = state.Find(run);
-        bool hasEnded = (led?.Record ?? runs.RecordOf(run))?.End is { IsResumable: false };
+        bool hasEnded = (led?.Record ?? runs.RecordOf(run))?.End is { Delivers: true };
+        RunEndReason? reason = (led?.Record ?? runs.RecordOf(run))?.End?.Reason;
         (bool holdsSites, bool expectsReports) =
             (led is { Sessions: not null, Scores.HoldsSites: true }, led?.Scores.ExpectsReports == true);
         Dictionary<ClientId,
@@ -104,7 +105,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
                 Summary = !hasEnded || isScoring || last is null || options is not { Study: null } ? null
                     : ModelSummary.AddFindings(
                         Warned(ClusterSummary.Of(options, summary, final, total, classes), options.Run, last),
-                        TrainingFindings.Collect(options.Run, last, NameOf)),
+                        [.. Finding.PartialResult.Collect(reason, last.Round.Value), .. TrainingFindings.Collect(options.Run, last, NameOf)]),
                 Leak = leak, Approximate = Approximation.Of(card),
                 SeriesWarning = SeriesWarnings.Load(runs.Store, run),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),

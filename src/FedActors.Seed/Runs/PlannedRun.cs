@@ -21,6 +21,7 @@ internal sealed record PlannedRun(FederationOptions Options)
         Sites = Options.Study is null ? [] : Options.Run.Sites,
         SitesMin = SitesMin(quorum, hasRounds),
         WaitMax = OnlyStep is null ? Options.Run.WaitMax : null,
+        SetupWaitMax = Options.Run.SetupWaitMax,
         Population = Options.Run.Privacy?.Population,
         HasRounds = hasRounds,
         FollowsParent = OnlyStep is not null,

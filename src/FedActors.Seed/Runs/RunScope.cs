@@ -229,8 +229,9 @@ internal sealed class RunScope
         string made = end.Model == default ? ""
             : Options.Study is null ? $"; {rounds}model {end.Model}"
             : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows the results" : "";
-        Log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
-            $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail.TrimEnd('.')}{made}",
+        string how = isFailed ? "has failed" : $"has ended{(RunLife.IsPartial(Record, end.CommittedRounds) ? " with a partial result" : "")}";
+        Log.Event(Record.End!.IsResumable ? LogLevel.Error : LogLevel.Information, "run-ended",
+            $"the run {how}: {end.Detail.TrimEnd('.')}{made}",
             ("rounds", end.CommittedRounds), ("model", (trees?.Model ?? end.Model).ToString()), ("reason", end.Reason.ToString()),
             ("detail", end.Detail),
             ("outcome", RunFilter.WordFor(Record.State)));

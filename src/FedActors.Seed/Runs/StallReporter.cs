@@ -10,8 +10,11 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
     private SiteNeed? _told;
     private bool _isUnderWay;
 
+    // Whether the life cycle knows of a commit since the last stall.
+    private bool _hasCommitted;
+
     /// <summary>Called when a step begins or ends.</summary>
-    public void Reset() => _gate.Read(() => (_ofAggregator, _told, _isUnderWay) = (null, null, false));
+    public void Reset() => _gate.Read(() => (_ofAggregator, _told, _isUnderWay, _hasCommitted) = (null, null, false, false));
 
     /// <summary>Reports what a step needs while it has no aggregator.</summary>
     public void Stall(SiteNeed need)
@@ -85,6 +88,12 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                 case RunEvent.RoundStarted or RunEvent.RoundCommitted or RunEvent.WaitingForAbove:
                     (_isUnderWay ? null : tell)?.Invoke(new LifecycleInput.Progressed(run));
                     (_ofAggregator, _told, _isUnderWay, retrying) = (null, null, true, null);
+                    if (happened is RunEvent.RoundCommitted && !_hasCommitted)
+                    {
+                        _hasCommitted = true;
+                        tell(new LifecycleInput.RoundCommitted(run));
+                    }
+
                     break;
             }
         };
@@ -99,7 +108,7 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
         if (need is not null && !(_told is { } told && (told.SitesMin, told.Obstacle) == (need.SitesMin, need.Obstacle)
             && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited) && told.Required.SequenceEqual(need.Required)))
         {
-            (_told, _isUnderWay) = (need, false);
+            (_told, _isUnderWay, _hasCommitted) = (need, false, false);
             tell(new LifecycleInput.Stalled(run, need));
         }
     }

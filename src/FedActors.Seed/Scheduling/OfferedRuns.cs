@@ -127,7 +127,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         return Task.Run(async () =>
         {
             await (run.Scope?.DrainAsync() ?? Task.CompletedTask);
-            if (run is { Scope.End: not null, Record: { Kind: RunKind.Training, End.IsResumable: false } })
+            if (run is { Scope.End: not null, Record: { Kind: RunKind.Training, End.Delivers: true } })
             {
                 _seed.Results.SayEnded(run.Record.Name);
             }

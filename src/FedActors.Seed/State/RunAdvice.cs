@@ -18,7 +18,7 @@ internal static partial class RunAdvice
         RunNotice paused = new RunNotice.Paused();
         status = status is { Phase: "paused" }
             ? status with { Phase = "waiting", Wish = "run", Detail = null, Next = null } : status;
-        status = RunLife.Add(status, record) with { IsConcurrent = record.IsConcurrent };
+        status = RunLife.Add(status, record, status.Committed) with { IsConcurrent = record.IsConcurrent };
         return record.State switch
         {
             LifecycleState.Ended end => status with
@@ -62,6 +62,8 @@ internal static partial class RunAdvice
         { Lost: { } lost } => string.Join(". ", lost.GroupBy(site => site.Text ?? site.Site).Select(same =>
             same.Skip(1).Any()
                 ? $"{string.Join(", ", same.Select(site => site.Site))}: {same.Key}" : SiteDecisions.SentenceOf(same.First()))),
+        { Wait: not null, Detail: { } ofOperator } => ofOperator,
+
         // Sites also read how a run has ended, so the other run is not named.
         { Wait.For: WaitReason.PrivacyBudget } => $"it waited longer than run.wait-max for {Holder}",
         { Wait: { } wait } => $"it waited longer than run.wait-max for {Whom(wait)}",

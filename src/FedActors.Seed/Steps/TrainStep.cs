@@ -96,7 +96,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
         {
             meter.Saved = null;
             meter.Save(isFinal: true);
-            warnings.End(meter.Fleet, isResumable: run.End?.Reason == RunEndReason.Failed);
+            warnings.End(meter.Fleet, isResumable: run.End is { } end && LifecycleState.Ended.Of(end.Reason).IsResumable);
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class ValidateStep : IRunStep
             AggregatorHostOptions options = run.Aggregator.OptionsFor(fold, task);
             RunEnd end = await LeadAsync(
                 run, options, TrainStep.BriefOf(run, fold) with { Stage = RunStage.TrainFold }, step, cancellation);
-            if (end is { Reason: RunEndReason.Failed or RunEndReason.Stopped } or { CommittedRounds: 0 })
+            if (end is { Reason: RunEndReason.Failed or RunEndReason.Stopped } or { CommittedRounds: 0 } or { IsPartial: true })
             {
                 throw new IOException($"{step} has failed: {run.Lane.WithNames(end.Detail)}");
             }

@@ -46,7 +46,8 @@ internal abstract record RunNotice
     };
 
     /// <summary>Whether a round or the run has failed.</summary>
-    public bool IsFailure => this is AttemptFailed or ColumnsNotAdded or AggregatorRestarts or Ended { End.Reason: RunEndReason.Failed };
+    public bool IsFailure => this is AttemptFailed or ColumnsNotAdded or AggregatorRestarts or Ended { End.Reason: RunEndReason.Failed }
+        || (this is Ended ended && ended.End.Reason.IsCutShort());
 
     /// <summary>The number of sites that can take part if the run is waiting for more; otherwise null.</summary>
     public int? SitesPresent => this switch

@@ -180,8 +180,12 @@ internal sealed class RunExports : IDisposable
             Judge(trees.Training.Kept, metrics);
         }
 
-        ExportOutcome outcome = end.Reason == RunEndReason.Failed ? ExportOutcome.Failed
-            : end.Reason == RunEndReason.Stopped ? ExportOutcome.Stopped : ExportOutcome.Done;
+        ExportOutcome outcome = LifecycleState.Ended.Of(end.Reason).Outcome switch
+        {
+            RunOutcome.Finished => ExportOutcome.Done,
+            RunOutcome.Stopped => ExportOutcome.Stopped,
+            _ => ExportOutcome.Failed,
+        };
         End(outcome, $"{trees?.Model ?? end.Model}");
     }
 

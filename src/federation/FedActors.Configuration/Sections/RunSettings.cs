@@ -173,13 +173,22 @@ internal static class RunSettings
         // The following settings are written only if they are set, so that earlier releases can still read the settings of
         // training runs.
         .Several(
-            (section, o) => o with { WaitMax = WaitLimit.Read(section, "wait-max", null) },
-            (o, _) => o.WaitMax is null ? [] : new() { ["wait-max"] = WaitLimit.Json(o.WaitMax) },
+            (section, o) => section.String("wait-max", "") == "auto"
+                ? o.WithAutomaticWait() : o with { WaitMax = WaitLimit.Read(section, "wait-max", null) },
+            (o, _) => o switch
+            {
+                { SetupWaitMax: not null } => new() { ["wait-max"] = "auto" },
+                { WaitMax: not null } => new() { ["wait-max"] = WaitLimit.Json(o.WaitMax) },
+                _ => [],
+            },
             () => [new("wait-max",
-                "How long a run on a cluster may wait for sites, approvals or a privacy budget without progress. It then ends as "
-                + "expired, and can be resumed. Time spent queued or paused does not count. null sets no limit.",
-                "duration of 1 s or more, or null", "null", [])])
-            .CountsNever().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start))
+                "How long a run may wait for sites, approvals or a privacy budget between two committed rounds. It then ends as "
+                + "expired, and can be resumed. Training and trees deliver their best model so far as a partial result. auto "
+                + "allows one day for an absent site, and 14 days for approvals and for the first round of a new federation. "
+                + "\"fedactors init\" writes auto, and \"fedactors start\" uses it unless the run file has this setting. Time "
+                + "spent queued or paused does not count. null sets no limit.",
+                "duration of 1 s or more, auto, or null", "null", [])])
+            .CountsNever().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Simulate))
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),

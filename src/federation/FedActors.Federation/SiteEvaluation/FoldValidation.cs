@@ -43,7 +43,8 @@ internal static class FoldValidation
     /// <summary>Returns a fold's model. If the fold's training failed, adds a note and returns null.</summary>
     public static FoldModel? ModelOf(int fold, RunEnd end, ModelVector? model, int? bestRound, List<string> notes)
     {
-        if (model is not null && end is { Reason: not (RunEndReason.Failed or RunEndReason.Stopped), CommittedRounds: > 0 })
+        if (model is not null && end is { Reason: not (RunEndReason.Failed or RunEndReason.Stopped), CommittedRounds: > 0 }
+            && !end.IsPartial)
         {
             return new FoldModel(FoldModels.Pack(model), bestRound ?? end.CommittedRounds);
         }

@@ -44,6 +44,7 @@ internal sealed record UnscoredRun(
             : Summary with { Quality = quality with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
         string? warning = Model is null ? null : Log.WarningFor(Run, summary.Quality);
         Finding[] findings = Model is null ? [] : Log.CollectFindings(Run, site => Name(NameOf, site) ?? $"site {site}");
+        findings = [.. Finding.PartialResult.Collect(End.Reason, End.CommittedRounds), .. findings];
         summary = summary with { Quality = ModelSummary.AddFindings(ModelSummary.Warned(summary.Quality, warning), findings) };
         return summary.Measured(test?.Metrics(Task.ClassNames), "test")
             .With(sites with

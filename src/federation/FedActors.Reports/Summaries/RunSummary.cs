@@ -148,11 +148,18 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BestRound? Best { get; init; }
 
-    /// <summary>Why the run ended: rounds-done, target-reached, no-improvement, time-spent, budget-spent, stopped, failed or stepped-down.</summary>
+    /// <summary>
+    /// Why the run ended: rounds-done, target-reached, no-improvement, time-spent, budget-spent, wait-expired,
+    /// unmaskings-spent, stopped, failed or stepped-down.
+    /// </summary>
     public required string EndReason { get; init; }
 
     [JsonConverter(typeof(OutcomeConverter))]
     public RunOutcome Outcome { get; init; }
+
+    /// <summary>Why the model is a partial result: wait-expired or unmaskings-spent. Null if it is not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Partial { get; init; }
 
     public required string EndDetail { get; init; }
 

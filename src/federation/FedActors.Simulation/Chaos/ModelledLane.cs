@@ -124,6 +124,7 @@ internal sealed class ModelledLane(LifecycleCluster cluster, ModelledLeader lead
         else if (answered == asked.Length || (answered >= run.Quorum && run.Required.Count == 0))
         {
             run.Committed += IsInRounds ? 1 : 0;
+            leader.Post(new LifecycleInput.RoundCommitted(run.Name));
             run.Required = Step == RunStep.FixCohort ? asked : run.Required;
             run.StepsDone.Add(Step!.Value);
             if (Step == RunStep.Describe)

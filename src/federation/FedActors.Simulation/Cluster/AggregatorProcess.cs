@@ -106,6 +106,16 @@ internal sealed class AggregatorProcess : IClientLinks
         _cluster.SendDownToAll(this, message);
     }
 
+    private void Observe(Instant now, RunEvent happened)
+    {
+        if (Run.Leader == this)
+        {
+            Run.Wait?.Hear(happened);
+        }
+
+        Run.Observed?.Invoke(this, now, happened);
+    }
+
     private void OnFatal(Exception cause)
     {
         Kill();
@@ -148,7 +158,7 @@ internal sealed class AggregatorProcess : IClientLinks
             Stepped = Run.Steps.Offer,
             Evaluator = Run.Task.Evaluator,
             Clock = () => Seed.Time.Now,
-            Observe = (now, happened) => Run.Observed?.Invoke(this, now, happened),
+            Observe = Observe,
             Ended = end => Run.OnEnded(this, end),
             MayPerform = Run.MayPerform is { } may ? effect => may(this, effect) : null,
             MayGoOn = Run.MayGoOn is { } goesOn ? effect => goesOn(this, effect) : null,

@@ -27,6 +27,7 @@ internal sealed class SimulatedRun
         AttackOptions attack = cluster.Options.Attack;
         Malicious = attack.Kind == AttackKind.None ? null : new MaliciousCentres(attack, Task, Options.Seed);
         IsSubmitted = HasBegun = index == 0;
+        Wait = cluster.Place is null && setup.Run.WaitMax is { } limit ? new SimulatedWait(this, limit) : null;
         _lifecycle = HasBegun ? Schedule(beside: null) : null;
     }
 
@@ -86,6 +87,9 @@ internal sealed class SimulatedRun
 
     /// <summary>Whether every training task of this run fails.</summary>
     public bool IsTrainerBroken { get; set; }
+
+    /// <summary>Null if the run waits without a limit, or belongs to a region, whose parent ends it.</summary>
+    public SimulatedWait? Wait { get; }
 
     public RunEnd? End { get; private set; }
 

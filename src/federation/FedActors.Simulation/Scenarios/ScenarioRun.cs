@@ -64,7 +64,8 @@ internal static class ScenarioRun
         }
 
         long stall =
-            scenario.Runs.Select(run => run.Run.TaskTimeMax * 50).Append(StallMin).Max().Ticks / TimeSpan.TicksPerMicrosecond;
+            scenario.Runs.Select(run => (run.Run.TaskTimeMax * 50) + (run.Run.WaitMax ?? TimeSpan.Zero))
+                .Append(StallMin).Max().Ticks / TimeSpan.TicksPerMicrosecond;
         cluster.Start();
         cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > stall
             || (cluster.HasConcurrentRuns && ended == recorders.Length));

@@ -26,4 +26,16 @@ public enum RunEndReason
 
     /// <summary>Another aggregator has taken over with a newer epoch.</summary>
     SteppedDown,
+
+    /// <summary>The run waited for longer than its limit. What it has computed so far is a partial result.</summary>
+    WaitExpired,
+
+    /// <summary>The sites will unmask no further sum. What the run has computed so far is a partial result.</summary>
+    UnmaskingsSpent,
+}
+
+internal static class RunEndReasons
+{
+    /// <summary>Whether the run ended before its work was done, and delivers the best result that it has, if any.</summary>
+    public static bool IsCutShort(this RunEndReason reason) => reason is RunEndReason.WaitExpired or RunEndReason.UnmaskingsSpent;
 }

@@ -80,4 +80,7 @@ public abstract record RunInput
 
     /// <summary>Stop the run. An open round is abandoned, and committed rounds are kept.</summary>
     public sealed record StopRequested(string Reason) : RunInput;
+
+    /// <summary>The run has waited for too long. It ends like a stopped run, but with a partial result.</summary>
+    internal sealed record WaitExpired(string Detail) : RunInput;
 }

@@ -13,7 +13,7 @@ public sealed class RunMachine
     private Instant _startedAt;
     private RoundNumber _firstAfterTakeOver;
     private bool _hasReportedWaiting;
-    private string? _stopReason;
+    private (RunEndReason Reason, string Detail)? _stopReason;
     private int _tracked;
 
     /// <summary>Creates a state machine that is idle until it receives <see cref="RunInput.Start"/>.</summary>
@@ -142,7 +142,8 @@ public sealed class RunMachine
             case RunInput.SetWish desired: OnDesiredState(desired.Wish); break;
             case RunInput.Steer steer: OnSteer(now, steer.Change); break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
-            case RunInput.StopRequested stop: OnStop(stop.Reason); break;
+            case RunInput.StopRequested stop: OnStop(RunEndReason.Stopped, stop.Reason); break;
+            case RunInput.WaitExpired expired: OnStop(RunEndReason.WaitExpired, expired.Detail); break;
             default: throw new InvariantBrokenException($"A run cannot handle {input.GetType().Name}.");
         }
     }
@@ -274,9 +275,9 @@ public sealed class RunMachine
 
     private void StopOrStartRound(Instant now)
     {
-        if (_stopReason is { } reason)
+        if (_stopReason is var (reason, detail))
         {
-            Stop(RunEndReason.Stopped, reason);
+            Stop(reason, detail);
         }
         else if (Options.TimeBudget is { } budget && now - _startedAt >= budget)
         {
@@ -622,7 +623,7 @@ public sealed class RunMachine
     {
         if (desired == RunWish.Stop)
         {
-            OnStop("an operator stopped the run");
+            OnStop(RunEndReason.Stopped, "an operator stopped the run");
         }
         else if (IsPaused != (desired == RunWish.Pause))
         {
@@ -657,7 +658,7 @@ public sealed class RunMachine
         Stop(RunEndReason.SteppedDown, reason);
     }
 
-    private void OnStop(string reason)
+    private void OnStop(RunEndReason reason, string detail)
     {
         if (_stopReason is null && Round is { Phase: RoundPhase.Committing }
             or { Phase: RoundPhase.Closing, Plan: { Query: not null, Ending: null } })
@@ -665,15 +666,15 @@ public sealed class RunMachine
             // A commit is in progress and may already have reached the journal. Wait for it, so that the run's result lists the
             // committed rounds correctly. A closing round may hold the work of many follow-up queries.
             // A second stop request does not wait.
-            _stopReason = reason;
+            _stopReason = (reason, detail);
             return;
         }
 
         // A task that the stop interrupts has missed no deadline.
-        StepRound(default, new RoundInput.Abandon(reason));
+        StepRound(default, new RoundInput.Abandon(detail));
         Effects.RemoveAll(effect => effect is RoundEffect.Report(RunEvent.SlotEnded { Outcome: SlotOutcome.Straggler }));
         Round = null;
-        Stop(RunEndReason.Stopped, reason);
+        Stop(reason, detail);
     }
 
     private void StopIfFinished(RoundRecord record)
@@ -696,8 +697,8 @@ public sealed class RunMachine
                 Answer(late, UpdateAnswer.RefusedLate, "the run has ended");
             }
 
-            // A failed run may be resumed once the cause is fixed, so the clients keep their finished work.
-            if (reason != RunEndReason.Failed)
+            // A run that has failed or was cut short may be resumed, so the clients keep their finished work.
+            if (reason != RunEndReason.Failed && !reason.IsCutShort())
             {
                 Effects.Add(new RoundEffect.SendToAll(new ClientMessage.RunEnded(detail)));
             }

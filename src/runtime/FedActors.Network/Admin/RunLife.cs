@@ -34,6 +34,14 @@ internal abstract record RunLife
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RunWait? WaitsFor { get; init; }
 
+    /// <inheritdoc cref="RunRecord.WaitEnds"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? WaitEnds { get; init; }
+
+    /// <summary>Why the run's model is a partial result: wait-expired or unmaskings-spent. Null if it is not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Partial { get; init; }
+
     /// <inheritdoc cref="RunRecord.Reopenings"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunReopening>? Reopenings { get; init; }
@@ -42,7 +50,11 @@ internal abstract record RunLife
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDeleted { get; init; }
 
-    public static T Add<T>(T view, RunRecord record)
+    /// <summary>Whether the run was cut short after a commit. An unfinished analysis has nothing to deliver.</summary>
+    public static bool IsPartial(RunRecord record, int committed) =>
+        record is { Kind: RunKind.Training or RunKind.Trees, End: { } end } && end.Reason.IsCutShort() && committed > 0;
+
+    public static T Add<T>(T view, RunRecord record, int committed)
         where T : RunLife => view with
         {
             Kind = RunFilter.WordFor(record.Kind),
@@ -54,6 +66,8 @@ internal abstract record RunLife
             Since = Moment(record.Since),
             WaitsFor = record.State is LifecycleState.Waiting wait
                 ? new RunWait(RunFilter.WordFor(wait.For), wait.Parties) : null,
+            WaitEnds = record is { State: LifecycleState.Waiting, WaitEnds: { } ends } ? Moment(ends) : null,
+            Partial = IsPartial(record, committed) ? RunFilter.WordFor(record.End!.Reason) : null,
             Reopenings = record.Reopenings is [] ? null : [.. record.Reopenings.Select(
                 each => new RunReopening(RunFilter.WordFor(each.Cause), RunFilter.WordFor(each.From), each.By, Moment(each.At)))],
             IsDeleted = record.IsDeleted,

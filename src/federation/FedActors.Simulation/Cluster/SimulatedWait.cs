@@ -1,0 +1,87 @@
+namespace FedActors.Simulation.Cluster;
+
+/// <summary>
+/// Applies <c>run.wait-max</c> to a simulated run, in virtual time. Like a cluster's life cycle, it adds up the waits between
+/// two commits, and it outlasts a failover.
+/// </summary>
+internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
+{
+    private const int NamedMax = 20;
+
+    // An expired run may have no leader, or lose it before the end is recorded.
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    private IReadOnlyList<ClientId>? _missing;
+    private long? _since;
+    private TimeSpan _spent;
+    private bool _hasTimer;
+
+    private EventLoop Loop => run.Cluster.Loop;
+
+    private TimeSpan Waited => _spent + TimeSpan.FromMicroseconds(Loop.Microseconds - (_since ?? Loop.Microseconds));
+
+    public void Hear(RunEvent happened)
+    {
+        switch (happened)
+        {
+            case RunEvent.WaitingForMembers waiting:
+                _missing = waiting.Missing;
+                Begin();
+                break;
+            case RunEvent.RoundFailed { Attempt: > 1 }:
+                Begin();
+                break;
+            case RunEvent.RoundStarted { Plan: { Attempt: 1 } or { Query: not null } }:
+                (_spent, _since) = (Waited, null);
+                break;
+            case RunEvent.RoundCommitted or RunEvent.Paused:
+                (_spent, _since, _missing) = (TimeSpan.Zero, null, null);
+                break;
+        }
+    }
+
+    private void Begin()
+    {
+        _since ??= Loop.Microseconds;
+        if (!_hasTimer)
+        {
+            CheckAfter(limit - Waited);
+        }
+    }
+
+    private void CheckAfter(TimeSpan delay)
+    {
+        _hasTimer = true;
+        Loop.After(delay, Check);
+    }
+
+    private void Check()
+    {
+        _hasTimer = false;
+        if (_since is null || run.End is not null)
+        {
+            return;
+        }
+
+        if (Waited < limit)
+        {
+            CheckAfter(limit - Waited);
+            return;
+        }
+
+        if (run.Leader is { IsAlive: true } leader)
+        {
+            leader.Inbox.Tell(new RunInput.WaitExpired($"it waited longer than run.wait-max for {NameAbsent(leader)}"));
+        }
+
+        CheckAfter(RetryAfter);
+    }
+
+    private string NameAbsent(AggregatorProcess leader)
+    {
+        IEnumerable<ClientId> all = Enumerable.Range(0, run.Cluster.Centres).Select(site => new ClientId(site));
+        ClientId[] absent = [.. (_missing ?? all.Where(site => !leader.Machine.Roster.IsPresent(site))).Take(NamedMax)];
+        IEnumerable<string> names = run.Options.Queries?.NamesOf(absent) ?? absent.Select(site => $"{site}");
+        return absent.Length == 0 ? "enough updates for a round" : string.Join(", ", names);
+    }
+}
