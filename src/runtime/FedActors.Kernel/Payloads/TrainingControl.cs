@@ -30,6 +30,9 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>Whether the run asked for validation losses in vain.</summary>
     public bool LacksValidation { get; init; }
 
+    /// <summary>The sites that are excluded as faulty; null if there are none.</summary>
+    public IReadOnlyList<int>? Excluded { get; init; }
+
     /// <summary>The validation losses that are being collected; null if there are none.</summary>
     public ValidationSum? Pending { get; init; }
 
