@@ -68,6 +68,8 @@ internal static class RunDefaults
             int majority = Math.Min(Math.Min(sites - 1, (sites / 2) + 1), stated.Int("run.members-min", sites));
             yield return "run.cohort=all";
             yield return $"run.uploads-min={Math.Min(sites, Math.Max(least, majority))}";
+            int statedMin = Math.Max(stated.Int("run.uploads-min", 1), stated.Int("run.members-min", 1));
+            yield return $"run.shift-min={Math.Max(least, statedMin)}";
         }
         else if (!((string[])["run.cohort", "run.members-min", "run.uploads-min"]).Any(stated.HasValue))
         {

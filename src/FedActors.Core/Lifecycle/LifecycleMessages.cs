@@ -65,6 +65,9 @@ internal sealed record SiteNeed(IReadOnlyList<string> Ready)
 
     public int SitesMin { get; init; }
 
+    /// <summary>Whether the ready sites have had their turn, so that only the others can let the step proceed.</summary>
+    public bool AwaitsShift { get; init; }
+
     /// <summary>An obstacle that further sites would not remove.</summary>
     public WaitReason? Obstacle { get; init; }
 }

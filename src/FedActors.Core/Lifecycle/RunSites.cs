@@ -21,7 +21,8 @@ internal sealed class RunSites(RunPlan plan)
     public int Min => Math.Max(Quorum, Need?.SitesMin ?? 0);
 
     /// <summary>Whether the sites that are connected and do not object are enough for the run to proceed.</summary>
-    public bool AreEnough => Need?.Obstacle is null && Required.Concat(Awaited).All(IsAvailable) && Available >= Min;
+    public bool AreEnough =>
+        Need is null or { Obstacle: null, AwaitsShift: false } && Required.Concat(Awaited).All(IsAvailable) && Available >= Min;
 
     public int Available => Eligible.Count(IsAvailable);
 
@@ -56,7 +57,8 @@ internal sealed class RunSites(RunPlan plan)
         string[] left = [.. Eligible.Where(site => !IsLost(site)).Order(StringComparer.Ordinal)];
         string[] approving =
             [.. left.Where(site => VerdictOf(site)?.Decision == Acceptance.Waiting && Roster.Connected.Contains(site))];
-        string[] missing = [.. AreEnough ? left.Except(Ready) : left.Where(site => !IsAvailable(site))];
+        bool lacksReadySites = AreEnough || Need is { AwaitsShift: true };
+        string[] missing = [.. lacksReadySites ? left.Except(Ready) : left.Where(site => !IsAvailable(site))];
         (WaitReason reason, IEnumerable<string> parties) = Need?.Obstacle switch
         {
             WaitReason.Operator => (WaitReason.Operator, []),

@@ -12,6 +12,8 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
     private bool _isStored;
     private (long Changes, long Examples) _announced;
 
+    protected override bool AwaitsDropouts => false;
+
     public override bool TryHandle(Instant now, RunInput input)
     {
         switch (input)

@@ -176,6 +176,14 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>A site's secret shares must fit in one message, which limits the growth of a masked cohort.</summary>
     internal override int SelectedMax => SelectsAll && Encryption is not null ? Math.Max(SlotsMax, 400) : base.SelectedMax;
 
+    /// <remarks>With masks or a robust rule, the quorum is part of a guarantee.</remarks>
+    internal override int? SmallestShift => this switch
+    {
+        not { ShiftMin: not null, SelectsAll: true, IsRegion: false, IsEvaluation: false } => null,
+        { Encryption: null, Rule: null } => ShiftMin,
+        _ => Math.Max(ShiftMin.Value, UploadsMin),
+    };
+
     internal override PacingFreedom Freedom =>
         Privacy is not null || Local.ExamplePrivacy is not null ? PacingFreedom.Wait
             : Local.GradientOnly || IsEvaluation ? PacingFreedom.CloseEarly

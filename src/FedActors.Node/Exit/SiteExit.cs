@@ -121,6 +121,12 @@ internal sealed class SiteExit(
         }
 
         SiteTable? table = DescriptionOf(part, withSums);
+        if (table is not null && part.Description is { Study: null } run)
+        {
+            int least = Math.Max(part.Rules.Policy?.CohortMin ?? 1, part.NeedsApproval ? run.Protection.UploadsMin : 1);
+            table = table with { SitesMin = least > 1 ? least : null };
+        }
+
         if (table is null && part is { IsAccepted: true, Description.Validation: not null })
         {
             return SendAsync(

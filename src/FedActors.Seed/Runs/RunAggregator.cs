@@ -9,6 +9,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
     private AggregatorHost? _host;
     private AggregatorHostOptions? _options;
     private (RunWish Wish, Steering Quorum) _wanted = (RunWish.Run, Steering.None);
+    private int? _turns;
 
     // The pending store operations of aggregators that have stepped down.
     private Task _work = Task.CompletedTask;
@@ -88,11 +89,25 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             if (_options.Cohort is null)
             {
                 int own = _options.Asking(_options.Federation.Run).MembersMin;
-                _host.Actor.Tell(new RunInput.Steer(quorum with { MembersMin = quorum.MembersMin ?? own }));
+                _host.Actor.Tell(new RunInput.Steer(quorum with { MembersMin = quorum.MembersMin ?? own }, _turns));
             }
 
             _host.Actor.Tell(new RunInput.SetWish(wish));
             return _options.IsMain;
+        }
+    }
+
+    /// <summary>Tells the aggregator if the number of sites that can have a turn has changed.</summary>
+    public void RefreshTurns(SiteRoster roster)
+    {
+        int turns = CountTurns(roster);
+        lock (_gate)
+        {
+            if (_turns != turns && _options?.Federation.Run.ShiftMin is not null)
+            {
+                _turns = turns;
+                Steer(_wanted.Wish, _wanted.Quorum);
+            }
         }
     }
 
@@ -107,6 +122,10 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             return _work;
         }
     }
+
+    /// <summary>A site that has declined the run is owed no turn, and an operator's number of sites is final.</summary>
+    private int CountTurns(SiteRoster roster) =>
+        progress.IsQuorumGiven ? progress.Quorum.MembersMin : roster.Valid.Except(lane.Tables.Decisions.Lost).Count();
 
     private static LeaderTerms TermsOfQueries(LeaderTerms terms, QueryOptions cohort) => terms with
     {

@@ -67,6 +67,9 @@ internal sealed class RunScope
     /// <summary>The columns that the sites agreed on; null if the run needs no agreement.</summary>
     public AgreedColumns? Columns { get; set; }
 
+    /// <summary>The sites that were present when the columns were agreed, if the sites take turns; otherwise null.</summary>
+    public IReadOnlyList<ReportedTable>? FirstShift { get; set; }
+
     /// <summary>The sites of an analysis run; null until they are fixed.</summary>
     public FixedCohort? Cohort { get; set; }
 

@@ -55,6 +55,9 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                 case RunEvent.MemberDescribed member: unfit.Remove(member.Client); break;
                 case RunEvent.MemberEmpty { Reason: null } member: empty.Remove(member.Client); break;
                 case RunEvent.MemberEmpty member: empty.Add(member.Client); break;
+                case RunEvent.WaitingForMembers { Served: { } served }:
+                    Stall(new SiteNeed([.. served.Select(lane.NameOf)]) { AwaitsShift = true });
+                    break;
                 case RunEvent.WaitingForMembers waiting:
                     // A training round with enough members only waits for stragglers, which its own time-outs handle. A query
                     // waits without limit for a member that is overdue.
@@ -85,6 +88,7 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                 case RunEvent.RoundStarted { Plan.Attempt: > 1 } when retrying is not null:
                     Stall(retrying);
                     break;
+                case RunEvent.SlotReopened when cohort is not null:
                 case RunEvent.RoundStarted or RunEvent.RoundCommitted or RunEvent.WaitingForAbove:
                     (_isUnderWay ? null : tell)?.Invoke(new LifecycleInput.Progressed(run));
                     (_ofAggregator, _told, _isUnderWay, retrying) = (null, null, true, null);

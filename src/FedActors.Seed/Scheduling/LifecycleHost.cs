@@ -166,6 +166,7 @@ internal sealed class LifecycleHost : IRunKeeper
         }
 
         run.Scope?.Stalls.Refresh();
+        run.Scope?.Aggregator.RefreshTurns(_roster);
         run.Scope?.Progress.Meter?.Save();
         _ = run.Scope?.Progress.Timeline?.SaveAsync();
     }

@@ -106,6 +106,7 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             record = record with { Kind = record.End is null ? StartedRuns.KindOf(options) : record.Kind };
             record = (!isOwn || begun.Configuration == known.Configuration)
                 && StoredEnds.Of(_store, known, begun.Run, _seed.Clock()) is { } end
+                && !ShiftTurns.MayBeOwed(begun.Run, StoredEnds.LastOf(_store, record.Name))
                 ? Ended(LifecycleState.Ended.Of(end.Reason, end.Detail)) : record;
             return (new PlannedRun(record.End is null ? options : begun) { Task = isOwn ? ownTask : null }, record);
         }

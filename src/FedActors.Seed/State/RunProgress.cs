@@ -87,6 +87,9 @@ internal sealed class RunProgress
     /// <summary>The run's quorum, including operators' changes.</summary>
     public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_run.MembersMin, _run.UploadsMin));
 
+    /// <inheritdoc cref="RoundOptions.SmallestShift"/>
+    public int? SmallestShift => _gate.Read(() => _run.SmallestShift);
+
     /// <summary>Whether the run is asynchronous, so that no site waits for another.</summary>
     public bool IsAsynchronous => _run.Versions is not null;
 
@@ -229,6 +232,12 @@ internal sealed class RunProgress
                 case RunEvent.WaitingForMembers { Missing: { } missing } when _cohort is not null:
                     (_phase, _notice) = ("waiting",
                         new RunNotice.SitesMissing(_cohort.NamesOf(missing), _cohort.Cohort.Count, IsFixed: true, _options));
+                    break;
+                case RunEvent.WaitingForMembers { Served: not null } turns:
+                    (_phase, _needed, _notice) = ("waiting", null, new RunNotice.NextShift(turns.Members, turns.Needed));
+                    break;
+                case RunEvent.SlotReopened when _notice is RunNotice.SitesMissing:
+                    (_phase, _notice) = ("collecting", null);
                     break;
                 case RunEvent.WaitingForMembers waiting: (_phase, _needed, _notice) = ("waiting", waiting.Needed, Missing(waiting.Members, waiting.Needed)); break;
                 case RunEvent.WaitingForAbove waiting: (_phase, _needed, _notice) = ("waiting", null, new RunNotice.AboveIsBusy(waiting.Round?.Value)); break;

@@ -84,6 +84,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             int needed = Math.Max(membersMin, uploadsMin);
             IReadOnlyList<ReportedTable> sites = tables.Present;
             (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
+            bool hasSettled = time.GetElapsedTime(changed) >= ShiftQuorum.SettleTime;
+            run.FirstShift = hasSettled && IsShift(run, sites, needed) ? sites : null;
+            sites = run.FirstShift is null ? sites : tables.Visitors;
+
             // Every site of a standing federation is known, so nobody else is expected.
             bool isComplete = run.Record.SitesAtSubmission > 1
                 && !run.Term.Seed.Sites.Roster().Valid.Except(sites.Select(site => site.Site)).Any();
@@ -115,6 +119,12 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             await heard.WaitAsync(quiet > TimeSpan.Zero ? quiet : PollInterval, cancellation);
         }
     }
+
+    /// <summary>Whether enough sites have described their tables in turn, and the present ones may begin alone.</summary>
+    private static bool IsShift(RunScope run, IReadOnlyList<ReportedTable> present, int needed) =>
+        present.Count < needed && run.Lane.Tables.Visitors.Count >= needed && run.Options.Validation is null
+        && present.Count >= run.Progress.SmallestShift && present.Count >= Steering.MaskedMin(run.Options.Run)
+        && !present.Any(site => site.Table?.SitesMin > present.Count);
 
     /// <param name="draft">The merged draft schema, or null if no site has described a table.</param>
     private bool TryMerge(RunScope run, IReadOnlyList<ReportedTable> sites, out SchemaDraft? draft)
@@ -169,7 +179,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             return new AgreedColumns(draft.Schema);
         }
 
-        ReportedTable[] giving = [.. sites.Where(site => site.Table is { GivesSums: true })];
+        ReportedTable[] giving = [.. (run.FirstShift ?? sites).Where(site => site.Table is { GivesSums: true })];
         if (giving.Length >= Math.Max(1, Steering.MaskedMin(run.Options.Run)))
         {
             return AgreedColumns.Unscaled(draft) with { Draft = draft, Giving = giving };

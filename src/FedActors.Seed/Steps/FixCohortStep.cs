@@ -61,8 +61,6 @@ internal sealed class FixCohortStep : IRunStep
     {
         IReadOnlyList<string> named = run.Options.Run.Sites;
         int? needed = Needed(run);
-        ReportedTable[] ready = [.. run.Lane.Tables.Present
-            .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
 
         // Secure aggregation is the default in a federation of three or more sites, whether or not they answer. An outage or a
         // refusal therefore never removes it.
@@ -73,6 +71,11 @@ internal sealed class FixCohortStep : IRunStep
         bool isMasked = run.Options.Run.Encryption is not null
             || (run.Options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
         int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
+
+        // Without masks, a site that the run needs in any case may describe its table in one shift and answer in the next.
+        bool countsDeparted = !isMasked && promised >= sites && !run.Options.Run.IsRegion;
+        ReportedTable[] ready = [.. (countsDeparted ? run.Lane.Tables.Visitors : run.Lane.Tables.Present)
+            .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
         if (promised != _promised)
         {
             Describe(run, promised);

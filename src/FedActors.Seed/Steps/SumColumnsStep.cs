@@ -57,13 +57,22 @@ internal sealed class SumColumnsStep : IRunStep
             : MaskedTotalsAsync(run, sums, draft, giving, cancellation));
         FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), totals.Values, rowsMin, cellMin);
         int counted = StoredColumns.SitesOf(run.Store, sums.Run.RunId);
-        string sites = counted < wanted ? $"{counted} of {wanted} sites (the others were late)" : "all sites";
+        string asked = run.FirstShift is null ? "all sites" : "the sites of the present shift";
+        string sites = counted < wanted ? $"{counted} of {wanted} sites (the others were late)" : asked;
         run.Log.Event(counted < wanted ? LogLevel.Warning : LogLevel.Information, "columns",
             $"the column statistics cover {found.Rows} rows from {sites}; numeric columns are scaled by the pooled means and "
             + "standard deviations", ("rows", found.Rows),
             ("run", sums.Name));
-        return found.Complete(draft.Schema);
+        Schema scaled = found.Complete(draft.Schema);
+        return run.FirstShift is null ? scaled : ScaleConstants(scaled, found, draft.Schema);
     }
+
+    /// <summary>A column that is constant or empty in one shift may vary in another, so it keeps the draft's scale.</summary>
+    private static Schema ScaleConstants(Schema scaled, FederationStatistics found, Schema draft) => scaled with
+    {
+        Columns = [.. scaled.Columns.Select((column, place) => column.HasCategories || found.Columns[place].Deviation > 0
+            ? column : column with { Deviation = draft.Columns[place].Deviation })],
+    };
 
     /// <summary>
     /// Returns the column totals from secure aggregation. Sites help to unmask at most two sums that start from the same model,

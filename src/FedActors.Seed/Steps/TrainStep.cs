@@ -104,6 +104,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
     {
         if (above is null)
         {
+            options = options with { Asking = rounds => rounds with { BeginsInShifts = run.FirstShift is not null } };
             return await run.Aggregator.Start(options).Result.WaitAsync(cancellation);
         }
 

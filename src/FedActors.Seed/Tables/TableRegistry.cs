@@ -19,6 +19,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<ClientId, ReportedTable> _told = [];
+
+    // The descriptions of nodes that have disconnected, until they return.
+    private readonly SortedDictionary<ClientId, ReportedTable> _departed = [];
     private readonly HashSet<ClientId> _askers = [];
     private readonly SortedDictionary<ClientId, JudgedModel> _judged = [];
     private readonly ChangeSignal _news = new();
@@ -54,6 +57,13 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         [.. _told.Values.Where(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter && (told.ReadsSchema
             || time.GetElapsedTime(
                 told.SinceAt, told.HeardAt) >= (_askers.Contains(told.Client) ? GoneAfter * 5 : MaySpeakFor)))]);
+
+    /// <summary>The present sites, and those that have described their data for this run and have left since.</summary>
+    public IReadOnlyList<ReportedTable> Visitors => _gate.Read<IReadOnlyList<ReportedTable>>(() =>
+    [
+        .. Present.Concat(_told.Values.Where(told => told.ReadsSchema)).Concat(_departed.Values)
+            .DistinctBy(told => told.Client).Where(told => told.Flaw is null).OrderBy(told => told.Client),
+    ]);
 
     /// <summary>The number of nodes that are polling this registry because no run admits them yet.</summary>
     public int Waiting => _gate.Read<int>(() => _brief is { Stage: RunStage.Wait } ? _told.Values.Count(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter) : 0);
@@ -131,6 +141,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             {
                 _told.Remove(client);
             }
+
+            _departed.Clear();
 
             // Nodes that knocked while no run asked for their tables have had no chance to describe them.
             foreach ((ClientId client, ReportedTable knocked) in _told.ToArray())
@@ -253,7 +265,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             if (decision is Acceptance.Waiting or Acceptance.Declined)
             {
                 // The site's earlier description no longer applies.
-                _gate.Read(() => _told.Remove(client));
+                _gate.Read(() => _told.Remove(client) | _departed.Remove(client));
             }
 
             Heard.Raise();
@@ -331,7 +343,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         (SiteDecisions decisions, RunBrief? brief) = _gate.Read(() => (Decisions, _brief));
         if (decisions.IsOutsider(node.Name) && brief is not { Stage: RunStage.Ended })
         {
-            _gate.Read(() => _told.Remove(node.Client!.Value));
+            _gate.Read(() => _told.Remove(node.Client!.Value) | _departed.Remove(node.Client.Value));
             decisions.Hear(new SiteVerdict(node.Name, Acceptance.Declined));
             Heard.Raise();
         }
@@ -379,6 +391,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             if (IsOpen && _told.TryGetValue(client, out ReportedTable? told) && told.ReadsSchema && (said is null || ReferenceEquals(told.Table, said)))
             {
                 _told.Remove(client);
+                _departed[client] = told;
+            }
+
+            if (said is null)
+            {
+                _departed.Remove(client);
             }
         }
     }

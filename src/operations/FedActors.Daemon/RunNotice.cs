@@ -33,7 +33,8 @@ internal abstract record RunNotice
     public string? CauseForSites => this switch
     {
         NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending
-            or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "waiting until enough sites can take part",
+            or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare or NextShift =>
+            "waiting until enough sites can take part",
         TablesDiffer or ColumnsNotAdded => "the sites could not establish a common set of columns; the operators can see the "
             + "reason",
         Validating => "cross-validating the model before training",
@@ -89,6 +90,14 @@ internal abstract record RunNotice
             + $"available nodes can deliver only {Able}";
 
         public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+    }
+
+    public sealed record NextShift(int Served, int Expected) : RunNotice
+    {
+        public override string Cause => $"waiting for the next shift: {Served} of {Expected} sites have had their turn";
+
+        public override string Next => "no action is needed if the other sites will come online; "
+            + $"`fedactors resume --members-min {Served} --uploads-min {Served}` finishes the run without them";
     }
 
     public sealed record MasksNeedMore(int Able, int Needed) : RunNotice

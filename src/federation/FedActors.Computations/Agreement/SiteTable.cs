@@ -31,6 +31,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// </summary>
     public int? CellMin { get; init; }
 
+    /// <summary>The fewest sites with which this site trains, by its policy or approval; null if it has no minimum.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SitesMin { get; init; }
+
     /// <summary>All that a site states before a run with <c>person-privacy</c>; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SitePrivacy? Privacy { get; init; }

@@ -190,6 +190,16 @@ internal static class RunSettings
                 "duration of 1 s or more, auto, or null", "null", [])])
             .CountsNever().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Simulate))
         .Several(
+            (section, o) => section.HasValue("shift-min")
+                ? o with { ShiftMin = section.Int("shift-min", 1, min: 1, max: Roster.PopulationMax) } : o,
+            (o, _) => o.ShiftMin is { } sites ? new() { ["shift-min"] = sites } : [],
+            () => [new("shift-min",
+                "The fewest sites that may train as one shift. If enough sites come for run.members-min or run.uploads-min, but "
+                + "not at the same time, the run trains with those that are present. It then does not end before the other "
+                + "shifts of its data.centres sites have had their turn. Masks and the sites' policies keep their minimums. "
+                + "null needs the sites online together.", "whole number, 1 or more, or null", "null", [])])
+            .CountsNever().In(TheRun & When("run.cohort = all", o => o.Run.SelectsAll))
+        .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),
             (o, _) => o.Sites.Count == 0 ? [] : new() { ["sites"] = Texts.Json(o.Sites) },

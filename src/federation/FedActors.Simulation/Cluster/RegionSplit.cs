@@ -16,6 +16,7 @@ internal static class RegionSplit
         Run = options.Run with
         {
             CohortSize = options.Regions,
+            ShiftMin = null,
             OverSelection = 1,
             UploadsMin = Share(options.Run.UploadsMin, options.Regions, options.Run.CohortSize),
             MembersMin = Math.Min(options.Regions, Share(options.Run.MembersMin, options.Regions, options.Run.CohortSize)),

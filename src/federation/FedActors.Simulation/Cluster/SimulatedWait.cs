@@ -18,6 +18,8 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
 
     private EventLoop Loop => run.Cluster.Loop;
 
+    private IEnumerable<ClientId> Sites => Enumerable.Range(0, run.Cluster.Centres).Select(site => new ClientId(site));
+
     private TimeSpan Waited => _spent + TimeSpan.FromMicroseconds(Loop.Microseconds - (_since ?? Loop.Microseconds));
 
     public void Hear(RunEvent happened)
@@ -25,12 +27,13 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
         switch (happened)
         {
             case RunEvent.WaitingForMembers waiting:
-                _missing = waiting.Missing;
+                _missing = waiting.Served is { } served ? [.. Sites.Except(served)] : waiting.Missing;
                 Begin();
                 break;
             case RunEvent.RoundFailed { Attempt: > 1 }:
                 Begin();
                 break;
+            case RunEvent.SlotReopened when run.Options.Queries is not null:
             case RunEvent.RoundStarted { Plan: { Attempt: 1 } or { Query: not null } }:
                 (_spent, _since) = (Waited, null);
                 break;
@@ -79,8 +82,7 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
 
     private string NameAbsent(AggregatorProcess leader)
     {
-        IEnumerable<ClientId> all = Enumerable.Range(0, run.Cluster.Centres).Select(site => new ClientId(site));
-        ClientId[] absent = [.. (_missing ?? all.Where(site => !leader.Machine.Roster.IsPresent(site))).Take(NamedMax)];
+        ClientId[] absent = [.. (_missing ?? Sites.Where(site => !leader.Machine.Roster.IsPresent(site))).Take(NamedMax)];
         IEnumerable<string> names = run.Options.Queries?.NamesOf(absent) ?? absent.Select(site => $"{site}");
         return absent.Length == 0 ? "enough updates for a round" : string.Join(", ", names);
     }

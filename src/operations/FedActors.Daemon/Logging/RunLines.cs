@@ -63,6 +63,10 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             case RunEvent.MemberEmpty { Reason: { } reason } empty:
                 Say(LogLevel.Warning, "unfit", $"{nameOf(empty.Client)} is not selected: {reason}", ("site", nameOf(empty.Client)), ("reason", reason));
                 break;
+            case RunEvent.WaitingForMembers { Served: not null } turns:
+                Say(LogLevel.Information, "waiting", new RunNotice.NextShift(turns.Members, turns.Needed).Cause,
+                    ("members", turns.Members), ("needed", turns.Needed));
+                break;
             case RunEvent.WaitingForMembers waiting:
                 Say(LogLevel.Information, "waiting", $"waiting for nodes: {waiting.Members} of {waiting.Needed} can take part", ("members", waiting.Members), ("needed", waiting.Needed));
                 break;

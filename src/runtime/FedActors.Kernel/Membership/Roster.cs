@@ -81,6 +81,9 @@ public sealed class Roster
     internal bool IsPresent(ClientId client) => (uint)client.Value < (uint)_entries.Length
         && _entries[client.Value] is { IsMember: true, IsAway: false, IsUnfit: false, Examples: > 0 };
 
+    internal ClientId[] ListPresent() =>
+        [.. Enumerable.Range(0, _entries.Length).Select(id => new ClientId(id)).Where(IsPresent)];
+
     public Incarnation IncarnationOf(ClientId client) =>
         (uint)client.Value < (uint)_entries.Length ? _entries[client.Value].Incarnation : default;
 

@@ -2,11 +2,16 @@ namespace FedActors.Core.Queries;
 
 /// <summary>
 /// The schedule of a computation: every round queries the same sites and needs an answer from each of them. The run waits
-/// indefinitely for a missing site, because sums over different sets of sites cannot be combined.
+/// for a missing site, because sums over different sets of sites cannot be combined. An unmasked query stays open meanwhile and
+/// keeps its answers, so the sites need not be online together.
 /// </summary>
 internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(run)
 {
-    private ClientId[] _reported = [];
+    // Sites that are online together connect within this time.
+    private static readonly TimeSpan GatherTime = TimeSpan.FromSeconds(1);
+
+    private ClientId[] _reported = [], _absent = [];
+    private Instant? _gathersUntil;
     private int _failures;
     private string? _closeFailure;
 
@@ -18,6 +23,12 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 
     /// <summary>The query of the next round.</summary>
     protected QueryTask? Query { get; set; }
+
+    /// <summary>
+    /// Whether a query stays open for absent sites. Masking keys end with a node's process, and a region with a missing site
+    /// leaves its parent run.
+    /// </summary>
+    protected virtual bool AwaitsDropouts => !queries.IsMasked;
 
     public override void OnStarted(Instant now, RunInput.Start start)
     {
@@ -33,15 +44,55 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     public override void StartRound(Instant now)
     {
         ClientId[] missing = Missing();
+        if (missing.Length > 0 && !MayBeginWithout(missing, now))
+        {
+            ReportMissing(missing);
+            return;
+        }
+
+        PlannedSlot[] slots = [.. queries.Cohort.Select(PlanSlot)];
+        Sha256Digest? keys = _keyed?.Slots.SequenceEqual(slots) == true ? _keyed.Keys : null;
+        RoundPlan plan = Plan(slots, now) with
+        {
+            Query = Query! with { Keys = keys },
+            Keys = keys,
+            AwaitsDropouts = AwaitsDropouts,
+
+            // An absent site states its size only when it returns. A query's sum does not depend on that size.
+            Slots = [.. slots.Select(slot => missing.Contains(slot.Client) ? slot with { ExamplesMax = long.MaxValue } : slot)],
+        };
+        (_reported, _absent) = ([], missing);
+        Run.Begin(plan, now, missing);
         ReportMissing(missing);
-        if (missing.Length > 0)
+    }
+
+    public override void OnCollecting(Instant now, RoundMachine round)
+    {
+        if (!round.Plan.AwaitsDropouts)
         {
             return;
         }
 
-        PlannedSlot[] slots = [.. queries.Cohort.Select(client => RoundPlanner.SlotOf(Run.Roster, client))];
-        Sha256Digest? keys = _keyed?.Slots.SequenceEqual(slots) == true ? _keyed.Keys : null;
-        Run.Begin(Plan(slots, now) with { Query = Query! with { Keys = keys }, Keys = keys }, now);
+        ClientId[] absent =
+            [.. round.Slots.Where(outcome => outcome == SlotOutcome.DroppedOut).Select(slot => queries.Cohort[slot])];
+        if (absent.Length > 0 && Run.IsOutOfTime(now))
+        {
+            Run.StepRound(now, new RoundInput.DeadlineDue());
+        }
+        else if (!absent.SequenceEqual(_absent))
+        {
+            ReportMissing(_absent = absent);
+        }
+    }
+
+    /// <summary>Begins another attempt if a site has returned with more rows than its slot allows.</summary>
+    public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
+    {
+        if (Run.Round is { Phase: RoundPhase.Collecting, Plan.AwaitsDropouts: true } open && Run.Roster.IsPresent(client)
+            && open.Slots.Find(client) is { } slot && open.OutcomeOf(slot) == SlotOutcome.DroppedOut)
+        {
+            Run.StepRound(now, new RoundInput.DeadlineDue());
+        }
     }
 
     public override bool TryHandle(Instant now, RunInput input)
@@ -95,6 +146,25 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
             with { Query = Query };
 
     protected ClientId[] Missing() => [.. queries.Cohort.Where(client => !Run.Roster.IsPresent(client))];
+
+    private PlannedSlot PlanSlot(ClientId client) => Run.Roster.IsPresent(client)
+        ? RoundPlanner.SlotOf(Run.Roster, client) : new PlannedSlot(client, Run.Roster.IncarnationOf(client), ExamplesMax: 1);
+
+    private bool MayBeginWithout(ClientId[] missing, Instant now)
+    {
+        if (!AwaitsDropouts || missing.Length == queries.Cohort.Count)
+        {
+            return false;
+        }
+
+        if (_gathersUntil is null)
+        {
+            _gathersUntil = now + GatherTime;
+            Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.Reconvene, GatherTime));
+        }
+
+        return now >= _gathersUntil;
+    }
 
     private string? RefusalsOf(RoundMachine failed)
     {

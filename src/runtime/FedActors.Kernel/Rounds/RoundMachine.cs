@@ -56,13 +56,22 @@ public sealed class RoundMachine
     private Instant Now => Slots.Now;
 
     /// <summary>Starts the attempt: opens the sum and sends a task to each selected client.</summary>
-    public void Begin(Instant now, List<RoundEffect> effects)
+    public void Begin(Instant now, List<RoundEffect> effects) => Begin(now, effects, absent: []);
+
+    /// <param name="absent">The clients that get their task only when they return.</param>
+    internal void Begin(Instant now, List<RoundEffect> effects, ClientId[] absent)
     {
         (Slots.Now, _effects) = (now, effects);
         Emit(RoundEffect.OpenSum.For(Plan));
         Report(new RunEvent.RoundStarted(Plan));
         for (int slot = 0; slot < Plan.Slots.Count; slot++)
         {
+            if (absent.Contains(Plan.Slots[slot].Client))
+            {
+                DropOut(slot);
+                continue;
+            }
+
             Ask(slot);
         }
 
@@ -407,11 +416,15 @@ public sealed class RoundMachine
     internal void CloseIfSettled()
     {
         bool isSettled = _buffer?.IsFull ?? (Slots.CountedSlots >= Plan.UploadsWanted || (Slots.OpenSlots == 0 && Folding == 0));
-        if (Phase == RoundPhase.Collecting && isSettled && (Slots.OpenSlots == 0 || _sum.Pending is null))
+        if (Phase == RoundPhase.Collecting && isSettled && (Slots.OpenSlots == 0 || _sum.Pending is null) && !StaysOpen)
         {
             StopTaking();
         }
     }
+
+    /// <summary>Whether the sites that have dropped out can still complete the sum.</summary>
+    private bool StaysOpen => Plan.AwaitsDropouts && Slots.CountedSlots < Plan.UploadsWanted
+        && !Slots.Where(outcome => outcome is SlotOutcome.Declined or SlotOutcome.Refused).Any();
 
     internal void StopTaking()
     {

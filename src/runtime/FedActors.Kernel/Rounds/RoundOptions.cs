@@ -52,6 +52,12 @@ public record RoundOptions
     /// <summary>Whether <see cref="MembersMin"/> applies only to the first round.</summary>
     internal bool StartsWithMembersMin { get; init; }
 
+    /// <summary>The fewest sites that may train as one shift; null if the run does not expect sites to take turns.</summary>
+    internal int? ShiftMin { get; init; }
+
+    /// <summary>Whether an earlier step of the run has seen the sites take turns.</summary>
+    internal bool BeginsInShifts { get; init; }
+
     /// <summary>Who last changed the pacing or the quorum; null if nobody has.</summary>
     internal string? SteeredBy { get; init; }
 
@@ -199,6 +205,9 @@ public record RoundOptions
 
     /// <summary>The largest number of sites that a round selects.</summary>
     internal virtual int SelectedMax => SelectsAll ? Roster.PopulationMax : SlotsMax;
+
+    /// <summary>The smallest shift that all settings allow; null if the run cannot train in shifts.</summary>
+    internal virtual int? SmallestShift => null;
 
     /// <summary>What automatic pacing may do about a slow site.</summary>
     internal virtual PacingFreedom Freedom => PacingFreedom.CloseEarly;

@@ -69,6 +69,9 @@ public sealed record RoundPlan
     /// <summary>Whether this attempt repeats one whose sum wrapped.</summary>
     internal bool IsRepetition { get; init; }
 
+    /// <summary>Whether the attempt keeps its sum and waits for the sites that have dropped out.</summary>
+    internal bool AwaitsDropouts { get; init; }
+
     /// <summary>How automatic compression rounds the model's change. It is chosen when the round closes.</summary>
     internal UpdateCompression? Download { get; init; }
 

@@ -41,6 +41,9 @@ public abstract record RunEvent
     {
         /// <summary>The sites that a computation is waiting for; null if the run does not need specific sites.</summary>
         public IReadOnlyList<ClientId>? Missing { get; init; }
+
+        /// <summary>The sites that have had their turn, if the run waits for the next shift; otherwise null.</summary>
+        internal IReadOnlyList<ClientId>? Served { get; init; }
     }
 
     /// <summary>A region is waiting for its parent run.</summary>

@@ -70,7 +70,8 @@ public abstract record RunInput
     /// <summary>
     /// An operator has changed the quorum or the pacing. A round that is already open keeps its quorum.
     /// </summary>
-    internal sealed record Steer(Steering Change) : RunInput;
+    /// <param name="TurnsMax">The number of sites for whose turn the run may wait; null if that is not limited.</param>
+    internal sealed record Steer(Steering Change, int? TurnsMax = null) : RunInput;
 
     /// <summary>
     /// Another aggregator has taken over. Stop without notifying the clients, so that their work for the open round remains

@@ -13,8 +13,14 @@ internal sealed record Steering(int? MembersMin = null, int? UploadsMin = null, 
 
     public T ApplyTo<T>(T run)
         where T : RoundOptions =>
-        (Pacing is null ? run : (T)run.With(Pacing))
-            with { MembersMin = MembersMin ?? run.MembersMin, UploadsMin = UploadsMin ?? run.UploadsMin };
+        (Pacing is null ? run : (T)run.With(Pacing)) with
+        {
+            MembersMin = MembersMin ?? run.MembersMin,
+            UploadsMin = UploadsMin ?? run.UploadsMin,
+
+            // No shift goes below a quorum that an operator has stated.
+            ShiftMin = UploadsMin > run.ShiftMin ? UploadsMin : run.ShiftMin,
+        };
 
     public override string ToString() => string.Join(" and ", new (string Name, object? Value)[]
     {

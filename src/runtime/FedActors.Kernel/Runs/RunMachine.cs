@@ -14,6 +14,9 @@ public sealed class RunMachine
     private RoundNumber _firstAfterTakeOver;
     private bool _hasReportedWaiting;
     private (RunEndReason Reason, string Detail)? _stopReason;
+
+    // The end that the last record asks for. It is put off while a shift is owed its turn.
+    private (RunEndReason Reason, string Detail)? _dueEnd;
     private int _tracked;
 
     /// <summary>Creates a state machine that is idle until it receives <see cref="RunInput.Start"/>.</summary>
@@ -29,6 +32,7 @@ public sealed class RunMachine
         _late = new LateUpdates(options);
         _limits = options.Sum.CreateLimits();
         Cohorts = new CohortSelector(sampler, Members, _limits);
+        (Turns, ShiftQuorum) = (new ShiftTurns(this), new ShiftQuorum(this));
         _schedule = Schedule.For(this);
     }
 
@@ -61,7 +65,13 @@ public sealed class RunMachine
     /// <summary>The measured speeds of the sites. They are kept only with automatic pacing.</summary>
     internal SiteTracker Sites { get; private set; } = new();
 
-    internal int MembersMin => Options.MembersNeeded(Committed.Value > 0);
+    internal ShiftTurns Turns { get; }
+
+    internal ShiftQuorum ShiftQuorum { get; }
+
+    internal int MembersMin => ShiftQuorum.Value ?? Options.MembersNeeded(Committed.Value > 0);
+
+    internal int UploadsMin => ShiftQuorum.Value ?? Options.UploadsMin;
 
     /// <summary>The effects of the current step.</summary>
     internal List<RoundEffect> Effects { get; private set; } = [];
@@ -140,7 +150,7 @@ public sealed class RunMachine
             case RunInput.TimerDue timer: OnTimer(now, timer.Timer); break;
             case RunInput.ForRound round: StepRound(now, round.Input); break;
             case RunInput.SetWish desired: OnDesiredState(desired.Wish); break;
-            case RunInput.Steer steer: OnSteer(now, steer.Change); break;
+            case RunInput.Steer steer: OnSteer(now, steer.Change, steer.TurnsMax); break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
             case RunInput.StopRequested stop: OnStop(RunEndReason.Stopped, stop.Reason); break;
             case RunInput.WaitExpired expired: OnStop(RunEndReason.WaitExpired, expired.Detail); break;
@@ -260,6 +270,8 @@ public sealed class RunMachine
     {
         (Setting, _firstAfterTakeOver) = (Setting.After(last), last.Round.Next);
         Setting.Rules.Recall(last);
+        Turns.Recall(last);
+        ShiftQuorum.Recall(last);
         foreach (RoundRecord record in recent)
         {
             _late.Recall(record);
@@ -279,7 +291,11 @@ public sealed class RunMachine
         {
             Stop(reason, detail);
         }
-        else if (Options.TimeBudget is { } budget && now - _startedAt >= budget)
+        else if (_dueEnd is { } due && !Turns.AreOwed)
+        {
+            Stop(due.Reason, due.Detail);
+        }
+        else if (Options.TimeBudget is { } budget && IsOutOfTime(now))
         {
             Stop(RunEndReason.TimeSpent, $"the time budget of {budget.TotalSeconds:0.#} s is spent");
         }
@@ -287,11 +303,19 @@ public sealed class RunMachine
         {
             Stop(RunEndReason.BudgetSpent, exhausted);
         }
+        else if (MayAsk && AwaitsNextShift)
+        {
+            ReportWaiting(new RunEvent.WaitingForMembers(Turns.Served.Count, Turns.Expected) { Served = [.. Turns.Served] });
+        }
         else if (MayAsk)
         {
             _schedule.StartRound(now);
         }
     }
+
+    private bool AwaitsNextShift => Turns.AreOwed && (_dueEnd is not null || Turns.IsShareSpent) && !Turns.IsNextShiftPresent;
+
+    internal bool IsOutOfTime(Instant now) => now - _startedAt >= Options.TimeBudget;
 
     internal int NextAttempt() => ++Attempt;
 
@@ -299,7 +323,8 @@ public sealed class RunMachine
     internal bool CanSum(int cohort) => _limits.Allows(Setting, cohort);
 
     /// <summary>Opens the planned round and passes control to the round's state machine.</summary>
-    internal void Begin(RoundPlan plan, Instant now)
+    /// <param name="absent">The planned sites that get their task only when they return.</param>
+    internal void Begin(RoundPlan plan, Instant now, params ClientId[] absent)
     {
         _hasReportedWaiting = false;
         foreach (PlannedSlot slot in plan.Slots)
@@ -308,7 +333,7 @@ public sealed class RunMachine
         }
 
         Round = new RoundMachine(plan, Setting);
-        Round.Begin(now, Effects);
+        Round.Begin(now, Effects, absent);
         foreach (LateUpdate update in _late.TakeWaiting())
         {
             OnLate(update, now);
@@ -326,15 +351,23 @@ public sealed class RunMachine
             return;
         }
 
-        _hasReportedWaiting = true;
-        int needed = Math.Max(Options.UploadsMin, MembersMin);
+        int needed = Math.Max(UploadsMin, MembersMin);
         while (needed < Options.CohortSize && !CanSum(needed))
         {
             needed++;
         }
 
         int present = Members.Responsive < MembersMin ? Members.Responsive : available;
-        Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(present, needed)));
+        ReportWaiting(new RunEvent.WaitingForMembers(present, needed));
+    }
+
+    private void ReportWaiting(RunEvent.WaitingForMembers waiting)
+    {
+        if (!_hasReportedWaiting)
+        {
+            _hasReportedWaiting = true;
+            Effects.Add(new RoundEffect.Report(waiting));
+        }
     }
 
     // Methods that route updates. An update that the open round does not accept is late, and is either queued for the next
@@ -438,6 +471,7 @@ public sealed class RunMachine
                     _late.Wait(left);
                 }
 
+                ShiftQuorum.NoteFailure(ended);
                 _schedule.OnFailed(now, ended);
                 break;
             case RoundPhase.Committed:
@@ -451,6 +485,7 @@ public sealed class RunMachine
         (Setting, Model, Attempt) = (Setting.After(record), record.NextModel, 0);
         _limits.OnCommitted();
         Cohorts.Enter(Options, record);
+        Turns.Enter(record);
         _schedule.OnCommitted(now, plan, record);
         StopIfFinished(record);
     }
@@ -632,8 +667,9 @@ public sealed class RunMachine
         }
     }
 
-    private void OnSteer(Instant now, Steering change)
+    private void OnSteer(Instant now, Steering change, int? turnsMax)
     {
+        Turns.TurnsMax = turnsMax;
         RoundOptions before = Options;
         (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(before).Validated() }, false);
         Setting.Rules.Steer(Options);
@@ -679,7 +715,8 @@ public sealed class RunMachine
 
     private void StopIfFinished(RoundRecord record)
     {
-        if (Setting.Rules.EndAfter(record) is (var reason, var detail))
+        _dueEnd = Setting.Rules.EndAfter(record);
+        if (_dueEnd is (var reason, var detail) && !Turns.AreOwed)
         {
             Stop(reason, detail);
         }

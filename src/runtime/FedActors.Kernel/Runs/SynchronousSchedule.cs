@@ -63,6 +63,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         }
 
         _reconvening = null;
+        Run.ShiftQuorum.Review(now);
         RoundOptions options = Run.Options;
         ReadOnlySpan<int> available = Run.Roster.Available();
         int slots = SlotsFor(available.Length);
@@ -85,6 +86,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         RoundPlan plan = RoundPlanner.Plan(
             Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline,
             Run.Sites.Stragglers.Select(late => Run.Roster.ExamplesOf(late.Client)).Where(examples => examples > 0));
+        plan = plan with { UploadsMin = Run.ShiftQuorum.Value ?? plan.UploadsMin };
         return options.IsAutoPaced ? _pacer.Pace(plan) : plan;
     }
 
@@ -95,7 +97,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     {
         RoundOptions options = Run.Options;
         int slots = Math.Min(options.SelectedMax, available);
-        return Run.Members.Responsive >= Run.MembersMin && available >= options.UploadsMin && Run.CanSum(slots) ? slots : 0;
+        return Run.Members.Responsive >= Run.MembersMin && available >= Run.UploadsMin && Run.CanSum(slots) ? slots : 0;
     }
 
     protected bool IsReconvening(Instant now) => _reconvening?.Waits(Run.Roster, now) == true;

@@ -1,0 +1,58 @@
+namespace FedActors.Core.Runs;
+
+/// <summary>
+/// Keeps a run from ending or using up its rounds before every shift has had its turn. A shift lasts hours, and a whole run may
+/// take seconds. A site that has had its turn is never waited for here.
+/// </summary>
+internal sealed class ShiftTurns(RunMachine run)
+{
+    private readonly SortedSet<ClientId> _served = [];
+    private bool _isHistoryLost;
+
+    /// <inheritdoc cref="RunInput.Steer.TurnsMax"/>
+    public int? TurnsMax { get; set; }
+
+    public IReadOnlyCollection<ClientId> Served => _served;
+
+    /// <summary>The number of sites that should have a turn.</summary>
+    public int Expected => CountExpected(run.Options, _served.Count, TurnsMax);
+
+    /// <summary>Whether the run has begun, and has rounds left for a site that is owed a turn.</summary>
+    public bool AreOwed =>
+        _served.Count > 0 && !_isHistoryLost && _served.Count < Expected && run.Committed.Value < run.Options.RoundsMax;
+
+    /// <summary>Whether a site that is owed a turn is present.</summary>
+    public bool IsNextShiftPresent => AreOwed && !run.Roster.ListPresent().All(_served.Contains);
+
+    /// <summary>Whether the sites so far have used their share of the rounds.</summary>
+    public bool IsShareSpent => (run.Committed.Value + 1L) * Expected > (long)run.Options.RoundsMax * _served.Count;
+
+    /// <summary>Whether a run may still owe a turn after this record, so that only its aggregator can end it.</summary>
+    public static bool MayBeOwed(RoundOptions options, RoundRecord? last) => options.SmallestShift is not null
+        && last?.Control?.Seen.Count is > 0 and var served && served < CountExpected(options, served, turnsMax: null);
+
+    public void Enter(RoundRecord committed)
+    {
+        if (run.Options.SmallestShift is not null)
+        {
+            _served.UnionWith(committed.Cohort);
+        }
+    }
+
+    /// <summary>Only the records of automatic training list the sites of all earlier rounds.</summary>
+    public void Recall(RoundRecord last)
+    {
+        if (run.Options.SmallestShift is not null)
+        {
+            _served.UnionWith((last.Control?.Seen ?? []).Select(site => new ClientId(site)));
+            _isHistoryLost = !_served.IsSupersetOf(last.Cohort);
+        }
+    }
+
+    /// <summary>Beyond <c>run.members-min</c>, absent sites are expected only if they could reach the quorum alone.</summary>
+    private static int CountExpected(RoundOptions options, int served, int? turnsMax)
+    {
+        int known = Math.Min(Math.Max(options.Population, options.MembersMin), turnsMax ?? int.MaxValue);
+        return known - served >= options.UploadsMin ? known : Math.Min(known, options.MembersMin);
+    }
+}
