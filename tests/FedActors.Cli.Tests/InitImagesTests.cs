@@ -113,6 +113,14 @@ public sealed class InitImagesTests : IDisposable
         Assert.Contains("0.png,blue,", Run("predict --model second --config study/network.conf --data new/blue/0.png").Output);
     }
 
+    [Fact]
+    public void A_simulation_of_the_folder_reads_each_sites_images()
+    {
+        Run("init --to study a=a b=b --model mlp");
+
+        Assert.Matches(@"(?s)damaged\.png.*accuracy 100\.0 %", Run("simulate study --rounds 40").Output);
+    }
+
     private CliOutcome Run(string command)
     {
         CliOutcome outcome = CliProcess.Run(_directory.Path, command.Split(' '));

@@ -12,12 +12,14 @@ internal static class SimulateCommand
         Option<string?> output =
             Options.Text("--out", "DIR", "With --live: where logs, model and measured scenario go. Default: runs/NAME-live.");
         Argument<string> file = Options.ConfigurationFile("SCENARIO.conf");
+        file.Description += " Or a folder from fedactors init, to simulate its run with its sites and their data.";
         var changes = new ChangeOptions(
             "Override the random seed, which determines the whole run.", "Override the data set's directory. Any IDX data set "
                 + "in MNIST format works.");
         return new DocumentedCommand("simulate", "Simulate a run in virtual time, reproducibly from one random seed.",
             "fedactors simulate hocon/scenarios/stragglers.conf",
             "fedactors simulate hocon/scenarios/quickstart.conf --seed 7 --rounds 50 --report runs/quickstart-report",
+            "fedactors simulate study --set fleet.file=fleet.csv",
             "fedactors simulate hocon/scenarios/fleet.conf --live",
             "fedactors simulate hocon/scenarios/concurrent-runs.conf",
             "fedactors simulate hocon/scenarios/byzantine.conf --report runs/byzantine")
@@ -26,8 +28,7 @@ internal static class SimulateCommand
             PageCommand.NoBrowser,
         }.Does(parsed =>
         {
-            string path = ConfigurationFile.Require(parsed.GetValue(file)!);
-            ScenarioOverrides overrides = changes.Of(parsed);
+            (string path, ScenarioOverrides overrides) = Open(parsed.GetValue(file)!, changes.Of(parsed), parsed.GetValue(live));
             if (parsed.GetValue(live))
             {
                 return playLive(parsed, path, overrides, parsed.GetValue(output));
@@ -51,7 +52,7 @@ internal static class SimulateCommand
                     + "final results. Simulate a single run, or use --report.");
             }
 
-            string repeat = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
+            string repeat = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
             return table is not null ? new ComparisonSession(parsed).Execute(table, path, overrides, repeat)
                 : root.SectionList("concurrent.runs").Count > 0
                 ? new ConcurrentSession(parsed).Execute(() => Load(path, overrides), repeat)
@@ -70,11 +71,35 @@ internal static class SimulateCommand
         return Scenario.Load(path, overrides);
     }
 
+    /// <summary>Returns the run file that the argument names, and adds the sites if it names a folder.</summary>
+    private static (string Path, ScenarioOverrides Overrides) Open(string argument, ScenarioOverrides overrides, bool isLive)
+    {
+        if (!FolderRehearsal.IsFolder(argument))
+        {
+            return (ConfigurationFile.Require(argument), overrides);
+        }
+
+        if (isLive)
+        {
+            throw new UsageException(
+                $"--live plays a scenario file. To run this folder on real processes, use {CommandText.Of("up", argument)}.");
+        }
+
+        var federation = new LocalFederation(argument);
+        return (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation).AddSites(overrides));
+    }
+
     private static TrainingJob Load(string path, ScenarioOverrides overrides, bool wantsContributions)
     {
         Scenario scenario = Load(path, overrides);
         string[] asked = wantsContributions ? ["--contributions"] : [];
-        string Repeat(ulong? seed, params string[] more) => CommandText.Of(["simulate", path, .. CommandText.Changes(overrides with { Seed = seed ?? overrides.Seed }), .. asked, .. more]);
+        string Repeat(ulong? seed, params string[] more) => CommandText.Of(
+        [
+            "simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides with { Seed = seed ?? overrides.Seed }),
+            .. asked, .. more,
+        ]);
+        string[] inRealTime = overrides.Folder is { } folder ? ["up", folder] : ["run", path, .. CommandText.Changes(overrides)];
+        string what = overrides.Folder is null ? "the same configuration" : "the folder's run";
         return new TrainingJob
         {
             Options = scenario.Options with { Run = scenario.Run },
@@ -98,8 +123,7 @@ internal static class SimulateCommand
                 $"{Repeat(summary.Seed, "--report", $"runs/{scenario.Name}-report")}   repeat the run and write a report with "
                 + "charts",
                 // "fedactors run" does not support regions. Regions are either simulated or deployed as separate clusters.
-                .. scenario.Cluster.Regions > 0 ? Array.Empty<string>() : [$"{CommandText.Of(["run", path, .. CommandText.Changes(overrides)])} "
-                    + "  the same configuration in real time"],
+                .. scenario.Cluster.Regions > 0 ? Array.Empty<string>() : [$"{CommandText.Of(inRealTime)}   {what} in real time"],
             ],
         };
     }

@@ -158,6 +158,7 @@ internal static class InitCommand
 
         yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";
         yield return LocalFederation.Limits;
+        yield return $"To rehearse the run, also with outages and slow sites: {CommandText.Of("simulate", federation.Root)}";
         yield return "";
         yield return $"Next: {CommandText.Of("up", federation.Root)}";
     }

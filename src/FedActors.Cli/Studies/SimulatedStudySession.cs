@@ -19,7 +19,7 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         FederationOptions options = file.Options;
         (LocalStudy study, SimulatedOutcome simulated, RunOutcome ended) = SimulatedStudy.Run(file, path, Say, stop.Token);
         QueryOutcome outcome = simulated.Outcome;
-        string command = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
+        string command = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
         var summary = SummaryOf(options, outcome.End, ended).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
         return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}")

@@ -13,7 +13,7 @@ internal sealed class StudyFile
     /// <param name="check">Inspects the options before the tables are read.</param>
     public StudyFile(ConfigSection root, ScenarioOverrides changes, Action<FederationOptions>? check = null)
     {
-        FederationOptions options = FederationReader.ReadLocalStudy(Root = root);
+        FederationOptions options = FederationReader.ReadLocalStudy(Root = root, changes.Sites);
         options = options with { Threads = changes.Threads ?? options.Threads };
         HostSettings.RejectUnknown(root);
         check?.Invoke(options);

@@ -181,7 +181,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     {
         not { ShiftMin: not null, SelectsAll: true, IsRegion: false, IsEvaluation: false } => null,
         { Encryption: null, Rule: null } => ShiftMin,
-        _ => Math.Max(ShiftMin.Value, UploadsMin),
+        _ => Math.Max(ShiftMin ?? 1, UploadsMin),
     };
 
     internal override PacingFreedom Freedom =>

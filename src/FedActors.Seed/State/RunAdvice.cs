@@ -19,7 +19,7 @@ internal static partial class RunAdvice
         status = status is { Phase: "paused" }
             ? status with { Phase = "waiting", Wish = "run", Detail = null, Next = null } : status;
         status = RunLife.Add(status, record, status.Committed) with { IsConcurrent = record.IsConcurrent };
-        return record.State switch
+        status = record.State switch
         {
             LifecycleState.Ended end => status with
             {
@@ -40,6 +40,7 @@ internal static partial class RunAdvice
             LifecycleState.Waiting wait => status with { Detail = $"{status.Detail}. It is waiting for {Whom(wait)}" },
             _ => status,
         };
+        return ShiftAdvice.AddTo(status, record, options);
     }
 
     /// <summary>Explains a wait for a privacy budget to a caller who may not see the run that holds the budget.</summary>

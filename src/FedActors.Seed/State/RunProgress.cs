@@ -234,7 +234,8 @@ internal sealed class RunProgress
                         new RunNotice.SitesMissing(_cohort.NamesOf(missing), _cohort.Cohort.Count, IsFixed: true, _options));
                     break;
                 case RunEvent.WaitingForMembers { Served: not null } turns:
-                    (_phase, _needed, _notice) = ("waiting", null, new RunNotice.NextShift(turns.Members, turns.Needed));
+                    (_phase, _needed) = ("waiting", null);
+                    _notice = new RunNotice.NextShift(turns.Members, turns.Needed, _run.UploadsMin);
                     break;
                 case RunEvent.SlotReopened when _notice is RunNotice.SitesMissing:
                     (_phase, _notice) = ("collecting", null);

@@ -49,11 +49,12 @@ internal static class FederationReader
     /// Reads an analysis run for a process that holds the tables of all sites. Every analysis method that the run uses must be
     /// installed in that process.
     /// </summary>
-    public static FederationOptions ReadLocalStudy(ConfigSection root)
+    /// <param name="sites">The sites of a simulated folder, which have their own tables.</param>
+    public static FederationOptions ReadLocalStudy(ConfigSection root, params IReadOnlyList<RehearsedSite> sites)
     {
-        FederationOptions options = Read(root, StudyRun.Usual(root, isLocal: true), isNode: false);
+        FederationOptions options = Read(root, StudyRun.Usual(root, isLocal: true), isNode: false) with { Rehearsed = sites };
         StudyReader.RequireInstalled(root, options);
-        return options.Data.IsTable ? options : throw root.Error("data",
+        return options.Data.IsTable || options.ReadsSiteData ? options : throw root.Error("data",
             "found no table. To run in one process, list each site's file in data.csv.files, or specify one file in "
             + "data.csv.file and its site column in data.csv.key. To use the tables on the sites' nodes instead, run fedactors "
             + "start.");

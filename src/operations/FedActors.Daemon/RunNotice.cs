@@ -92,12 +92,13 @@ internal abstract record RunNotice
         public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    public sealed record NextShift(int Served, int Expected) : RunNotice
+    public sealed record NextShift(int Served, int Expected, int Quorum = 1) : RunNotice
     {
         public override string Cause => $"waiting for the next shift: {Served} of {Expected} sites have had their turn";
 
         public override string Next => "no action is needed if the other sites will come online; "
-            + $"`fedactors resume --members-min {Served} --uploads-min {Served}` finishes the run without them";
+            + $"`fedactors resume --members-min {Math.Min(Served, Quorum)}{(Served < Quorum ? $" --uploads-min {Served}" : "")}` "
+            + "continues without them";
     }
 
     public sealed record MasksNeedMore(int Able, int Needed) : RunNotice

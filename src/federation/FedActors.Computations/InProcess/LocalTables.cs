@@ -27,7 +27,9 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
 
         List<PrivateTable> files = [];
         DataOptions data = PrivateTable.Source(options.Data) with { Request = DataRequest.None };
-        LocalTables read = Read(options with { Study = new([]), Data = data }, new("", []), count, directory,
+        RehearsedSite[] sites = [.. options.Rehearsed
+            .Select(site => site with { Own = site.Own with { Data = PrivateTable.Source(site.Own.Data) } })];
+        LocalTables read = Read(options with { Study = new([]), Data = data, Rehearsed = sites }, new("", []), count, directory,
             table => files.Add(PrivateTable.Read(table, study)));
         return read with
         {
@@ -45,12 +47,27 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             // Keep the key column available to analyses, because a single process does not need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
             DataOptions data = (options.Data with { Csv = csv }).WithFactors(StudyNeeds.Factors(options.Study!, needs));
-            SiteRows rows = SiteRows.OpenLocalForStudy(data, directory, needs.Columns, needs.UsesFeatures);
+            return Note(SiteRows.OpenLocalForStudy(data, directory, needs.Columns, needs.UsesFeatures));
+        }
+
+        SiteRows Note(SiteRows rows)
+        {
             TableProfile profile = rows.Table.Profile;
             notes.Add($"{Path.GetFileName(profile.Source)}: {profile.Rows} row{(profile.Rows == 1 ? "" : "s")}");
             notes.AddRange(profile.Notes.Concat(rows.Notes).Select(note => $"  {note}"));
             opened?.Invoke(rows.Table);
             return rows;
+        }
+
+        if (options.ReadsSiteData)
+        {
+            return new([.. options.Rehearsed.OrderBy(site => site.Name, StringComparer.Ordinal).Select(site =>
+            {
+                DataOptions data = site.Own.Data.WithFactors(StudyNeeds.Factors(options.Study!, needs));
+                using SiteRows own =
+                    Note(SiteRows.OpenForStudy(data, options.Data.RequestForSites, needs.Columns, needs.UsesFeatures));
+                return (site.Name, StudyTable.Read(own, options.Study!, needs));
+            })], notes);
         }
 
         if (options.Data.Csv.Files is [_, ..] files)
@@ -63,6 +80,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         }
 
         using SiteRows all = Open(options.Data.Csv.File);
+        notes.AddRange(options.Partition.WarnOfKey(options.Data.Csv.Table.Key, count ?? 1));
         var division = new SiteDivision(options, all.Table, count);
         StudyTable table = StudyTable.Read(all, options.Study!, needs, division.ReadKeys());
         return new([.. division.Divide(table, needs)

@@ -19,6 +19,12 @@ internal sealed record FederationOptions
     /// <summary>The request that the run's owner has signed; null if the run has no project.</summary>
     internal string? SignedRequest { get; init; }
 
+    /// <summary>The sites of a simulated folder, by number; otherwise empty. This is not a setting.</summary>
+    internal IReadOnlyList<RehearsedSite> Rehearsed { get; init; } = [];
+
+    /// <summary>Whether this process reads each site's own data in place of the site's node.</summary>
+    internal bool ReadsSiteData => Rehearsed.Count > 0 && Data.Source == DataSource.Declared;
+
     public ulong Seed { get; init; } = 1;
 
     public required RunOptions Run { get; init; }

@@ -25,6 +25,11 @@ internal sealed record PartitionOptions
 
     public double TestShare { get; init; }
 
+    /// <summary>Returns a line of warning if a table names each row's site, but is divided in another way.</summary>
+    public string[] WarnOfKey(string? key, int sites) =>
+        key is null || sites == 1 || Kind is PartitionKind.Natural or PartitionKind.Continuous
+            ? [] : [$"warning: {new Finding.KeyUnused(key, sites).Describe()}"];
+
     public IPartitioner CreatePartitioner() => Kind switch
     {
         PartitionKind.Dirichlet => new DirichletPartitioner(Alpha, ExamplesMin),

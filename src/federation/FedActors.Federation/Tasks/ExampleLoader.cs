@@ -24,7 +24,7 @@ internal static class ExampleLoader
                 "data.source = declared",
                 "this source only describes the data and contains no examples; it is meant for a seed node, because the sites "
                 + "hold the data. Choose another data.source, or set training.synthetic = true to generate updates instead of "
-                + "training."),
+                + "training. For a run file from fedactors init, give its folder to fedactors simulate."),
             _ => throw new InvariantBrokenException($"Data source {data.Source} has no examples."),
         };
     }

@@ -53,6 +53,13 @@ internal static class FederatedTaskFactory
         : throw new ArgumentException($"There are {examples.Train.Count} training sets, but data.centres is "
             + $"{options.Data.Centres}; set data.centres to the number of sets.", nameof(examples));
 
+    /// <summary>Builds the model, evaluator and strategy for examples that the caller has read.</summary>
+    public static FederatedTask FromSites(FederationOptions options, SiteExamples examples, TrainingSecrets secrets)
+    {
+        RefuseClasses(options, examples.Train[0], dataDirectory: null);
+        return Create(options, examples, secrets);
+    }
+
     private static FederatedTask Create(FederationOptions options, SiteExamples examples, TrainingSecrets? secrets)
     {
         if (options.Model.IsOfProcess)
@@ -88,7 +95,8 @@ internal static class FederatedTaskFactory
             Picture = examples.Picture(),
             DataLines = [.. examples.Notes, .. ValidationSplit.NotesOn(options, examples)],
             Comparisons = options.SyntheticTraining ? null : new NetworkComparisons(options, examples),
-            Table = options.Data.IsTable ? new TableExamples(spec, examples) : null,
+            Table = options.Data.IsTable || (options.ReadsSiteData && examples.Train[0].Picture is null)
+                ? new TableExamples(spec, examples) : null,
         };
     }
 

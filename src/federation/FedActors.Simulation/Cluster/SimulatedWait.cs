@@ -11,6 +11,7 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
     // An expired run may have no leader, or lose it before the end is recorded.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    private readonly HashSet<ClientId> _visitors = [];
     private IReadOnlyList<ClientId>? _missing;
     private long? _since;
     private TimeSpan _spent;
@@ -29,6 +30,9 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
             case RunEvent.WaitingForMembers waiting:
                 _missing = waiting.Served is { } served ? [.. Sites.Except(served)] : waiting.Missing;
                 Begin();
+                break;
+            case RunEvent.MemberJoined joined when run.Journal.LastRound == 0:
+                _visitors.Add(joined.Client);
                 break;
             case RunEvent.RoundFailed { Attempt: > 1 }:
                 Begin();
@@ -74,10 +78,22 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
 
         if (run.Leader is { IsAlive: true } leader)
         {
-            leader.Inbox.Tell(new RunInput.WaitExpired($"it waited longer than run.wait-max for {NameAbsent(leader)}"));
+            leader.Inbox.Tell(
+                new RunInput.WaitExpired($"it waited longer than run.wait-max for {NameAbsent(leader)}{AdviseOnShifts()}"));
         }
 
         CheckAfter(RetryAfter);
+    }
+
+    /// <summary>Returns what the masks need, if every site has come and yet no round was committed.</summary>
+    private string AdviseOnShifts()
+    {
+        if (!run.Options.HidesUpdates || run.Journal.LastRound > 0 || _visitors.Count < run.Cluster.Centres)
+        {
+            return "";
+        }
+
+        return $". {(run.Options.Queries is null ? MaskedShifts.DescribeForTraining(run.Options) : MaskedShifts.ForQueries)}";
     }
 
     private string NameAbsent(AggregatorProcess leader)

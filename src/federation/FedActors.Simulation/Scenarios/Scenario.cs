@@ -9,7 +9,8 @@ internal sealed class Scenario
     private Scenario(FederationOptions options, ClusterOptions cluster, FederatedTask task)
     {
         Options = options;
-        Cluster = FleetReader.Place(cluster, task.Centres, task.Table?.Examples.Names);
+        Cluster = FleetReader.Place(cluster, task.Centres,
+            options.Rehearsed is [] ? task.Table?.Examples.Names : [.. options.Rehearsed.Select(site => site.Name)]);
         Federated = task;
         Task = new ClusterTask
         {
@@ -79,7 +80,7 @@ internal sealed class Scenario
             FederationOptions options = runs[index].Options;
             FederatedTask task = like?.Runs.ElementAtOrDefault(index) is { } same && DataOf(options) == DataOf(same.Options)
                 ? same.Federated.WithStrategyOf(options)
-                : FederatedTaskFactory.Create(options, overrides.DataDirectory, Seeded);
+                : CreateTask(options, overrides);
             return new Scenario(options, runs[index].Cluster, task) { StartsAt = runs[index].StartsAt, Concurrent = concurrent };
         }
 
@@ -88,10 +89,16 @@ internal sealed class Scenario
 
     public IEnumerable<string> FleetLines => Cluster.Devices.SlowLines(Options.Seed, Task.Centres);
 
-    public string? NameOf(int site) => Cluster.Devices.Sites.GetValueOrDefault(site)?.Name;
+    public string? NameOf(int site) =>
+        Options.Rehearsed.ElementAtOrDefault(site)?.Name ?? Cluster.Devices.Sites.GetValueOrDefault(site)?.Name;
 
     /// <summary>Returns a copy of this scenario with a different task.</summary>
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
+
+    private static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides) =>
+        options is { ReadsSiteData: true, DrawsUpdates: false }
+            ? FederatedTaskFactory.FromSites(options, overrides.ReadSites!(options), Seeded)
+            : FederatedTaskFactory.Create(options, overrides.DataDirectory, Seeded);
 
     /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>
     private static string DataOf(FederationOptions options)
@@ -117,9 +124,10 @@ internal sealed class Scenario
             root = ConfigurationLoader.Load(path, [.. SettingsOf(overrides), $"data.centres={named}"]);
         }
 
-        ScenarioRunOptions own = Read(path, root, TimeSpan.Zero);
+        ScenarioRunOptions own = Read(path, root, TimeSpan.Zero, overrides.Sites);
         ScenarioRunOptions[] concurrent = [.. own.Root.SectionList("concurrent.runs").Zip(own.Cluster.ScriptedRuns)
-            .Select(run => Read(path, ScriptedRun.Configuration(own.Root, run.First), run.Second.At)).OrderBy(run => run.StartsAt)];
+            .Select(run => Read(path, ScriptedRun.Configuration(own.Root, run.First), run.Second.At, overrides.Sites))
+            .OrderBy(run => run.StartsAt)];
         int sites = own.Options.Data.Centres;
         return concurrent.FirstOrDefault(run => run.Options.Data.Centres != sites) is { } other
             ? throw other.Root.Error(
@@ -147,21 +155,44 @@ internal sealed class Scenario
         ];
     }
 
-    private static ScenarioRunOptions Read(string path, ConfigSection root, TimeSpan startsAt)
+    private static ScenarioRunOptions Read(string path, ConfigSection root, TimeSpan startsAt, IReadOnlyList<RehearsedSite> sites)
     {
         var rules = new SettingRules();
-        FederationOptions options = FederationReader.Read(root, rules);
+        FederationOptions options = AddSites(FederationReader.Read(root, rules), sites);
         StudyRun.RequireTraining(root, options);
         ClusterOptions cluster = ScenarioReader.Read(root, options, Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".", rules);
         HostSettings.RejectUnknown(root);
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
 
+    /// <summary>Adds what only the sites' settings name: their data, their trainer and their installed code.</summary>
+    private static FederationOptions AddSites(FederationOptions run, IReadOnlyList<RehearsedSite> sites)
+    {
+        if (sites is not [{ Own: var first }, ..])
+        {
+            return run;
+        }
+
+        run = first.Data.IsTable ? run : TableTraining.WithoutTables(run);
+        ModelOptions installed = first.Model.IsKnownToSites ? first.Model : run.Model;
+        return run with
+        {
+            Rehearsed = sites,
+            Trainer = first.Trainer,
+            Model = run.Model with { Script = installed.Script, Assembly = installed.Assembly, Class = installed.Class },
+        };
+    }
+
     /// <summary>Returns the overrides as <c>path=value</c> strings.</summary>
     public static List<string> SettingsOf(ScenarioOverrides overrides)
     {
         (string Name, string Value)[] own = [("seed", $"{overrides.Seed}"), ("run.rounds", $"{overrides.Rounds}"), ("threads", $"{overrides.Threads}")];
-        return [.. overrides.Settings, .. own.Where(setting => setting.Value != "").Select(setting => $"{setting.Name}={setting.Value}")];
+        string[] ofFolder = overrides.Sites is [] ? [] : [$"data.centres={overrides.Sites.Count}"];
+        return
+        [
+            .. overrides.Settings, .. ofFolder,
+            .. own.Where(setting => setting.Value != "").Select(setting => $"{setting.Name}={setting.Value}"),
+        ];
     }
 }
 
@@ -180,6 +211,15 @@ internal sealed record ScenarioOverrides
     public int? Threads { get; init; }
 
     public string? DataDirectory { get; init; }
+
+    /// <summary>The folder from <c>init</c> whose run file is simulated, or null.</summary>
+    public string? Folder { get; init; }
+
+    /// <summary>The sites of <see cref="Folder"/> that take part.</summary>
+    public IReadOnlyList<RehearsedSite> Sites { get; init; } = [];
+
+    /// <summary>Reads the examples of <see cref="Sites"/> for a training run.</summary>
+    public Func<FederationOptions, SiteExamples>? ReadSites { get; init; }
 
     /// <summary>Settings in the form <c>path=value</c>. Later entries override earlier ones.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];

@@ -56,10 +56,10 @@ public sealed class RoundMachine
     private Instant Now => Slots.Now;
 
     /// <summary>Starts the attempt: opens the sum and sends a task to each selected client.</summary>
-    public void Begin(Instant now, List<RoundEffect> effects) => Begin(now, effects, absent: []);
+    public void Begin(Instant now, List<RoundEffect> effects) => BeginWithout([], now, effects);
 
     /// <param name="absent">The clients that get their task only when they return.</param>
-    internal void Begin(Instant now, List<RoundEffect> effects, ClientId[] absent)
+    internal void BeginWithout(ClientId[] absent, Instant now, List<RoundEffect> effects)
     {
         (Slots.Now, _effects) = (now, effects);
         Emit(RoundEffect.OpenSum.For(Plan));

@@ -12,7 +12,7 @@ public sealed class RunMachine
     private readonly LateUpdates _late;
     private Instant _startedAt;
     private RoundNumber _firstAfterTakeOver;
-    private bool _hasReportedWaiting;
+    private bool _hasReportedWaiting, _awaitsShift;
     private (RunEndReason Reason, string Detail)? _stopReason;
 
     // The end that the last record asks for. It is put off while a shift is owed its turn.
@@ -303,17 +303,28 @@ public sealed class RunMachine
         {
             Stop(RunEndReason.BudgetSpent, exhausted);
         }
-        else if (MayAsk && AwaitsNextShift)
-        {
-            ReportWaiting(new RunEvent.WaitingForMembers(Turns.Served.Count, Turns.Expected) { Served = [.. Turns.Served] });
-        }
         else if (MayAsk)
         {
-            _schedule.StartRound(now);
+            StartRoundOrAwaitShift(now);
         }
     }
 
-    private bool AwaitsNextShift => Turns.AreOwed && (_dueEnd is not null || Turns.IsShareSpent) && !Turns.IsNextShiftPresent;
+    private void StartRoundOrAwaitShift(Instant now)
+    {
+        bool awaitsShift = Turns.AreOwed && (_dueEnd is not null || Turns.IsShareSpent) && !Turns.IsNextShiftPresent;
+        _hasReportedWaiting &= awaitsShift == _awaitsShift;
+        _awaitsShift = awaitsShift;
+        if (!awaitsShift)
+        {
+            _schedule.StartRound(now);
+        }
+        else if (!_hasReportedWaiting)
+        {
+            _hasReportedWaiting = true;
+            Effects.Add(new RoundEffect.Report(
+                new RunEvent.WaitingForMembers(Turns.Served.Count, Turns.Expected) { Served = [.. Turns.Served] }));
+        }
+    }
 
     internal bool IsOutOfTime(Instant now) => now - _startedAt >= Options.TimeBudget;
 
@@ -333,7 +344,7 @@ public sealed class RunMachine
         }
 
         Round = new RoundMachine(plan, Setting);
-        Round.Begin(now, Effects, absent);
+        Round.BeginWithout(absent, now, Effects);
         foreach (LateUpdate update in _late.TakeWaiting())
         {
             OnLate(update, now);
@@ -351,6 +362,7 @@ public sealed class RunMachine
             return;
         }
 
+        _hasReportedWaiting = true;
         int needed = Math.Max(UploadsMin, MembersMin);
         while (needed < Options.CohortSize && !CanSum(needed))
         {
@@ -358,16 +370,7 @@ public sealed class RunMachine
         }
 
         int present = Members.Responsive < MembersMin ? Members.Responsive : available;
-        ReportWaiting(new RunEvent.WaitingForMembers(present, needed));
-    }
-
-    private void ReportWaiting(RunEvent.WaitingForMembers waiting)
-    {
-        if (!_hasReportedWaiting)
-        {
-            _hasReportedWaiting = true;
-            Effects.Add(new RoundEffect.Report(waiting));
-        }
+        Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(present, needed)));
     }
 
     // Methods that route updates. An update that the open round does not accept is late, and is either queued for the next

@@ -1,0 +1,22 @@
+namespace FedActors.Core.Findings;
+
+// Findings on how a run in one process differs from the real federation.
+[JsonDerivedType(typeof(KeyUnused), "key-unused")]
+[JsonDerivedType(typeof(SettingsNotSimulated), "settings-not-simulated")]
+internal abstract partial record Finding
+{
+    /// <summary>A column names each row's site, but the partition does not follow it.</summary>
+    public sealed record KeyUnused(string Column, int Sites) : Finding
+    {
+        public override string Describe() => $"data.csv.key names the column \"{Column}\", but the rows are divided among "
+            + $"{Sites} sites regardless of it, so a dropout can look harmless. Set partition.kind = natural, and data.centres "
+            + "to the number of sites in that column.";
+    }
+
+    /// <summary>Settings of the sites' nodes that a simulation of their folder does not apply.</summary>
+    public sealed record SettingsNotSimulated(IReadOnlyList<string> Sites, IReadOnlyList<string> Settings) : Finding
+    {
+        public override string Describe() =>
+            $"the simulation does not apply these settings of {string.Join(", ", Sites)}: {string.Join(", ", Settings)}.";
+    }
+}

@@ -1,0 +1,19 @@
+namespace FedActors.Core.Training;
+
+/// <summary>Says what a masked run needs if its sites work in shifts. Masks never give way to shifts by themselves.</summary>
+internal static class MaskedShifts
+{
+    public const string ForQueries = "Secure aggregation needs all of the run's sites online together. If they work in shifts, "
+        + "start a run with aggregation.encryption = none, in which the seed node sees each site's sums";
+
+    public static string DescribeForTraining(RunOptions run)
+    {
+        const int Least = SecAggSetting.CohortMin;
+        int needed = Math.Max(run.SmallestShift ?? Math.Max(run.MembersMin, run.UploadsMin), Steering.MaskedMin(run));
+        string lower = needed <= Least || !run.SelectsAll ? ""
+            : $"For shifts of {Least}, start a run with run.uploads-min = {Least}, run.shift-min = {Least} and "
+                + "aggregation.dropout-rate = 0. ";
+        return $"With secure aggregation, this run needs {needed} sites online together. {lower}"
+            + $"Shifts of fewer than {Least} sites need a run with aggregation.encryption = none and run.shift-min = 1";
+    }
+}

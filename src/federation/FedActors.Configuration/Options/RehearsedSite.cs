@@ -1,0 +1,5 @@
+namespace FedActors.Configuration.Options;
+
+/// <summary>A real site that a simulation stands in for.</summary>
+/// <param name="Own">The settings of the site's node, with the data set that the run asks for.</param>
+internal sealed record RehearsedSite(string Name, FederationOptions Own, DataSetRules Rules);

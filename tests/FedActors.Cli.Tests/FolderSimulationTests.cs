@@ -1,0 +1,89 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Cli.Tests;
+
+/// <summary>Tests <c>simulate FOLDER</c>, and the warning on a site column that divides nothing.</summary>
+public sealed class FolderSimulationTests : IDisposable
+{
+    private const string Init = "init --to study north=north.csv south=south.csv east=east.csv";
+
+    private readonly WorkDirectory _directory = new();
+
+    public FolderSimulationTests()
+    {
+        foreach ((string site, int rows) in new[] { ("north", 100), ("south", 200), ("east", 300) })
+        {
+            var random = new Random(rows);
+            File.WriteAllLines(_directory[$"{site}.csv"], Enumerable.Range(0, rows).Select(row => row % 100)
+                .Select(age => $"{age},{age + random.Next(30)},{(random.Next(100) < age ? "yes" : "no")}")
+                .Prepend("age,pressure,died"));
+        }
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void Each_site_trains_on_its_own_file_with_its_own_data_settings()
+    {
+        Assert.Contains("simulate study", Run($"{Init} --label died --set data.test-share=0").Output);
+        File.AppendAllText(_directory["study/kits/east/node.conf"], "data.where = \"age < 50\"\nnode.policy.approval = manual\n");
+
+        CliOutcome run = Run("simulate study --rounds 3 --json");
+
+        Assert.Equal(["north 100", "south 200", "east 150"],
+            JsonNode.Parse(run.Output)!["centres"]!["rows"]!.AsArray().Select(site => $"{site!["name"]} {site["examples"]}"));
+        Assert.Contains("does not apply these settings of east: node.policy.approval,", run.Errors);
+    }
+
+    [Theory]
+    [InlineData("--label died --set run.rounds=3")]
+    [InlineData("--label died --model trees --set model.trees.count=2")]
+    [InlineData("--analysis glm --family gaussian --formula pressure~age")]
+    public void A_fleet_names_the_folders_sites(string run)
+    {
+        Run($"{Init} {run}");
+        Assert.Contains("simulate study ", Run("simulate study").Output);
+        File.WriteAllText(_directory["fleet.csv"], "name,outages\nsouth,0s..\n");
+
+        CliOutcome absent = Try("simulate study --set fleet.file=fleet.csv --set run.wait-max=1m");
+
+        Assert.Equal(5, absent.Code);
+        Assert.Contains("run.wait-max for south", absent.Errors);
+    }
+
+    [Theory]
+    [InlineData("--set fleet.sites=[{name=nort}]", "Did you mean north?")]
+    [InlineData("--set data.centres=9", "determine the number of sites")]
+    [InlineData("--set data.set=labs", "node.data-sets.labs")]
+    [InlineData("--live", "up study")]
+    public void A_mistake_is_named(string arguments, string expected)
+    {
+        Run($"{Init} --label died");
+
+        CliOutcome refused = Try($"simulate study {arguments}");
+
+        Assert.NotEqual(0, refused.Code);
+        Assert.Contains(expected, refused.Errors);
+    }
+
+    [Theory]
+    [InlineData("iid", true)]
+    [InlineData("natural", false)]
+    public void A_key_that_does_not_divide_the_rows_gets_a_warning(string partition, bool warns)
+    {
+        File.WriteAllText(_directory["run.conf"], "data { source = csv, csv { file = east.csv, label = died, key = age } }");
+
+        CliOutcome run = Run($"simulate run.conf --rounds 1 --json --set partition.kind={partition}");
+
+        Assert.Equal(warns, run.Errors.Contains("warning: data.csv.key", StringComparison.Ordinal));
+    }
+
+    private CliOutcome Try(string command) => CliProcess.Run(_directory.Path, command.Split(' '));
+
+    private CliOutcome Run(string command)
+    {
+        CliOutcome outcome = Try(command);
+        Assert.True(outcome.Code == 0, outcome.Output + outcome.Errors);
+        return outcome;
+    }
+}
