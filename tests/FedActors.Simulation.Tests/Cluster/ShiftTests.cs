@@ -15,7 +15,7 @@ public sealed class ShiftTests : IDisposable
 
     private const string FromInit = """
         data { source = blobs, blobs { classes = 3, features = 4, examples = 200, test-examples = 50 } }
-        run { members-min = 4, uploads-min = 3, shift-min = 1, cohort = all, deadline = auto, wait-max = 30 min }
+        run { members-min = 4, uploads-min = 3, shift-min = 1, cohort = all, deadline = auto, wait-max = 45 min }
         model.kind = softmax, training.automatic = true, threads = 1
         """;
 
