@@ -30,7 +30,7 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.TaskDeclined)] = "Key Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
-        [typeof(Capabilities)] = "AdaptsEncoding Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
+        [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
             + "RefusesChangedSites "
             + "Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss HasMetricProblem Metrics Region Score Seal Steps TrainLoss WithinClip",

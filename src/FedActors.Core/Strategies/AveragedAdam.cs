@@ -78,8 +78,8 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
         decay = Math.Min(0.1, decay * round.Work);
         for (int i = 0; i < next.Length; i++)
         {
-            double change = mean[i] - (decay * current[i]), step = least * change;
-            if (isAdaptive)
+            double change = round.Coasts ? 0 : mean[i] - (decay * current[i]), step = least * change;
+            if (isAdaptive && !round.Coasts)
             {
                 double gradient = change * perWork, moment = square[i] + (forgetting * ((gradient * gradient) - square[i]));
                 double adam = rate * Math.Clamp(gradient / (Math.Sqrt(moment) + Epsilon), -NormalisedMax, NormalisedMax);
@@ -100,5 +100,9 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
     /// <param name="Decay">The L2 penalty on the weights.</param>
     internal sealed record Terms(
         ModelShape Shape, int Number, double Work, double Averaging, double Forgetting, Func<int, double> RateOf, double Gain,
-        double Decay);
+        double Decay)
+    {
+        /// <summary>Whether the step ignores the updates, and follows only the momentum.</summary>
+        public bool Coasts { get; init; }
+    }
 }

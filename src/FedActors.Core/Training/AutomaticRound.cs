@@ -10,7 +10,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private const double Passes = 20;
 
     // With fewer rounds than these, local training must do more of the work.
-    private const int LinearRoundsMin = 30, NetworkRoundsMin = 100;
+    private const int LinearRoundsMin = 30, DenseRoundsMin = 50, NetworkRoundsMin = 100;
 
     private const int AnnealRoundsMin = 100;
 
@@ -27,7 +27,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         : (int)Math.Min(options.RoundsMax, from + Math.Max(AnnealRoundsMin, _may.IsLinear ? from : Passes * Pass / Steps));
 
     /// <summary>The factor on the server's step. It falls to zero in the second half of annealing.</summary>
-    public double ServerRate => !_may.ChoosesServerRate ? 1 : control.Rate
+    public double ServerRate => !_may.ChoosesServerRate ? 1 : control.Rate * ShiftRate
         * (control.AnnealsAfter is { } from
             ? Math.Min(1, 2.0 * Math.Max(1, LastRound + 1 - round) / Math.Max(1, LastRound - from)) : 1);
 
@@ -36,22 +36,40 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         ? options.Local with
         {
             Epochs = 1, StepsMax = _may.IsLinear ? 0 : Steps, LearningRate = GradientStep / (_may.IsLinear ? Pass : Steps),
-            Automatic = new(control.AnnealsAfter is null, MayLowerRate: false) { GradientStep = GradientStep },
+            Automatic = new(control.AnnealsAfter is null, MayLowerRate: false)
+            {
+                GradientStep = GradientStep, Protection = Protection,
+            },
         }
         : options.Local with
         {
             Epochs = _may.ChoosesSteps ? Math.Min(Steps, options.Local.Epochs) : options.Local.Epochs,
             StepsMax = _may.ChoosesSteps ? Steps : options.Local.StepsMax,
             LearningRate = options.Local.LearningRate * (_may.ChoosesLocalRate ? control.Rate * Haste : 1),
-            Automatic = new(control.AnnealsAfter is null, _may.ChoosesLocalRate),
+            Automatic = new(control.AnnealsAfter is null, _may.ChoosesLocalRate) { Protection = Protection },
         };
+
+    /// <summary>The rounds that the preferred method needs, if the run states fewer; otherwise null.</summary>
+    public int? RoundsNeeded => _may.ChoosesLocalRate && options.RoundsMax < RoundsMin ? RoundsMin : null;
+
+    private int RoundsMin => _may switch
+    {
+        { IsLinear: true } => LinearRoundsMin,
+        { SumsGradients: true } => DenseRoundsMin,
+        _ => NetworkRoundsMin,
+    };
+
+    private Protection? Protection => control.Protection?.Classes is null || _may.Distils ? control.Protection : null;
+
+    /// <summary>Each shift pulls the model its own way, so ever shorter steps average over the shifts.</summary>
+    private double ShiftRate => (Protection?.Share ?? 1) / (control.Missing is null ? 1 : control.Handovers ?? 1);
 
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 
     private int Steps => !_may.ChoosesSteps ? options.Local.StepsOn(control.SiteRows)
         : (int)Math.Max(Math.Max(2, Math.Sqrt(Pass)), Pass * Math.Min(5, Passes / options.RoundsMax));
 
-    private bool SumsGradients => _may.SumsGradients && options.RoundsMax >= (_may.IsLinear ? LinearRoundsMin : NetworkRoundsMin);
+    private bool SumsGradients => _may.SumsGradients && options.RoundsMax >= RoundsMin;
 
     /// <summary>The factor on the local rate. A low rate keeps unlike sites from drifting, but needs many rounds.</summary>
     private double Haste => options.Local.Optimizer == LocalOptimizer.Adam ? 1
@@ -60,7 +78,9 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     public AveragedAdam.Terms ServerTerms(ModelShape shape, double gain)
     {
         double work = SumsGradients ? GradientStep : Local.LearningRate * LocalWork.Of(Steps, options.Local);
-        double decay = _may.ChoosesDecay ? control.Decay * PriorOf(shape) / control.Rows : 0;
+
+        // Weight decay would erase the weights that only the absent classes need.
+        double decay = _may.ChoosesDecay && Protection?.Classes is null ? control.Decay * PriorOf(shape) / control.Rows : 0;
         int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
         return SumsGradients && _may.IsLinear
             ? new(shape, round, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)

@@ -39,6 +39,16 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
 
     public bool IsLinear => Family is ModelFamily.LinearRegression or ModelFamily.LinearClassifier;
 
+    /// <summary>Whether the run preserves what absent sites have taught. The benchmark turns it off for comparison.</summary>
+#if FEDACTORS_PLANTED_BUG
+    public bool Protects { get => field && PlantedBugs.Selected != PlantedBug.DepartedSiteForgotten; init; } = true;
+#else
+    public bool Protects { get; init; } = true;
+#endif
+
+    /// <summary>Whether FedActors controls the sites' loss, so that they can distil the classes of absent sites.</summary>
+    public bool Distils => ChoosesOptimizer && Family != ModelFamily.Own;
+
     /// <summary>Says what the run chooses, and from what.</summary>
     public override string ToString()
     {

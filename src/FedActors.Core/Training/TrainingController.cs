@@ -1,10 +1,10 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// The decisions of automatic training: a pure function from the last record and a round's sums to the rates, the best model
-/// and the end. Decision record 41 gives the reasons for the constants.
+/// The decisions of automatic training: from the last record and a round's sums to the next <see cref="AutomaticPhase"/>, the
+/// best model and the end. It keeps no state. Decision records 41 and 49 give the reasons for the constants.
 /// </summary>
-internal sealed class TrainingController(RunOptions options)
+internal sealed class TrainingController
 {
     public const string NoValidation = "automatic training received no validation loss for several rounds, so it trains on "
         + "all rows for a fixed number of rounds and cannot notice overfitting. A site reports that loss if it has at least four "
@@ -13,46 +13,34 @@ internal sealed class TrainingController(RunOptions options)
     // Ratios of two validation losses.
     private const double Progress = 0.995, Overfit = 1.05, Diverged = 2;
 
-    private const int PatienceMin = 15, PlateausMax = 3;
+    private const int PatienceMin = 15;
 
-    // Among more sites than this, one newcomer makes no difference.
-    private const int SeenMax = 200;
+    // An earlier model is too weak to be preferred to further training, even if that training forgets a class.
+    private const int WorthKeepingFrom = 8;
 
-    // The size that is assumed for a site that withholds its own.
-    private const long RowsUnknown = 1000;
+    private readonly RunOptions _options;
+    private readonly AutomaticTraining _may;
+    private readonly Attendance _attendance;
+    private readonly ProtectionPlanner _protection;
 
-    private readonly AutomaticTraining _may = options.Automatic!;
-
-    /// <summary>Gives the round its tasks. A new site restarts the wait for the end.</summary>
-    public RoundPlan Plan(RoundPlan plan, TrainingControl? control)
+    public TrainingController(RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf)
     {
-        int done = plan.Round.Value - 1;
-        control ??= new TrainingControl(0, 0, []) { AnnealsAfter = _may.WhyNotValidated is null ? null : 0 };
+        (_options, _may) = (options, options.Automatic!);
+        _attendance = new Attendance(options, isMember);
+        _protection = new ProtectionPlanner(_may, _attendance, site => capabilitiesOf(new ClientId(site))?.Classes);
+    }
 
-        // Under differential privacy, the sites' sizes and presence must not influence the model.
-        PlannedSlot[] joined = options.Privacy is not null || options.Local.ExamplePrivacy is not null
-            || control.Seen.Count >= SeenMax ? [] : [.. plan.Slots.ExceptBy(control.Seen, slot => slot.Client.Value)];
-        if (joined.Length > 0)
-        {
-            long[] sizes = [.. joined.Select(slot => slot.ExamplesMax > 1 ? slot.ExamplesMax : RowsUnknown)];
-            double squares = ((double)control.Rows * control.SiteRows) + sizes.Sum(size => (double)size * size);
-            long rows = control.Rows + sizes.Sum();
-            control = Refreshed(control, done) with
-            {
-                Rows = rows,
-                SiteRows = (long)(squares / rows),
-                Seen = [.. control.Seen.Concat(joined.Select(slot => slot.Client.Value)).Take(SeenMax)],
-                JoinedAt = done > 0 ? done : null,
-                AnnealsAfter = control.AnnealsAfter is not null && _may.ChoosesEnd ? done : control.AnnealsAfter,
-            };
-        }
-
-        LocalTraining local = new AutomaticRound(options, control, plan.Round.Value).Local;
-        PlannedSlot Sized(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
+    /// <summary>Gives the round its tasks.</summary>
+    public RoundPlan Plan(RoundPlan plan, TrainingControl? before)
+    {
+        before ??= new TrainingControl(0, 0, []) { AnnealsAfter = _may.WhyNotValidated is null ? null : 0 };
+        TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
+        LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
+        PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
             Local = local with { BatchSize = own.BatchSize, StepsMax = Math.Min(own.StepsMax, local.StepsOn(slot.ExamplesMax)) },
         };
-        return plan with { Control = control, Local = local, Slots = [.. plan.Slots.Select(Sized)] };
+        return plan with { Control = control, Local = local, Slots = [.. plan.Slots.Select(Resize)] };
     }
 
     /// <summary>Adds the validation loss, the best model and the next decisions to a round's record.</summary>
@@ -60,140 +48,245 @@ internal sealed class TrainingController(RunOptions options)
     public RoundRecord Decide(RoundRecord record, RoundPlan plan, BestModel? best, ValidationSum[] parts, CloseResult result)
     {
         int round = plan.Round.Value;
-        TrainingControl control = plan.Control! with { Gain = result.Gain ?? 1, Pending = null };
-        RoundMetrics metrics = record.Metrics;
-        if (control.AnnealsAfter is null)
-        {
-            ValidationSum sum = ValidationPool.Add(plan.Control!, parts, plan.Slots.Count, out bool isComplete);
-            if (!isComplete)
-            {
-                control = control with { Pending = sum };
-            }
-            else if (sum.Sites.Count == 0 && control.Plateaus > 0)
-            {
-                // The loss had already stopped falling, so the best model is worth more than further blind training.
-                control = control with { Plateaus = Math.Min(PlateausMax, control.Plateaus + 1) };
-            }
-            else if (sum.Sites.Count == 0)
-            {
-                control = control with { AnnealsAfter = round, LacksValidation = true };
-                metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, NoValidation) };
-            }
-            else
-            {
-                double loss = sum.Total / sum.Weight;
-                control = Follow(Rebased(control, sum.Sites, loss, round), loss, round, sum.Rounds, result.Dimension);
-                metrics = metrics with { ValidationLoss = loss };
-                best = round == 1 || (best is not null && loss > control.History!.Best) ? best
-                    : new(ModelMeasure.Named, new RoundNumber(round - 1), plan.Model, loss) { Metric = MetricGoal.Validation };
-            }
-        }
+        TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
+        var state = new State(_protection.Record(control, record), best, record.Metrics);
+        state = control.PhaseIn(round) == AutomaticPhase.Annealing
+            ? state with { Best = KeepModelOfAllSites(state, plan) }
+            : Validate(state, plan, parts, result.Dimension);
 
-        bool hasSlowed = control is not { AnnealsAfter: null, Plateaus: 0 }
-            || (control.Pending is null && control.WaitsSince < round);
-        if (hasSlowed && _may.ChoosesWaiting && !control.AwaitsAll)
-        {
-            // So far, a slow site has validated other models than the rest, and their pooled loss may be out of any model's
-            // reach.
-            bool wasAhead = record.Accepted.Any(update => update.Key.Round != plan.Round);
-            control = control with { AwaitsAll = true, JoinedAt = wasAhead ? round : control.JoinedAt };
-        }
-
-        // A run that is cut off while it improves exports its last model, which no site has validated yet.
-        bool keepsLast = control.AnnealsAfter is not null || StoppingCriteria.TargetMet(options, record) is not null
-            || (round >= options.RoundsMax && control.History?.Last <= control.History?.Best);
         return record with
         {
-            Control = control, Metrics = metrics, Best = options.Goal is not null ? record.Best : keepsLast ? null : best,
+            Control = AwaitSlowSites(state.Control, round), Metrics = state.Metrics, Best = ChooseExport(record, state.Best),
         };
     }
 
     /// <summary>Returns why the run ends after this record, or null if it continues.</summary>
-    public (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) => record.Control switch
+    public (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record)
     {
-        _ when !_may.ChoosesEnd => null,
-        { AnnealsAfter: null, Plateaus: >= PlateausMax } => (RunEndReason.NoImprovement,
-            "the validation loss has stopped falling, also at lower learning rates"
-            + (record.Best is { } best ? $"; the model of round {best.Round} is the best" : "")),
-        { AnnealsAfter: { } from } control
-            when record.Round.Value >= new AutomaticRound(options, control, record.Round.Value).LastRound =>
-            control is { LacksValidation: false, History: not null }
-                ? 2 * from >= options.RoundsMax ? null : (RunEndReason.NoImprovement,
-                    "the validation loss had stopped falling, and the model was then fitted to the validation rows too")
-                : (RunEndReason.RoundsDone, $"the {record.Round} rounds of a run without validation rows are committed"),
-        _ => null,
-    };
-
-    private static TrainingControl Refreshed(TrainingControl control, int round) =>
-        control with { Rate = Math.Min(1, control.Rate * (1 << control.Plateaus)), Plateaus = 0, WaitsSince = round };
-
-    /// <summary>Makes the earlier losses comparable with one that other sites have reported.</summary>
-    private static TrainingControl Rebased(TrainingControl control, IReadOnlyList<int> sites, double loss, int round)
-    {
-        if (control.History is not { } past)
+        if (!_may.ChoosesEnd || record.Control is not { } control)
         {
-            return control with { History = new([.. sites.Take(SeenMax)], [], loss, loss, loss, loss) };
+            return null;
         }
 
-        int[] known = [.. past.Sites.Union(past.Absent)];
-        bool hasNew = known.Length < SeenMax && sites.Except(known).Any();
-        if (!hasNew && (sites.SequenceEqual(past.Sites) || Math.Min(sites.Count, past.Sites.Count) >= ValidationPool.ManySites))
+        string kept = record.Best is { } best ? $"; the model of round {best.Round} is the best" : "";
+        return control.PhaseIn(record.Round.Value) switch
         {
-            return control;
-        }
-
-        // The change of sites is taken to explain the whole difference from the last loss.
-        double shift = past.Last > 0 ? loss / past.Last : 1;
-        double Shifted(double earlier) => earlier >= past.Last ? loss : earlier * shift;
-        return (hasNew ? Refreshed(control, round) with { JoinedAt = round } : control) with
-        {
-            History = past with
-            {
-                Sites = [.. sites.Take(SeenMax)], Absent = [.. known.Except(sites).Order().Take(SeenMax)],
-                Best = Shifted(past.Best), Mark = Shifted(past.Mark),
-            },
+            AutomaticPhase.Done =>
+                (RunEndReason.NoImprovement, $"the validation loss has stopped falling, also at lower learning rates{kept}"),
+            AutomaticPhase.Annealing => EndAnnealing(control, record.Round.Value, kept),
+            _ => null,
         };
     }
 
-    /// <param name="took">The rounds that it took to pool this loss.</param>
-    private TrainingControl Follow(TrainingControl control, double loss, int round, int took, int dimension)
+    private (RunEndReason, string)? EndAnnealing(TrainingControl control, int round, string kept)
+    {
+        if (round < new AutomaticRound(_options, control, round).LastRound)
+        {
+            return null;
+        }
+
+        if (control.LacksValidation || control.History is null)
+        {
+            return (RunEndReason.RoundsDone, $"the {round} rounds of a run without validation rows are committed");
+        }
+
+        bool wasOutOfRounds = 2 * control.AnnealsAfter >= _options.RoundsMax;
+        return wasOutOfRounds ? null : (RunEndReason.NoImprovement,
+            $"the validation loss had stopped falling, and the model was then fitted to the validation rows too{kept}");
+    }
+
+    private State Validate(State state, RoundPlan plan, ValidationSum[] parts, int dimension)
+    {
+        int round = plan.Round.Value;
+        ValidationSum sum = ValidationPool.Add(state.Control, parts, plan.Slots.Count, out bool isComplete);
+
+        // Near the end, the remaining rounds must still get a chance to give the best model.
+        bool isOutOfTime = sum.Sites.Count > 0 && sum.Rounds > _options.RoundsMax - round;
+        if (!isComplete && !isOutOfTime)
+        {
+            return state with { Control = state.Control with { Pending = sum } };
+        }
+
+        state = state with { Control = state.Control with { Pending = null } };
+        if (sum.Sites.Count == 0)
+        {
+            return ContinueWithoutLoss(state, round);
+        }
+
+        ValidationHistory past = state.Control.History ?? ValidationEvidence.Begin(sum);
+        state = new(state.Control with { History = past }, state.Best, state.Metrics with { ValidationLoss = sum.Loss });
+        if (!past.IsComparable(sum))
+        {
+            state = ChangeSites(state, plan, sum);
+
+            // This loss dates from the start of the wait for the absent sites, and says nothing about the present model.
+            if (sum.Rounds > 1 && past.Sites.Except(sum.Sites).Any() && _attendance.AsksAll(state.Control))
+            {
+                return state;
+            }
+        }
+
+        return FollowLoss(ElectBest(state, plan, sum.Loss), sum, round, dimension);
+    }
+
+    private static State ContinueWithoutLoss(State state, int round)
+    {
+        // A validated model is worth more than further blind training.
+        if (state.Control.Plateaus > 0 || state.Best?.Round.Value > PatienceMin)
+        {
+            return state with { Control = state.Control.CountStall() };
+        }
+
+        return new State(
+            state.Control with { AnnealsAfter = round, LacksValidation = true }, Best: null,
+            state.Metrics with { Problem = NamedMetrics.Join(state.Metrics.Problem, NoValidation) });
+    }
+
+    /// <summary>Enters CatchingUp if a site reports for the first time, and Protecting if one no longer reports.</summary>
+    private State ChangeSites(State state, RoundPlan plan, ValidationSum sum)
+    {
+        ValidationHistory past = state.Control.History!, next = past.Translate(sum);
+        TrainingControl control = past.HasNewSite(sum) ? state.Control.CatchUp(plan.Round.Value) : state.Control;
+        bool hasLostSite = past.Sites.Except(sum.Sites).Intersect(control.MissingSites).Any();
+        bool isNewShift = !past.Sites.Intersect(sum.Sites).Any() && control.HasRecentJoin(plan.Round.Value);
+        if (isNewShift)
+        {
+            next = next with { Best = sum.Loss, Mark = sum.Loss, Guard = null };
+        }
+        else if (hasLostSite && state.Best is { } best && _may.Protects)
+        {
+            BestGuard guard = past.GuardBest(sum);
+            bool isFinal = best.Round.Value >= WorthKeepingFrom && _protection.WillForget(control, plan);
+            next = next with { Guard = isFinal ? guard with { Bar = 0 } : guard };
+        }
+
+        return state with { Control = control with { History = next } };
+    }
+
+    private static State ElectBest(State state, RoundPlan plan, double loss)
+    {
+        (int round, ValidationHistory history) = (plan.Round.Value, state.Control.History!);
+
+        // Neither the initial model nor one that has hardly seen a class may stay the best.
+        bool isVacant = round <= 2 || state.Best is null || round - state.Control.NewClassAt <= AutomaticPhases.CatchUpRounds;
+#if FEDACTORS_PLANTED_BUG
+        isVacant |= PlantedBugs.Selected == PlantedBug.BestModelLost && state.Control.HasRecentJoin(round);
+#endif
+        if (!isVacant && !history.IsBeatenBy(loss))
+        {
+            return state with { Control = state.Control with { History = history with { Best = Math.Min(history.Best, loss) } } };
+        }
+
+        return state with
+        {
+            Control = state.Control with { History = history with { Best = loss, Guard = null } },
+            Best = round == 1 ? null : NameStartingModel(plan, loss),
+        };
+    }
+
+    /// <summary>Moves to Improving, Settling or Annealing, according to the course of the loss.</summary>
+    private State FollowLoss(State state, ValidationSum sum, int round, int dimension)
+    {
+        (TrainingControl control, double loss) = (state.Control, sum.Loss);
+        ValidationHistory past = control.History!;
+        bool hasFallen = HasFallen(control, loss, round), overfits = Overfits(control, loss, dimension);
+        control = control with { History = past with { Last = loss, Weight = sum.Weight, Mark = hasFallen ? loss : past.Mark } };
+
+        // A lower rate shows its effect at once, whereas noise can hide slow progress at the full rate for long.
+        int patience = Math.Max(Math.Max(PatienceMin, 3 * sum.Rounds), control.WaitsSince / (control.Rate < 1 ? 8 : 2));
+        bool hasStalled = !hasFallen && round - control.WaitsSince >= patience;
+        if (MayFitAllRows(control) && !overfits && (hasStalled || 2 * round >= _options.RoundsMax))
+        {
+            return state with { Control = control.Anneal(round), Best = null };
+        }
+
+        if (hasFallen)
+        {
+            return state with { Control = control.Improve(round) };
+        }
+
+        if (hasStalled)
+        {
+            return state with { Control = control.Settle(round, overfits) };
+        }
+
+        bool diverges = loss > Diverged * Math.Max(past.First, past.Best) && loss > Overfit * past.Last;
+        return state with { Control = diverges ? control.HalveRate() : control };
+    }
+
+    private bool HasFallen(TrainingControl control, double loss, int round)
     {
         ValidationHistory past = control.History!;
 
-        // Neither the initial model nor one that has hardly learnt from a new site may stay the best.
-        bool isEarly = round <= 2 || round - control.JoinedAt <= PatienceMin;
-
         // If the classes can be separated, the loss falls for ever. A user's network has costly rounds and no weight decay.
         double least = past.First * (_may.Family == ModelFamily.Own ? 5e-3 : 1e-4);
-        bool hasFallen = isEarly || loss < Math.Min(Progress * past.Mark, past.Mark - least);
-        double best = isEarly ? loss : Math.Min(past.Best, loss);
-        control = control with { History = past with { Last = loss, Best = best, Mark = hasFallen ? loss : past.Mark } };
+        return control.PhaseIn(round) switch
+        {
+            AutomaticPhase.CatchingUp => true,
+            AutomaticPhase.Protecting when past.Guard!.Bar == 0 || control.Returns >= Attendance.ReturnsMax => false,
+            _ => round <= 2 || loss < Math.Min(Progress * past.Mark, past.Mark - least),
+        };
+    }
 
-        // A lower rate shows its effect at once, whereas noise can hide slow progress at the full rate for long.
-        int patience = Math.Max(Math.Max(PatienceMin, 3 * took), control.WaitsSince / (control.Rate < 1 ? 8 : 2));
-        bool isFlat = !hasFallen && round - control.WaitsSince >= patience;
+    private bool Overfits(TrainingControl control, double loss, int dimension)
+    {
+        ValidationHistory past = control.History!;
+        if (Math.Min(loss, past.Last) <= Overfit * past.Best)
+        {
+            return false;
+        }
 
         // With ten rows for each coefficient, a rising loss is the noise of the validation rows. With fewer, it must have
         // risen by more than a few badly predicted rows can explain.
-        bool overfits = Math.Min(loss, past.Last) > Overfit * best && (!_may.IsLinear
-            || (10L * dimension > control.Rows && ((loss / best) - 1) * control.Rows / AutomaticTask.Folds > 15));
-        if (_may is { IsLinear: true, ChoosesOptimizer: true } && !overfits && (isFlat || 2 * round >= options.RoundsMax))
-        {
-            return Refreshed(control, round) with { AnnealsAfter = round };
-        }
-
-        return hasFallen ? control with { Plateaus = 0, WaitsSince = round }
-            : isFlat ? control with
-            {
-                Rate = control.Plateaus < PlateausMax ? Lowered(control.Rate) : control.Rate,
-                Decay = Math.Min(64, control.Decay * (overfits ? 3 : 1)),
-                Plateaus = Math.Min(PlateausMax, control.Plateaus + 1),
-                WaitsSince = round,
-            }
-            : loss > Diverged * Math.Max(past.First, best) && loss > Overfit * past.Last
-                ? control with { Rate = Lowered(control.Rate) }
-            : control;
+        return !_may.IsLinear
+            || (10L * dimension > control.Rows && ((loss / past.Best) - 1) * control.Rows / AutomaticTask.Folds > 15);
     }
 
-    private static double Lowered(double rate) => Math.Max(rate / 2, 1.0 / 256);
+    /// <summary>A linear model ends at the optimum of the present sites' rows, unless that would forget the others.</summary>
+    private bool MayFitAllRows(TrainingControl control) =>
+        _may is { IsLinear: true, ChoosesOptimizer: true } && control.History!.Guard is null && control.Protection?.Classes is null;
+
+    /// <summary>
+    /// If a site leaves while a converged model is fitted to all rows, no loss can show the harm. The last model with that site
+    /// is therefore the best until it returns.
+    /// </summary>
+    private BestModel? KeepModelOfAllSites(State state, RoundPlan plan)
+    {
+        TrainingControl control = state.Control;
+        if (control.LacksValidation || control.History is not { } history || !_may.Protects)
+        {
+            return null;
+        }
+
+        int? firstMissed = control.Missing?.Where(site => site.Since > control.AnnealsAfter && !control.HasRecentJoin(site.Since))
+            .Min(site => (int?)site.Since);
+        if (firstMissed is null)
+        {
+            return null;
+        }
+
+        return state.Best?.Round.Value + 1 >= firstMissed ? state.Best : NameStartingModel(plan, history.Last);
+    }
+
+    private TrainingControl AwaitSlowSites(TrainingControl control, int round)
+    {
+        bool failedToImprove = control.Pending is null && control.WaitsSince < round;
+        return _may.ChoosesWaiting && (control.HasStalled || failedToImprove) ? control with { AwaitsAll = true } : control;
+    }
+
+    /// <summary>Returns the model to export; null for the last one. The run's own goal or target overrules validation.</summary>
+    private BestModel? ChooseExport(RoundRecord record, BestModel? validated)
+    {
+        if (_options.Goal is not null)
+        {
+            return record.Best;
+        }
+
+        return StoppingCriteria.TargetMet(_options, record) is null ? validated : null;
+    }
+
+    private static BestModel NameStartingModel(RoundPlan plan, double loss) =>
+        new(ModelMeasure.Named, new RoundNumber(plan.Round.Value - 1), plan.Model, loss) { Metric = MetricGoal.Validation };
+
+    private sealed record State(TrainingControl Control, BestModel? Best, RoundMetrics Metrics);
 }

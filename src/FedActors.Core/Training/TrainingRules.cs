@@ -6,10 +6,11 @@ namespace FedActors.Core.Training;
 internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 {
     private readonly TaskSizer _sizer = new(options);
-    private readonly TrainingController? _controller = options.Automatic is null ? null : new(options);
     private RoundEncoding? _lastEncoding;
 
     private EncodingPolicy Encoding => field ??= new(options, CapabilitiesOf);
+
+    private TrainingController? Controller => options.Automatic is null ? null : field ??= new(options, IsMember, CapabilitiesOf);
 
     public override bool LearnsTimes => _sizer.IsOn;
 
@@ -32,7 +33,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     public override RoundPlan Adapt(RoundPlan plan, RoundSetting setting)
     {
         _lastEncoding = setting.Encoded?.Encoding;
-        return Encoding.Plan(_controller?.Plan(plan, setting.Control) ?? plan, _lastEncoding);
+        return Encoding.Plan(Controller?.Plan(plan, setting.Control) ?? plan, _lastEncoding);
     }
 
     public override RoundPlan BeforeClose(RoundPlan plan) => Encoding.BeforeClose(plan);
@@ -64,7 +65,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
             Metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, problem) },
             Best = BestModels.After(setting.Best, options.Goal, found),
         };
-        return _controller?.Decide(
+        return Controller?.Decide(
             record, plan, setting.Best, ValidationPool.PartsOf(record, plan, notes, result, options.Rule is not null), result)
             ?? record;
     }
@@ -72,7 +73,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     /// <remarks>A region's run ends when its parent run does.</remarks>
     public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) =>
         options.IsRegion ? null
-        : StoppingCriteria.TargetMet(options, record) ?? _controller?.EndAfter(record) ?? base.EndAfter(record);
+        : StoppingCriteria.TargetMet(options, record) ?? Controller?.EndAfter(record) ?? base.EndAfter(record);
 
     private static IEnumerable<SizedSlot> SizedSlots(RoundPlan plan)
     {

@@ -13,6 +13,7 @@ internal static class ValidationPool
     public const int Chances = 8;
 
     /// <summary>Returns the losses that a round has disclosed: one for each site, or one for all of them.</summary>
+    /// <remarks>The loss in a late update belongs to an earlier model, so it is left out.</remarks>
     /// <param name="isRobust">Whether to take the sites' median, so that a minority cannot steer the run.</param>
     public static ValidationSum[] PartsOf(
         RoundRecord record, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result, bool isRobust)
@@ -21,6 +22,7 @@ internal static class ValidationPool
         [
             .. from pair in record.Accepted.Zip(notes)
                let loss = LossIn(pair.Second.Metrics)
+               where plan.Masked is not null || pair.First.Key.Round == plan.Round
                where loss is not null && (plan.Masked is not null || loss is { Total: >= 0, Count: >= 1 })
                select (pair.First.Client.Value, loss),
         ];
@@ -43,7 +45,7 @@ internal static class ValidationPool
     /// <param name="isComplete">Whether the sum is final. It has no sites if none has reported.</param>
     public static ValidationSum Add(TrainingControl control, ValidationSum[] parts, int asked, out bool isComplete)
     {
-        IReadOnlyList<int> awaited = control.History?.Sites ?? [];
+        IReadOnlyList<int> awaited = [.. (control.History?.Sites ?? []).Except(control.Excluded ?? [])];
         bool Covers(ValidationSum sum) => sum.Sites.Count >= ManySites
             || (sum.Sites.Count > 0 && !awaited.Except(sum.Sites).Any());
 
@@ -55,9 +57,13 @@ internal static class ValidationPool
 
         // A sum over several sites cannot be taken apart, so the weights even out only over the whole wait.
         bool isBySite = parts.Length > 0 && parts.All(part => part.Sites.Count == 1);
-        ValidationSum total =
-            Sum([pending, .. parts.Where(part => !isBySite || !pending.Sites.Contains(part.Sites[0]))], pending.Rounds + 1);
-        isComplete = (isBySite && Covers(total)) || total.Rounds >= Chances * Math.Max(1, awaited.Count / Math.Max(1, asked));
+
+        // The same sites keep their first loss, which is the closest to the last loss of all sites.
+        bool IsRepeated(ValidationSum part) =>
+            isBySite ? pending.Sites.Contains(part.Sites[0]) : pending.Sites.SequenceEqual(part.Sites);
+        ValidationSum total = Sum([pending, .. parts.Where(part => !IsRepeated(part))], pending.Rounds + 1);
+        int sampled = awaited.Except(control.MissingSites).Count();
+        isComplete = (isBySite && Covers(total)) || total.Rounds >= Chances * Math.Max(1, sampled / Math.Max(1, asked));
         return total;
     }
 

@@ -54,6 +54,7 @@ internal static partial class Outbound
         return new Capabilities(claims.Cores, claims.MemoryBytes, claims.Trainers, perClass, claims.DownloadBytesPerSecond,
             claims.UploadBytesPerSecond)
         {
+            Classes = metrics.Allows(SiteMetrics.Columns) ? claims.Classes : null,
             Code = claims.Code,
             MasksMetrics = claims.MasksMetrics,
             AdaptsEncoding = claims.AdaptsEncoding,

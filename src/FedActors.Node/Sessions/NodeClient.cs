@@ -24,7 +24,10 @@ internal static class NodeClient
             part is { Rules.Approval: ApprovalMode.Automatic, Description: { Study.Privacy: null, Protection.IsMasked: true } }
             && !part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
         Capabilities? capabilities = task is null ? new(1, 0, []) { RefusesChangedSites = refuses }
-            : CapabilitiesOf(node.Options, task) with { UploadsMin = quorum > 1 ? quorum : null };
+            : CapabilitiesOf(node.Options, task) with
+            {
+                UploadsMin = quorum > 1 ? quorum : null, Classes = ListClasses(task, part),
+            };
         return security.CreateClient(node.Number, task?.Trainer.Examples ?? 1, node.Options.Federation.Clients, capabilities);
     }
 
@@ -56,6 +59,10 @@ internal static class NodeClient
 
         return trust;
     }
+
+    /// <summary>An automatic run needs the site's classes to protect them if the site drops out.</summary>
+    private static int[]? ListClasses(NodeTask task, SiteRun? part) => part is { Description.Method.Automatic.Validates: true }
+        ? Capabilities.ListClasses(task.ExamplesPerClass, part.Rules.RowsMin) : null;
 
     private static Capabilities CapabilitiesOf(NodeOptions options, NodeTask task)
     {

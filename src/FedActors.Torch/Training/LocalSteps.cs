@@ -17,6 +17,9 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     /// <summary>The vector that is added to every gradient; null for none.</summary>
     public Tensor? Correction { get; init; }
 
+    /// <summary>Null if the task distils no classes.</summary>
+    public TeacherTargets? Teacher { get; init; }
+
     /// <summary>Smaller batches are skipped.</summary>
     public int RowsMin { get; init; } = 1;
 
@@ -36,7 +39,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     {
         double loss = 0;
         long seen = 0;
-        foreach (ReadOnlyMemory<int> rows in Batches())
+        foreach (ReadOnlyMemory<int> rows in DrawBatches(task, examples.Count, RowsMin))
         {
             (loss, seen) = (loss + AddGradients(rows.Span), seen + rows.Length);
             if (!double.IsFinite(loss))
@@ -63,10 +66,10 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
         return new TrainerMessage.Trained(examples.Count, turn.Steps, loss / seen);
     }
 
-    private IEnumerable<ReadOnlyMemory<int>> Batches()
+    public static IEnumerable<ReadOnlyMemory<int>> DrawBatches(TrainerMessage.Train task, int rows, int rowsMin)
     {
         var random = new SeededRandom(task.Seed, 0, 0, RandomPurpose.BatchOrder);
-        int[] order = [.. Enumerable.Range(0, examples.Count)];
+        int[] order = [.. Enumerable.Range(0, rows)];
         int batch = BatchOf(task, order.Length);
         for (int epoch = 0; epoch < task.Epochs; epoch++)
         {
@@ -75,7 +78,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
                 random.Shuffle(order.AsSpan());
             }
 
-            for (int start = 0; start + RowsMin <= order.Length; start += batch)
+            for (int start = 0; start + rowsMin <= order.Length; start += batch)
             {
                 yield return order.AsMemory(start, Math.Min(batch, order.Length - start));
             }
@@ -112,6 +115,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
         }
 
         Tensor losses = Losses.Of(output, target);
+        losses = Teacher?.Soften(losses, output, rows) ?? losses;
         Tensor objective = Losses.Weighted(losses, target, task.ClassWeights).sum() / batch;
         return (objective.MoveToOuterDisposeScope(), losses.sum().ToDouble());
     }

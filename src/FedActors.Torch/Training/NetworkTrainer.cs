@@ -70,6 +70,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         {
             using DisposeScope scope = NewDisposeScope();
             int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(examples.Count, batch, model) : 1;
+            TeacherTargets? teacher = AskTeacher(task, examples, anchor, rowsMin);
             Tensors.Load(model);
             Tensors.BeginTraining();
 
@@ -86,6 +87,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
                 Anchor = task.Proximal == 0 ? null : OnDevice(anchor),
                 Correction = correction is null ? null : OnDevice(correction),
                 RowsMin = rowsMin,
+                Teacher = teacher,
             };
             return training.Run(result, turn);
         }
@@ -111,6 +113,19 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         {
             throw new InvalidOperationException(TorchError.Describe(error));
         }
+    }
+
+    private TeacherTargets? AskTeacher(TrainerMessage.Train task, IExamples examples, float[] teacher, int rowsMin)
+    {
+        if (task.DistilledClasses is not { } classes)
+        {
+            return null;
+        }
+
+        Tensors.Load(teacher);
+        IEnumerable<int> rows = LocalSteps.DrawBatches(task, examples.Count, rowsMin)
+            .Take(task.StepsMax > 0 ? task.StepsMax : int.MaxValue).SelectMany(batch => batch.ToArray());
+        return new TeacherTargets(Network, examples, rows, classes);
     }
 
     private static void Warn(string text) => Console.Error.WriteLine($"fedactors: {text}");

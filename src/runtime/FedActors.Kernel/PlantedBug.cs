@@ -117,6 +117,12 @@ internal enum PlantedBug
 
     /// <summary>The repetition of a wrapped sum is unmasked although a site has dropped out.</summary>
     RepetitionLosesSites,
+
+    /// <summary>An automatic run does not protect what a departed site has taught.</summary>
+    DepartedSiteForgotten,
+
+    /// <summary>After a site has joined or caught up, any model replaces the best one.</summary>
+    BestModelLost,
 }
 
 internal static class PlantedBugs

@@ -152,6 +152,11 @@ internal static class WireSamples
             new ClientMessage.TrainTask(Key, Model, 7, new LocalTraining(), TimeSpan.FromSeconds(30)) { StepsExpected = 40 }),
         ["train-task.automatic"] = FromSeed(new ClientMessage.TrainTask(
             Key, Model, 7, new LocalTraining { Automatic = new(true, true) { GradientStep = 0.1 } }, TimeSpan.FromSeconds(30))),
+        ["train-task.protection"] = FromSeed(new ClientMessage.TrainTask(
+            Key, Model, 7, new LocalTraining { Automatic = new(true, true) { Protection = new(3) { Classes = [2], Share = 0.5 } } },
+            TimeSpan.FromSeconds(30))),
+        ["hello.classes"] = FromNode(
+            new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { Classes = [0, 2] })),
         ["hello.metrics"] = FromNode(new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { MasksMetrics = true })),
         ["hello.code"] = FromNode(
             new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["script"]) { Code = "0a0a9b20dc56" })),

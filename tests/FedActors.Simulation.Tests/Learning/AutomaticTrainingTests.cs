@@ -153,7 +153,7 @@ public sealed class AutomaticTrainingTests : IDisposable
     [InlineData("still improving", "training={ automatic = false, epochs = 1, learning-rate = 0.02 }", "run.rounds=3")]
     [InlineData("still improving", Network, "run.time-budget=0.9s")]
     [InlineData("received no validation loss", Network, "data.csv.test-share=0.98")]
-    [InlineData("1 of 5 sites reported no validation loss", Network, "fleet.sites=[{ name = s4, outages = [\"2s..\"] }]")]
+    [InlineData("1 of 5 sites reported no validation loss", Network, "fleet.sites=[{ name = s4, upload = 10000 }]", "run.late=carry")]
     public void A_doubtful_run_ends_with_a_warning(string warning, params string[] settings) =>
         Assert.Contains(warning, Play(settings).Summary.Quality!.TrainingWarning);
 

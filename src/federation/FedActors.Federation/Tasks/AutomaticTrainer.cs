@@ -31,7 +31,7 @@ internal sealed class AutomaticTrainer(
 
         Divided? divided = asked.Validates ? DividedFor(task) : null;
         double? loss = divided?.LossOf(model.ToArray());
-        (ITrainer trainer, string? notice) = (divided?.Trainer ?? _whole, divided?.Notice);
+        (ITrainer trainer, string? notice) = (new ProtectingTrainer(divided?.Trainer ?? _whole, examples), divided?.Notice);
         TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
         for (int retry = 0; retry < RetriesMax && asked.MayLowerRate && HasDiverged(outcome, update); retry++)
         {

@@ -28,7 +28,10 @@ internal static class TrainingWarning
         bool keepsEarlier = last.Best?.Round.Value < rounds - quarter;
         if (last.Control is { AnnealsAfter: null, History: { } history })
         {
-            int silent = history.Sites.Count >= ValidationPool.ManySites ? 0 : last.Control.Seen.Except(history.Sites).Count();
+            // Departed and excluded sites have findings of their own.
+            IEnumerable<int> present = last.Control.Seen.Except(CoverageFindings.ListDeparted(last).Select(each => each.Site))
+                .Except(last.Control.Excluded ?? []);
+            int silent = history.Sites.Count >= ValidationPool.ManySites ? 0 : present.Except(history.Sites).Count();
             return NamedMetrics.Join(
                 last.Control.JoinedAt is null && run.Automatic is not { IsPretrained: true } ? null
                     : Overfit(read(last.Best?.Round.Value ?? rounds, window).Average(each => each.TrainLoss), test, run),

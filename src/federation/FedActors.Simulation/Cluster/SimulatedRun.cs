@@ -49,7 +49,8 @@ internal sealed class SimulatedRun
     public int ModelsKept { get; }
 
     public bool DescribesMachines =>
-        Options.TaskSizing.Enabled || Options.Selection.NeedsTimes || Options.IsAutoPaced || Options.CompressesAutomatically;
+        Options.TaskSizing.Enabled || Options.Selection.NeedsTimes || Options.IsAutoPaced || Options.CompressesAutomatically
+        || Options.Automatic is not null;
 
     /// <summary>An operator's changes, as recorded in the store.</summary>
     public Steering? Steering { get; private set; }

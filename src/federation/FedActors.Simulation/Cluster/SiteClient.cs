@@ -29,7 +29,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             Trust = cluster.Sites.Of(client),
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
             Queries = run.Options.Queries is { } queries ? new QuerySite(queries.IsMasked, run.Task.Configuration) : null,
-        }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run), isRegion: Region is not null);
+        }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run, Region is null ? client : null), isRegion: Region is not null);
         // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
         // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
@@ -69,7 +69,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     /// </summary>
     public SiteSession? Session => _dialler?.Session;
 
-    public bool KeepsState => Run.Task.Strategy.NeedsMemory(Run.Options.Local) || Run.Options.SitesKeepState;
+    public bool KeepsState => Run.Task.Strategy.NeedsMemory(Run.Options.Local) || Run.Options.SitesKeepState
+        || (Run.Options.Automatic is not null && !_cluster.Options.OnDemand);
 
     /// <summary>Uses the given initial session, or starts looking for the leader if the session is null.</summary>
     public void Connect(SiteSession? session)
@@ -237,10 +238,12 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         }
     }
 
-    private static Capabilities? Claims(SimulatedRun run) => run.DescribesMachines
+    private static Capabilities? Claims(SimulatedRun run, ClientId? site) => run.DescribesMachines
         ? new Capabilities(1, run.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind])
         {
             MasksMetrics = true, AdaptsEncoding = true,
+            Classes = run.Options.Automatic is { WhyNotValidated: null } && site is { } client
+                ? Capabilities.ListClasses(run.Task.ExamplesPerClassOf(client), DataSetRules.CellMinDefault) : null,
         }
         : null;
 }

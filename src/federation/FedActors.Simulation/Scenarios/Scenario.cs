@@ -6,7 +6,7 @@ namespace FedActors.Simulation.Scenarios;
 /// <summary>A parsed and validated scenario file, with its data loaded.</summary>
 internal sealed class Scenario
 {
-    private Scenario(FederationOptions options, ClusterOptions cluster, FederatedTask task)
+    public Scenario(FederationOptions options, ClusterOptions cluster, FederatedTask task)
     {
         Options = options;
         Cluster = FleetReader.Place(cluster, task.Centres,
@@ -17,6 +17,7 @@ internal sealed class Scenario
             Centres = task.Centres,
             ExamplesOf = task.ExamplesOf,
             ExpectedExamplesOf = task.ExpectedExamplesOf,
+            ExamplesPerClassOf = task.ExamplesPerClassOf,
             TrainerOf = task.TrainerOf,
             MisledTrainerOf = options.DrawsUpdates ? null : task.MisledTrainerOf,
             InitialModel = task.InitialModel,

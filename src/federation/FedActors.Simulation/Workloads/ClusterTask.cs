@@ -13,6 +13,9 @@ internal sealed record ClusterTask
     /// </summary>
     internal Func<ClientId, long> ExpectedExamplesOf { get => field ?? ExamplesOf; init; }
 
+    /// <summary>Returns a site's example count per class, or null if there are no classes.</summary>
+    public Func<ClientId, IReadOnlyList<long>?> ExamplesPerClassOf { get; init; } = _ => null;
+
     public required Func<ClientId, ITrainer> TrainerOf { get; init; }
 
     /// <summary>

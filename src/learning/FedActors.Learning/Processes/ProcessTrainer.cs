@@ -113,6 +113,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             ClassWeights = local.ClassWeights is not { } weights ? null : examples is null ? [.. weights.Numbers.Select(weight => (float)weight)] : ClassWeighting.Of(weights, examples, local),
             Proximal = task.Objective?.Proximal ?? 0,
             HasAnchor = task.Objective?.Anchor is not null,
+            DistilledClasses = task.Objective?.DistilledClasses,
             HasCorrection = task.Objective?.Correction is not null,
             ExamplePrivacy = local.ExamplePrivacy,
             Secret = local.ExamplePrivacy is null ? null : SecretFor(task),

@@ -294,6 +294,10 @@ public static class TrainerMessage
         /// </summary>
         public bool HasAnchor { get; init; }
 
+        /// <inheritdoc cref="LocalObjective.DistilledClasses"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<int>? DistilledClasses { get; init; }
+
         /// <summary>Whether a correction vector is sent after the model. The correction is added to every gradient.</summary>
         public bool HasCorrection { get; init; }
 

@@ -19,6 +19,7 @@ internal sealed unsafe class LocalRun : IDisposable
     private readonly Scratch _scratch;
     private readonly float* _work, _gradient;
     private readonly ObjectiveTerm? _term;
+    private readonly Distillation? _distillation;
     private readonly BatchBuffer _batch;
     private readonly ForwardPass _forward;
     private readonly BackwardPass _backward;
@@ -35,12 +36,14 @@ internal sealed unsafe class LocalRun : IDisposable
         _batchSize = takesAll ? _examples : Math.Min(_local.BatchSize, _examples);
         _chunkRows = Math.Min(_batchSize, ChunkRows);
         long gradientLength = IsDirect ? 0 : plan.CopyLength;
+        bool distils = task.Objective?.DistilledClasses is not null && plan.Spec.Loss == Loss.CrossEntropy;
         _scratch = new Scratch(
             Scratch.Rounded(plan.CopyLength) + Scratch.Rounded(gradientLength)
             + BatchBuffer.ScratchLength(examples, _chunkRows)
             + ForwardPass.ScratchLength(plan, _chunkRows)
             + BackwardPass.ScratchLength(plan, _chunkRows)
             + OptimiserState.ScratchLength(_local, plan.WorkLength)
+            + (distils ? Distillation.ScratchLength(plan, _chunkRows) : 0)
             + (task.Objective is null ? 0 : Scratch.Rounded(plan.CopyLength)));
         _work = _scratch.Take(plan.CopyLength);
         _gradient = _scratch.Take(gradientLength);
@@ -49,6 +52,7 @@ internal sealed unsafe class LocalRun : IDisposable
         _backward = new BackwardPass(plan, _scratch, _chunkRows);
         _optimiser = new OptimiserState(_local, _scratch, plan.WorkLength);
         _term = task.Objective is { } objective ? new ObjectiveTerm(objective, plan, _scratch) : null;
+        _distillation = distils ? new Distillation(task.Objective!, plan, _scratch, _chunkRows) : null;
     }
 
     /// <summary>
@@ -225,8 +229,9 @@ internal sealed unsafe class LocalRun : IDisposable
         _batch.Load(start, rows);
         _forward.Run(_work, _batch.Features, _batch.FeatureStride, rows, isTraining: true);
         LossTally tally = _forward.Measure(rows, _batch.Targets, _backward.OutputGradient, lossScale);
+        double distilled = _distillation?.SoftenTargets(_batch, rows, _forward, _backward.OutputGradient, lossScale) ?? 0;
         _backward.Run(_work, _forward, _batch.Features, _batch.FeatureStride, rows, destination, destinationScale);
-        return tally.LossSum;
+        return tally.LossSum + distilled;
     }
 
     private TrainingOutcome.Failed Diverged(string found, int epoch, int step) => Failed(

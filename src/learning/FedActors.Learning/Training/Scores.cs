@@ -64,7 +64,7 @@ internal static unsafe class Scores
         counts.Add(known, given);
     }
 
-    private static void Softmax(ReadOnlySpan<float> z, Span<double> probabilities)
+    public static void Softmax(ReadOnlySpan<float> z, Span<double> probabilities)
     {
         double most = z[0], sum = 0;
         foreach (float output in z)

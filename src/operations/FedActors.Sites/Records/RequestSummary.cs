@@ -178,6 +178,11 @@ internal static class RequestSummary
             yield return $"the mean loss of each round's model on validation rows, about a seventh of the training rows{masked}";
         }
 
+        if (run is { Method.Automatic.Validates: true, AgreesOnColumns: false } && Allows(SiteMetrics.Columns))
+        {
+            yield return "which of the model's classes this site holds";
+        }
+
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))
         {
             yield return "sums of the errors on the held-out rows and counts of those rows by predicted probability (masked if "

@@ -4,8 +4,8 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Core.Protocol;
 
 /// <summary>
-/// A site's self-reported hardware, used for display, selection and task sizing. The values are unverified, so no sum, weight
-/// or round record depends on them.
+/// A site's self-reported hardware, used for display, selection and task sizing. The values are unverified, so no weight
+/// depends on them.
 /// </summary>
 /// <param name="ExamplesPerClass">The site's example count per class, or null if the site's policy withholds the counts.</param>
 /// <param name="DownloadBytesPerSecond">The speed of the last download; null until a download has been measured.</param>
@@ -43,6 +43,14 @@ public sealed record Capabilities(
     /// <summary>The start of the digest of the site's script or assembly, and any class; null if it has no such code.</summary>
     [MaxLength(CodeLengthMax)]
     public string? Code { get; init; }
+
+    /// <summary>The classes that reach the site's disclosure threshold; null if the site does not list them.</summary>
+    [MaxLength(ClassesMax)]
+    public IReadOnlyList<int>? Classes { get; init; }
+
+    /// <summary>Returns the value of <see cref="Classes"/> for a site with these counts, which may be null.</summary>
+    internal static int[]? ListClasses(IReadOnlyList<long>? counts, int rowsMin) => counts is { Count: <= ClassesMax }
+        ? [.. Enumerable.Range(0, counts.Count).Where(label => counts[label] >= rowsMin)] : null;
 
     /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     public string? Validate() =>

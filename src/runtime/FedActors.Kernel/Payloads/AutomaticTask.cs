@@ -21,6 +21,10 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     [Range(double.Epsilon, double.MaxValue)]
     public double? GradientStep { get; init; }
 
+    /// <summary>Null unless the site is to preserve what absent sites have taught.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Protection? Protection { get; init; }
+
     /// <summary>Large sites hold out a smaller share, so that validating costs no more than a round's training.</summary>
     internal static int FoldsFor(long rows) => Math.Max(Folds, (int)(Math.Sqrt(rows) / 15));
 }

@@ -149,4 +149,13 @@ public sealed record LocalObjective
 
     /// <summary>A float32[d] vector that is added to every gradient; null for no correction.</summary>
     public float[]? Correction { get; init; }
+
+    /// <summary>
+    /// Classes whose target in each row is the probability that the anchor predicts, instead of zero. The row's label gets the
+    /// rest. Null for none.
+    /// </summary>
+    internal IReadOnlyList<int>? DistilledClasses { get; init; }
+
+    /// <summary>The most that the distilled classes take from a row's label, so that a wrong teacher cannot overrule it.</summary>
+    internal const double DistilledMax = 0.5;
 }

@@ -47,14 +47,60 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
 
     /// <summary>How often the rates were lowered since the loss last fell noticeably.</summary>
     public int Plateaus { get; init; }
+
+    /// <summary>The sites that did not count in the last round; null if there are none.</summary>
+    public IReadOnlyList<MissingSite>? Missing { get; init; }
+
+    [JsonIgnore]
+    public IEnumerable<int> MissingSites => Missing?.Select(each => each.Site) ?? [];
+
+    /// <summary>How often a returning site has prolonged the run; null if none has.</summary>
+    public int? Returns { get; init; }
+
+    /// <summary>How often one shift has taken over from another; null if none has.</summary>
+    public int? Handovers { get; init; }
+
+    /// <summary>The classes that the model has been taught, as far as the sites have listed theirs.</summary>
+    public IReadOnlyList<int>? Classes { get; init; }
+
+    /// <summary>The last round that taught a class for the first time; null if the first round taught all.</summary>
+    public int? NewClassAt { get; init; }
+
+    /// <summary>Null if no absent site needs protection.</summary>
+    public Protection? Protection { get; init; }
+
+    /// <summary>
+    /// With fewer updates than this, the sum may lack a class, and the server follows only its momentum. A record keeps the
+    /// number only if that has happened.
+    /// </summary>
+    public int? CoastsBelow { get; init; }
 }
 
+/// <param name="Since">The first of the consecutive rounds that the site has missed.</param>
+internal sealed record MissingSite(int Site, int Since);
+
+/// <summary>What is known of a best model that absent sites have helped to validate.</summary>
+/// <param name="Loss">The model's loss on those sites.</param>
+/// <param name="Bar">The loss on the present sites below which another model replaces it.</param>
+internal sealed record BestGuard(IReadOnlyList<int> Sites, double Loss, double Bar);
+
 /// <summary>The weighted validation losses of some sites, added up over some rounds.</summary>
-internal sealed record ValidationSum(IReadOnlyList<int> Sites, double Total, double Weight, int Rounds);
+internal sealed record ValidationSum(IReadOnlyList<int> Sites, double Total, double Weight, int Rounds)
+{
+    [JsonIgnore]
+    public double Loss => Total / Weight;
+}
 
 /// <summary>What a run remembers of its pooled validation losses.</summary>
 /// <param name="Sites">The sites behind the last loss.</param>
 /// <param name="Absent">The sites behind an earlier loss, but not the last.</param>
 /// <param name="Mark">The loss at the last noticeable fall.</param>
 internal sealed record ValidationHistory(
-    IReadOnlyList<int> Sites, IReadOnlyList<int> Absent, double First, double Last, double Best, double Mark);
+    IReadOnlyList<int> Sites, IReadOnlyList<int> Absent, double First, double Last, double Best, double Mark)
+{
+    /// <summary>The rows behind the last loss; null in the records of earlier releases.</summary>
+    public double? Weight { get; init; }
+
+    /// <summary>Null if the present sites have chosen the best model.</summary>
+    public BestGuard? Guard { get; init; }
+}

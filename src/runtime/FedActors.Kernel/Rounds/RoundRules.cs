@@ -10,6 +10,8 @@ internal class RoundRules(RoundOptions options)
     /// <summary>Returns what a member has last reported about itself.</summary>
     public Func<ClientId, Capabilities?> CapabilitiesOf { get; set; } = _ => null;
 
+    public Func<ClientId, bool> IsMember { get; set; } = _ => true;
+
     /// <summary>Whether <see cref="Learn"/> needs to be called.</summary>
     public virtual bool LearnsTimes => false;
 

@@ -27,6 +27,7 @@ public sealed class RunMachine
         Setting = new RoundSetting(options.Validated(), strategy, default, configuration, default);
         Members = new RunMembers(options, Setting.Rules, HasWork);
         Setting.Rules.CapabilitiesOf = Members.CapabilitiesOf;
+        Setting.Rules.IsMember = site => Members.Roster.IsMember(site, Members.Roster.IncarnationOf(site));
         Assignments = new Assignments(Roster);
         Deadlines = new AdaptiveDeadline(options);
         _late = new LateUpdates(options);

@@ -1,0 +1,79 @@
+using Contracts;
+using FedActors.Core.Findings;
+using FedActors.Core.Randomness;
+using FedActors.Reports.Summaries;
+using FedActors.Simulation.Scenarios;
+
+namespace FedActors.Simulation.Tests.Learning;
+
+/// <summary>Five sites share three classes. Only s3 has the fourth class, and only s4 the fifth.</summary>
+public sealed class DepartureTests : IDisposable
+{
+    private const string Linear = "model.kind=softmax", Network = "model={ kind = mlp, hidden = [32] }";
+    private const string Masks = "aggregation={ encryption = secagg-plus, dropout-rate = 0 }";
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public DepartureTests()
+    {
+        var random = new SeededRandom(7, 0, 0, RandomPurpose.DataGeneration);
+        string WriteRow(int site, int label) => $"s{site},c{label},"
+            + string.Join(',', Enumerable.Range(0, 6).Select(x => $"{random.NextGaussian() + (x == label ? 2.5 : 0):0.00}"));
+        File.WriteAllLines(_directory["rows.csv"], Enumerable.Range(0, 4000)
+            .Select(row => WriteRow(row / 800, row >= 2400 && row % 2 == 0 ? row / 800 : row % 3)).Prepend("site,y,a,b,c,d,e,f"));
+        File.WriteAllText(_directory["run.conf"], """
+            run { deadline = auto, cohort = all, members-min = 5, uploads-min = 3 }
+            data { source = csv, centres = 5, csv { file = rows.csv, label = y, key = site, test-share = 0.5 } }
+            partition.kind = natural, training.automatic = true, threads = 1
+            """);
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData(6, Linear)]
+    [InlineData(70, Linear)]
+    [InlineData(6, Network)]
+    [InlineData(25, Network)]
+    [InlineData(25, Network, Masks)]
+    public void The_class_of_a_dead_site_stays_learnt(int round, params string[] settings)
+    {
+        (RunSummary calm, RunLog log) = Play(settings);
+        string death = $"fleet.sites=[{{ name = s3, outages = [\"{log.Rows[round].StartedSeconds + 0.002:0.000}s..\"] }}]";
+
+        RunSummary run = Play([.. settings, death]).Summary;
+
+        Assert.InRange(run.Metrics!.Classes![3].Recall!.Value, 0.6, 1);
+        Assert.InRange(run.Metrics.Accuracy!.Value, calm.Metrics!.Accuracy!.Value - 0.03, 1);
+        Assert.Equal(["s3"], run.Quality!.Findings!.OfType<Finding.SitesDeparted>().Single().Sites);
+    }
+
+    [Theory]
+    [InlineData(Linear)]
+    [InlineData(Network)]
+    [InlineData(Network, Masks)]
+    public void A_newcomers_class_is_learnt_while_a_dead_sites_class_is_kept(params string[] settings)
+    {
+        double death = Play(settings).Log.Rows[20].StartedSeconds;
+        string WriteFleet(double join) =>
+            $"fleet.sites=[{{ name = s3, outages = [\"{death:0.000}s..\"] }}, {{ name = s4, joins = {join:0.000}s }}]";
+        RunLog without = Play([.. settings, "run.members-min=4", WriteFleet(9999)]).Log;
+
+        RunSummary run = Play([.. settings, "run.members-min=4", WriteFleet(without.Rows[40].StartedSeconds)]).Summary;
+
+        Assert.All(run.Metrics!.Classes!, each => Assert.InRange(each.Recall!.Value, 0.5, 1));
+    }
+
+    [Theory]
+    [InlineData(20, true)]
+    [InlineData(60, false)]
+    public void Stated_rounds_that_change_the_method_are_reported(int rounds, bool isReported) => Assert.Equal(
+        isReported, Play(Network, $"run.rounds={rounds}").Summary.Quality!.Findings?.OfType<Finding.FewRounds>().Any() ?? false);
+
+    private (RunSummary Summary, RunLog Log) Play(params string[] settings)
+    {
+        var log = new RunLog(() => 0);
+        var scenario = Scenario.Load(_directory["run.conf"], new ScenarioOverrides { Settings = settings });
+        return (ScenarioRun.Run(scenario, log, CancellationToken.None).Summary, log);
+    }
+}

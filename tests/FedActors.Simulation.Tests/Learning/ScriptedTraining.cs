@@ -1,0 +1,76 @@
+using FedActors.Configuration.Sections;
+using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
+using FedActors.Core.Protocol;
+using FedActors.Core.Rounds;
+using FedActors.Core.Training;
+
+namespace FedActors.Simulation.Tests.Learning;
+
+/// <summary>
+/// Feeds given losses to the controller. Every round gets a new controller and the last record as stored, as after a failover.
+/// </summary>
+internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network, int? rounds = null, bool isMasked = false)
+{
+    private readonly RunOptions _options = RunSettings.Defaults with
+    {
+        RoundsMax = rounds ?? 1000,
+        SelectsAll = true,
+        Automatic = new(family, null)
+        {
+            ChoosesOptimizer = true, ChoosesServerRate = true, ChoosesLocalRate = true, ChoosesEnd = rounds is null,
+        },
+    };
+
+    public Func<int, int[]?> ClassesAt { get; init; } = _ => null;
+
+    public int[]? Excluded { get; set; }
+
+    public RoundRecord? Last { get; private set; }
+
+    public RoundPlan? Plan { get; private set; }
+
+    public int Round => Last?.Round.Value ?? 0;
+
+    public int? BestRound => Last!.Best?.Round.Value;
+
+    public AutomaticPhase Phase => Last!.Control!.PhaseIn(Round);
+
+    public bool HasEnded => Last is not null && CreateController().EndAfter(Last) is not null;
+
+    /// <param name="lossAt">Returns a site's loss, given the site and the round.</param>
+    /// <param name="silent">Sites that are asked, but do not deliver.</param>
+    public ScriptedTraining Play(int count, int[] sites, Func<int, int, double> lossAt, params int[] silent)
+    {
+        for (int played = 0; played < count && !HasEnded; played++)
+        {
+            PlayRound(Round + 1, sites, lossAt, silent);
+        }
+
+        return this;
+    }
+
+    private TrainingController CreateController() =>
+        new(_options, _ => true, site => new Capabilities(1, 0, []) { Classes = ClassesAt(site.Value) });
+
+    private void PlayRound(int round, int[] sites, Func<int, int, double> lossAt, int[] silent)
+    {
+        RoundRecord record = Contracts.Records.Make(round, new Epoch(1), Last) with
+        {
+            Accepted = [.. sites.Select((site, slot) =>
+                new AcceptedUpdate(new(new(round), 1, slot), new(site), new(1), 100, 100, default))],
+        };
+        var asked = new RoundPlan
+        {
+            Round = record.Round, Attempt = 1, Model = record.Model, UploadsWanted = 1, UploadsMin = 1, Local = _options.Local,
+            Slots = [.. sites.Concat(silent).Select(site => new PlannedSlot(new(site), new(1), 100))],
+            StartedAt = default, Deadline = default, Scale = default!,
+        };
+        Plan = CreateController().Plan(asked, Last?.Control is { } control ? control with { Excluded = Excluded } : null);
+        int[] reporting = [.. sites.Except(Excluded ?? [])];
+        ValidationSum Add(params int[] some) => new(some, some.Sum(site => 100 * lossAt(site, round)), 100 * some.Length, 0);
+        ValidationSum[] parts = isMasked ? [Add(reporting)] : [.. reporting.Select(site => Add(site))];
+        record = CreateController().Decide(record, Plan, Last?.Best, parts, new CloseResult(record.NextModel, default, 0, null));
+        Last = RoundRecordJson.Read(record.ToJson(), "test");
+    }
+}
