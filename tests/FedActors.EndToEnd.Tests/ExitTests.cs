@@ -27,13 +27,13 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.Hello)] = "Capabilities Examples IsTransferring Region Working",
         [typeof(AggregatorMessage.Goodbye)] = "",
         [typeof(AggregatorMessage.TaskAccepted)] = "Key",
-        [typeof(AggregatorMessage.TaskDeclined)] = "Key Reason",
+        [typeof(AggregatorMessage.TaskDeclined)] = "IsSpent Key OpenedSums Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
             + "RefusesChangedSites "
             + "Trainers UploadBytesPerSecond UploadsMin",
-        [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss HasMetricProblem Metrics Region Score Seal Steps TrainLoss WithinClip",
+        [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region Score Seal Steps TrainLoss WithinClip",
         [typeof(NamedMetric)] = "Count IsOfTraining Kind Name Total",
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",

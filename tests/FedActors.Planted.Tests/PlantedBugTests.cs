@@ -67,6 +67,19 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     public void A_planted_bug_is_found_in_narrow_masks(string bug, string invariant) =>
         Find(bug, invariant, seed => ChaosRun.Of(NarrowWorlds.Draw(seed)));
 
+    [Theory]
+    [InlineData("DepartedSiteForgotten", "taught-stays-learnt")]
+    [InlineData("BestModelLost", "best-model-is-kept")]
+    public void A_planted_bug_is_found_in_automatic_training(string bug, string invariant)
+    {
+        ulong last = 0;
+        Find(bug, invariant, seed => ChaosRun.Of(AutomaticWorlds.Draw(last = seed)));
+
+        // These invariants have statistical margins, so the bug must be what has broken this world.
+        PlantedBugs.Selected = PlantedBug.None;
+        Assert.Null(ChaosRun.Of(AutomaticWorlds.Draw(last)).Violation);
+    }
+
     [Fact]
     public void Without_a_bug_the_same_build_finds_nothing()
     {

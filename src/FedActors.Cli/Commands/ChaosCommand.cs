@@ -9,6 +9,9 @@ internal static class ChaosCommand
 {
     private const int SeedsDefault = 200;
 
+    private delegate ChaosSummary Simulate(
+        Action<int, int> progress, Action<string>? describe, Func<double> wallSeconds, CancellationToken stop);
+
     public static Command Build()
     {
         Option<int?> seeds = Options.Count("--seeds", "The number of simulations, each with a different random seed. Default: "
@@ -29,10 +32,14 @@ internal static class ChaosCommand
         Option<bool> followUps =
             Options.Flag("--follow-ups", "Run a computation that sends follow-up queries, as boosted trees do on a cluster.");
         Option<bool> masks = Options.Flag("--masks", "Train with narrow masks, and with updates that sometimes wrap the sum.");
+        Option<bool> automatic = Options.Flag(
+            "--automatic", "Train automatically on unlike sites that die, join late or are slow, with and without masks, and "
+                + "judge the exported model on fresh rows.");
+        Option<bool>[] kinds = [analyses, lifecycle, pacing, followUps, masks, automatic];
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, runs, analyses, lifecycle, pacing, followUps, masks, Options.Json,
+            seeds, seed, runs, analyses, lifecycle, pacing, followUps, masks, automatic, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -73,27 +80,27 @@ internal static class ChaosCommand
                     "--follow-ups simulates one computation; remove --pacing, --lifecycle, --runs and --analyses.");
             }
 
-            if (parsed.GetValue(masks)
-                && (Array.Exists([followUps, pacing, lifecycle, analyses], parsed.GetValue) || parsed.GetValue(runs) is not null))
+            string[] given = [.. kinds.Where(parsed.GetValue).Select(kind => kind.Name)];
+            if (given is [.., var last] && (given.Length > 1 || parsed.GetValue(runs) is not null))
             {
-                throw new UsageException("--masks chooses its own run; give only --seed or --seeds with it.");
+                throw new UsageException($"{last} chooses its own run; give only --seed or --seeds with it.");
             }
 
             return Run(
-                first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.GetValue(lifecycle),
-                parsed.GetValue(pacing), parsed.GetValue(followUps), parsed.GetValue(masks), parsed.WantsJson);
+                first, count, parsed.GetValue(runs) is { } each ? ["--runs", $"{each}"] : given, parsed.WantsJson,
+                (progress, describe, wall, stop) => ChaosRunner.Run(
+                    first, count, progress, describe, wall, stop, runs: parsed.GetValue(runs),
+                    computes: parsed.GetValue(analyses), lifecycle: parsed.GetValue(lifecycle), pacing: parsed.GetValue(pacing),
+                    followUps: parsed.GetValue(followUps), masks: parsed.GetValue(masks), automatic: parsed.GetValue(automatic)));
         });
     }
 
+    /// <param name="sameRuns">The options with which a replay draws the same worlds.</param>
     private static int Run(
-        ulong first, int count, int? runs, bool computes, bool lifecycle, bool pacing, bool followUps, bool masks,
-        bool wantsJson) => Session.Interruptible(stop =>
+        ulong first, int count, string[] sameRuns, bool wantsJson, Simulate simulate) => Session.Interruptible(stop =>
     {
         Screen screen = Screen.For(wantsJson);
         int done = 0;
-        string[] sameRuns = masks ? ["--masks"] : followUps ? ["--follow-ups"]
-            : pacing ? ["--pacing"] : lifecycle ? ["--lifecycle"] : computes ? ["--analyses"] : runs is null
-            ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
         stop.SayGoodbye = () => screen.SayAfterAll(
             $"stopped; {done} of {count} simulations were run. To resume: "
@@ -111,9 +118,7 @@ internal static class ChaosCommand
         }
 
         Action<string>? describe = count == 1 && !wantsJson ? text => Console.Out.WriteLine(Screen.Printable(text)) : null;
-        ChaosSummary summary = ChaosRunner.Run(
-            first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes, lifecycle: lifecycle,
-            pacing: pacing, followUps: followUps, masks: masks);
+        ChaosSummary summary = simulate(Progress, describe, Wall, stop.Token);
         if (wantsJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(summary, ChaosJson.Default.ChaosSummary));
@@ -161,7 +166,7 @@ internal static class ChaosCommand
         string followUps = Faults(counts[true].ToDictionary(pair => pair.Key[Prefix.Length..], pair => pair.Value));
         long spent = summary.FaultCounts.GetValueOrDefault("RunSpent");
         Console.Out.WriteLine($"\n{summary.Seeds} seeds from {summary.FirstSeed}: {summary.Seeds - summary.Failures.Count - spent} held, {summary.Failures.Count} failed; " +
-            (spent == 0 ? "" : $"{spent} stalled because a round reached the limit of {SeenRun.RevealsMax} unmasking attempts; ") +
+            (spent == 0 ? "" : $"{spent} ended early because faults had spent their unmaskings; ") +
             $"{summary.Repeated} ran twice and gave the same state");
         Console.Out.WriteLine($"{summary.Rounds} rounds, {summary.Events} events, {Figures.Seconds(summary.VirtualSeconds)} of "
             + $"virtual time in {Figures.Seconds(summary.WallSeconds)} of real time, "

@@ -10,14 +10,9 @@ internal static class DeclineAdvice
         + "was restarted on purpose, give it another name, or delete the file memory.json in each node's state directory "
         + "(node.state)";
 
-    private const string SameModel = "Earlier runs trained the same model, and further sums could reveal single updates. "
-        + "Replace this run by one with another random seed: --set seed=NUMBER";
-
     /// <summary>
     /// Appends advice to the reason for a failed round, if the cause is a site's rule that has a known fix.
     /// </summary>
     public static string Explain(RunEvent.RoundFailed failed) =>
-        failed.Refusal == TaskRefusal.Chain ? $"{failed.Reason.TrimEnd('.')}. {Chain}"
-        : failed.FirstDecline == RevealLimit.ReachedForModel ? $"{failed.Reason.TrimEnd('.')}. {SameModel}"
-        : failed.Reason;
+        failed.Refusal == TaskRefusal.Chain ? $"{failed.Reason.TrimEnd('.')}. {Chain}" : failed.Reason;
 }

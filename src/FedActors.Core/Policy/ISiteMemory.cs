@@ -47,6 +47,16 @@ public interface ISiteMemory
     /// </returns>
     bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0);
 
+    /// <summary>Records an unmasking with its sum, if that is identified. A recorded sum does not count again.</summary>
+    internal bool RevealSum(string runId, RoundNumber round, Sha256Digest? model, double inverseSquare, OpenedSum? sum) =>
+        Reveal(runId, round, model, inverseSquare);
+
+    /// <summary>The identified sums that this site has helped to unmask, oldest first.</summary>
+    internal IReadOnlyList<OpenedSum> Sums => [];
+
+    /// <summary>Returns the secret that tags this site's inputs, which is drawn on first use; null if none is kept.</summary>
+    internal byte[]? GetTagKey(ISecretRandomness secrets) => null;
+
     /// <summary>
     /// Records that this site is about to answer masked queries about a study as a member of the given cohort. A cohort that is
     /// already recorded does not count again towards the cohort limit.

@@ -9,7 +9,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     public const int RunsMax = 256;
 
     /// <summary>The maximum number of unmasked sums whose starting model is recorded, over all runs.</summary>
-    public const int OpeningsMax = 1024;
+    public const int OpeningsMax = RevealLimit.RememberedMax;
 
     // The maximum number of changes that a crash can lose while saves are batched.
     private const int UnsavedMax = 500;
@@ -120,10 +120,35 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         }
     }
 
-    public bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0)
+    public bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0) =>
+        RevealSum(runId, round, model, inverseSquare, sum: null);
+
+    public IReadOnlyList<OpenedSum> Sums => _gate.Read(() => _state.Sums);
+
+    public byte[]? GetTagKey(ISecretRandomness secrets)
     {
         lock (_gate)
         {
+            if (_state.TagKey is null)
+            {
+                var key = new byte[SiteState.TagKeyLength];
+                secrets.Fill(key);
+                Change(_state with { TagKey = key }, mustBeSaved: false);
+            }
+
+            return _state.TagKey;
+        }
+    }
+
+    public bool RevealSum(string runId, RoundNumber round, Sha256Digest? model, double inverseSquare, OpenedSum? sum)
+    {
+        lock (_gate)
+        {
+            if (inverseSquare == 0 && sum is not null && _state.Sums.Any(known => known.Id == sum.Id))
+            {
+                return true;
+            }
+
             if (RevealFlaw(runId, round, model) is not null || !CanSpend(inverseSquare))
             {
                 return false;
@@ -146,21 +171,26 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
             // The exception is a model that an earlier unmasked sum started from: a trained model is unique to one run, so
             // using it as an initial model counts as a rollback.
             IReadOnlyList<Sha256Digest> opened = model is { } start && (round.Value > 1 || _state.Opened.Contains(start)) ? [.. _state.Opened.Append(start).TakeLast(OpeningsMax)] : _state.Opened;
-            return Change(_state with { Runs = [.. runs.TakeLast(RunsMax)], Spent = _state.Spent.With(inverseSquare), Opened = opened }, mustBeSaved: true);
+            SiteState next = _state with
+            {
+                Runs = [.. runs.TakeLast(RunsMax)],
+                Spent = _state.Spent.With(inverseSquare),
+                Opened = opened,
+
+                // The sums of first rounds need room too.
+                Sums = sum is null ? _state.Sums : [.. _state.Sums.Append(sum).TakeLast(OpeningsMax + RunsMax)],
+            };
+            return Change(next, mustBeSaved: true);
         }
     }
 
-    /// <remarks>
-    /// Each cohort adds two entries to the list of unmasked sums, regardless of the number of rounds: one for the cohort and
-    /// one for the study.
-    /// </remarks>
     bool ISiteMemory.AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort)
     {
         var own = Sha256Digest.Of(Encoding.UTF8.GetBytes($"{subject} {string.Join(' ', cohort.Order())}"));
         lock (_gate)
         {
-            return _state.Opened.Contains(own) || (_state.Opened.Count(opened => opened == subject) < SeenRun.RevealsMax
-                && Change(_state with { Opened = [.. _state.Opened.Append(own).Append(subject).TakeLast(OpeningsMax)] }, mustBeSaved: true));
+            return _state.Cohorts.Contains(own) || (_state.Cohorts.Count(entry => entry == subject) < SeenRun.RevealsMax
+                && Change(_state with { Cohorts = [.. _state.Cohorts, own, subject] }, mustBeSaved: true));
         }
     }
 
@@ -234,11 +264,21 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
 internal sealed record SiteState(
     DateOnly Day, int BegunToday, (string RunId, RoundNumber Round) LastBegun, IReadOnlyList<(string RunId, SeenRun Seen)> Runs, SpentPrivacy Spent = default)
 {
+    public const int TagKeyLength = 32;
+
     /// <summary>
     /// The starting model of each unmasked sum, oldest first; at most <see cref="SiteMemory.OpeningsMax"/>. Initial models are
     /// not included.
     /// </summary>
     public IReadOnlyList<Sha256Digest> Opened { get; init; } = [];
+
+    /// <inheritdoc cref="ISiteMemory.Sums"/>
+    public IReadOnlyList<OpenedSum> Sums { get; init; } = [];
+
+    /// <summary>Two entries for each cohort of a masked study, for the cohort and for the study. None is ever removed.</summary>
+    public IReadOnlyList<Sha256Digest> Cohorts { get; init; } = [];
+
+    public byte[]? TagKey { get; init; }
 
     public static SiteState Empty { get; } = new(default, 0, default, []);
 }

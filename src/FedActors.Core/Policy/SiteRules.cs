@@ -64,12 +64,21 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
 
     public void Reset() => (_run, _paidFor) = (null, null);
 
-    public string? Validate(ClientMessage.TrainTask task) =>
-        site.Memory?.RevealFlaw(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom);
+    public string? Validate(ClientMessage.TrainTask task)
+    {
+        SecAggSetting setting = task.Masked!.Setting;
+        bool isKnown = setting.Repeats is { } repeated && FindOpened(setting).Any(sum => sum.Id == repeated.Id);
+        return isKnown ? null : site.Memory?.RevealFlaw(setting.RunId, task.TrainedFor, task.TrainedFrom);
+    }
 
-    public string? Reveal(ClientMessage.TrainTask task) =>
-        site.Memory?.Reveal(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task)) != false
-            ? null
+    public IEnumerable<OpenedSum> FindOpened(SecAggSetting setting) =>
+        site.Memory?.Sums.Where(sum => sum.Model == setting.Model && sum.Round == setting.Round) ?? [];
+
+    public byte[]? GetTagKey() => site.Memory?.GetTagKey(site.Secrets!);
+
+    public string? Reveal(ClientMessage.TrainTask task, OpenedSum? sum) =>
+        site.Memory?.RevealSum(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task), sum)
+            != false ? null
         : Validate(task)
             ?? $"secure aggregation: this site will not reveal its shares for round {task.TrainedFor}, either because it could "
                 + "not record the disclosure or because its privacy budget (node.policy.privacy.total-epsilon-max) is used up";

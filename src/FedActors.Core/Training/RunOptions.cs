@@ -219,7 +219,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Queries is { } queries ? IsRegion ? new RegionQuerySchedule(run, queries) : new QuerySchedule(run, queries)
         : IsRegion ? new RegionSchedule(run, masksUpdates: HidesUpdates)
         : HidesUpdates && Versions is { } versions ? new MaskedBufferSchedule(run, versions)
-        : SecureSum.Adaptive is { } shape ? new RepeatingSchedule(run, shape)
+        : HidesUpdates ? new RepeatingSchedule(run, SecureSum.Adaptive)
         : null;
 
     /// <summary>

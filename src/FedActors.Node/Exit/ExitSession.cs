@@ -212,7 +212,9 @@ internal sealed class ExitSession(
                     sum?.Decline();
                 }
 
-                return exit.Record(Request(part, declined.Key, "declined", $"reported to the seed node: {declined.Reason}"));
+                string sums = declined.OpenedSums is null ? "" : ", with the cohorts of the sums that it would unmask again";
+                return exit.Record(
+                    Request(part, declined.Key, "declined", $"reported to the seed node: {declined.Reason}{sums}"));
             case AggregatorMessage.Hello hello when _greeted != (part, hello.Examples):
                 bool isWritten = exit.Record(exit.Release(part, "presence", ReleaseText.Of(hello)));
                 _greeted = isWritten ? (part, hello.Examples) : default;

@@ -16,7 +16,10 @@ internal static partial class Outbound
         AggregatorMessage.Goodbye => new AggregatorMessage.Goodbye(),
         AggregatorMessage.TaskAccepted accepted => new AggregatorMessage.TaskAccepted(accepted.Key),
         AggregatorMessage.TaskDeclined declined =>
-            new AggregatorMessage.TaskDeclined(declined.Key, WithoutException(declined.Reason)),
+            new AggregatorMessage.TaskDeclined(declined.Key, WithoutException(declined.Reason))
+            {
+                IsSpent = declined.IsSpent, OpenedSums = declined.OpenedSums,
+            },
         AggregatorMessage.Secured secured => new AggregatorMessage.Secured(secured.Key, secured.Reply),
         AggregatorMessage.UpdateReady ready => new AggregatorMessage.UpdateReady(ready.Key, Of(ready.Note, metrics)),
         _ => throw new InvariantBrokenException($"The site's outbound filter has no rule for {message.GetType().Name}."),
@@ -39,6 +42,7 @@ internal static partial class Outbound
             ? new SiteScore(score.By, score.Value) : null)
     {
         Metrics = note.Metrics?.Where(metrics.Allows).OrNull(),
+        InputTag = note.InputTag,
         HasMetricProblem = note.HasMetricProblem && metrics.Allows(SiteMetrics.NamedMetrics),
     };
 

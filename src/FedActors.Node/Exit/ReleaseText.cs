@@ -21,6 +21,7 @@ internal static class ReleaseText
         note.WithinClip is { } isWithin ? (isWithin ? ", within the clip bound" : ", clipped") : null,
         note.Score is { } score ? $", test {score.By.Name()} {score.Value}" : null,
         note.Metrics is { } metrics ? $", metrics {string.Join(", ", metrics.Select(metric => metric.Label))}" : null,
+        note.InputTag is not null ? ", a tag that shows whether the same task gave the same update before" : null,
         note.HasMetricProblem ? ", a notice that a metric could not be computed" : null);
 
     /// <summary>Converts named metrics to the values of a log entry.</summary>

@@ -34,6 +34,7 @@ public sealed class MetricsPolicyTests
         [nameof(UpdateNote.GlobalAccuracy)] = SiteMetrics.GlobalAccuracy,
         [nameof(UpdateNote.WithinClip)] = SiteMetrics.All,
         [nameof(UpdateNote.Seal)] = SiteMetrics.None,
+        [nameof(UpdateNote.InputTag)] = SiteMetrics.None,
         [nameof(UpdateNote.Score)] = SiteMetrics.TestAccuracy,
         [nameof(UpdateNote.Region)] = SiteMetrics.All,
         [nameof(UpdateNote.Metrics)] = SiteMetrics.NamedMetrics,
@@ -61,6 +62,7 @@ public sealed class MetricsPolicyTests
 
         NamedMetric[] named = [new("dice", MetricKind.Mean, 0.5, 1)];
         (note, report) = (note with { Metrics = named, HasMetricProblem = true }, report with { Metrics = named });
+        note = note with { InputTag = [1] };
 
         AssertDecided(OfNotes, note, policy => policy.Release(note, null));
         AssertDecided(OfReports, report, policy => policy.Release(report, null));

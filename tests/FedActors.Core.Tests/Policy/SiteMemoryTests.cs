@@ -121,6 +121,22 @@ public sealed class SiteMemoryTests
     }
 
     [Fact]
+    public void Neither_training_nor_its_scores_evict_the_cohorts_of_a_study()
+    {
+        Core.Edges.ISiteMemory memory = Memory();
+        bool Admits(int study, int site) => memory.AdmitCohort(Sha256Digest.Of(BitConverter.GetBytes(study)), [new(site)]);
+        Assert.True(Admits(0, site: 1) && Admits(0, site: 2));
+
+        for (int round = 2; round <= SiteMemory.OpeningsMax + 2; round++)
+        {
+            Assert.True(memory.Reveal("a", new RoundNumber(round), Sha256Digest.Of([(byte)round, (byte)(round >> 8)])));
+            Assert.True(Admits(round, site: 1));
+        }
+
+        Assert.Equal((true, false), (Admits(0, site: 2), Admits(0, site: 3)));
+    }
+
+    [Fact]
     public void Only_so_many_runs_are_remembered()
     {
         SiteMemory memory = Memory();

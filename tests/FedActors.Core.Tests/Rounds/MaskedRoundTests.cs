@@ -77,22 +77,22 @@ public sealed class MaskedRoundTests
             run.Due(RunTimer.Retry);
         }
 
-        run.ExpectEnd(RunEndReason.Failed, 0);
+        run.ExpectEnd(RunEndReason.UnmaskingsSpent, 0);
         Assert.StartsWith("round 1 failed 2 times in a row; 4 site(s) reached the limit of 2 unmasked sums from the same model", run.End.Detail, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_third_run_of_the_same_model_gets_advice_with_its_first_failure()
+    [Theory]
+    [InlineData(true, RunEndReason.UnmaskingsSpent)]
+    [InlineData(false, null)]
+    public void The_type_of_a_refusal_decides_and_a_damaged_offer_is_ignored(bool isSpent, RunEndReason? end)
     {
-        RunDriver run = new RunDriver(Options).Start().Joins(0, 1, 2, 3);
-        foreach (int client in run.Cohort.ToArray().TakeWhile(_ => run.Machine.Round is not null))
+        RunDriver run = new RunDriver(Options with { Population = 4 }).Start().Joins(0, 1, 2, 3);
+        foreach (int client in run.Cohort)
         {
-            run.Says(client, new AggregatorMessage.TaskDeclined(run.KeyOf(client), SeenRun.SpentModelWords));
+            run.Says(client, new AggregatorMessage.TaskDeclined(run.KeyOf(client), "no") { IsSpent = isSpent, OpenedSums = [1] });
         }
 
-        RunEvent.RoundFailed failed =
-            Assert.Single(run.Effects.OfType<RoundEffect.Report>().Select(report => report.Event).OfType<RunEvent.RoundFailed>());
-        Assert.EndsWith("another random seed: --set seed=NUMBER", DeclineAdvice.Explain(failed), StringComparison.Ordinal);
+        Assert.Equal(end, run.Machine.End?.Reason);
     }
 
     [Theory]
@@ -100,8 +100,9 @@ public sealed class MaskedRoundTests
     [InlineData(3, false)]
     [InlineData(4, true)]
     [InlineData(5, true)]
-    [InlineData(6, false)]
-    public void A_run_fails_at_once_unless_absent_sites_could_still_unmask_its_round(int population, bool fails)
+    [InlineData(6, true)]
+    [InlineData(7, false)]
+    public void A_run_ends_at_once_unless_absent_sites_could_still_unmask_its_round(int population, bool fails)
     {
         RunDriver run = new RunDriver(Options with { Population = population }).Start().Joins(0, 1, 2, 3);
         foreach (int client in run.Cohort)
@@ -110,7 +111,7 @@ public sealed class MaskedRoundTests
         }
 
         Assert.Null(run.Machine.Round);
-        Assert.Equal(fails, run.Machine.End is { Reason: RunEndReason.Failed } end && end.Detail.Contains("--set seed=NUMBER"));
+        Assert.Equal(fails, run.Machine.End is { Reason: RunEndReason.UnmaskingsSpent } end && end.Detail.Contains("--set seed="));
     }
 
     [Fact]

@@ -1,8 +1,11 @@
 using Contracts;
 using FedActors.Core;
+using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
+using FedActors.Core.Randomness;
 using FedActors.Sites.State;
 
 namespace FedActors.Federation.Tests.Stores;
@@ -40,7 +43,27 @@ public sealed class FileSiteMemoryTests : IDisposable
         Assert.False(Open().Reveal("d", new RoundNumber(1), model));
     }
 
+    [Fact]
+    public void Sums_and_the_key_outlive_the_process_and_so_do_the_cohorts_of_an_earlier_release()
+    {
+        Sha256Digest study = Sha256Digest.Of("study"u8), model = Sha256Digest.Of("model"u8);
+        Directory.CreateDirectory(_directory["state"]);
+        File.WriteAllText(
+            Path.Combine(_directory["state"], "memory.json"), $$"""{"lastRun":"","runs":[],"opened":["{{study}}"]}""");
+        var sum = new OpenedSum(study, model, new(2), new(32, 1, 9, -3), new([new(1024, 8, -7)]), [new(new(5), 2)]);
+
+        byte[]? key = Open().GetTagKey(new SeededSecrets(1, 0, 0));
+        Assert.All(Enumerable.Range(0, 3), run => Assert.True(Open().RevealSum($"run-{run}", sum.Round, model, 0, sum)));
+
+        Assert.Equal(key, Open().GetTagKey(new SeededSecrets(2, 0, 0)));
+        Assert.Equal(sum, Assert.Single(Open().Sums));
+        Assert.True(((ISiteMemory)Open()).AdmitCohort(study, [new(1)]));
+        Assert.False(((ISiteMemory)Open()).AdmitCohort(study, [new(2)]));
+    }
+
     [Theory]
+    [InlineData("""{"lastRun":"","runs":[],"sums":"AAAA"}""")]
+    [InlineData("""{"lastRun":"","runs":[],"tagKey":"AAAA"}""")]
     [InlineData("")]
     [InlineData("null")]
     [InlineData("{}")]

@@ -1,5 +1,6 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
 using FedActors.Core.SecureAggregation;
@@ -55,6 +56,9 @@ internal static class SecureSamples
         SurvivorsMin = 8,
         ColludersMax = 1,
     }, 512);
+
+    public static OpenedSum Opened =>
+        new(Context, WireSamples.Model, Key.Round, new RingEncoding(32, 1, 1000, 17), null, [new(new ClientId(7), 1)]);
 
     public static SecAggAsk.Share Share(params int[] slots) =>
         new(new NeighbourKeys(Context, [.. slots.Select(Advertisement)]), [.. slots.Select(slot => Filled(5, slot))]);

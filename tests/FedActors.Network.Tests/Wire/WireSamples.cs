@@ -121,6 +121,15 @@ internal static class WireSamples
         ["welcome.full"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with { Channel = "akka-1", Rest = Model, Design = "softmax", Description = Model, UpdateDtype = "float16" }),
         ["update-ready.full"] = FromNode(new AggregatorMessage.UpdateReady(
             Key, new UpdateNote(Body, 6000, 600, 0.25, null, null, WithinClip: true, Seal, new SiteScore(ModelMeasure.F1, 0.5)))),
+        ["update-ready.tagged"] = FromNode(new AggregatorMessage.UpdateReady(
+            Key, new UpdateNote(Body, 6000, 600, null, null, null) { InputTag = SecureSamples.Filled(96, 4) })),
+        ["task-declined.spent"] = FromNode(
+            new AggregatorMessage.TaskDeclined(Key, "spent") { IsSpent = true, OpenedSums = SecureSamples.Opened.ToBytes() }),
+        ["sign-survivors.tagged"] = SecureSamples.FromSeed(
+            new SecAggAsk.Sign(new SurvivorList(SecureSamples.Context, [1]) { Tags = [SecureSamples.Filled(96, 4)] })),
+        ["train-task.repeats"] = FromSeed(new ClientMessage.TrainTask(
+            Key, Model, 7, new LocalTraining(), TimeSpan.FromSeconds(60),
+            Masked: new MaskedTask(SecureSamples.Masked.Setting with { Repeats = SecureSamples.Opened }, null))),
         ["welcome.streams"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with { StreamsUpdates = true }),
         ["update-ready.early"] = (WireMessage.FromNode)All["update-ready"] with { IsEarly = true },
         ["train-task.full"] = FromSeed(new ClientMessage.TrainTask(

@@ -46,14 +46,23 @@ public sealed class ChaosRunnerTests
     }
 
     [Theory]
-    [InlineData(2140)]
-    [InlineData(14342)]
-    public void Masked_run_whose_sum_was_opened_twice_without_a_commit_stands_still_and_is_counted(ulong seed)
+    [InlineData(2140, 0)]
+    [InlineData(14342, 1)]
+    public void Masked_run_whose_sum_was_opened_twice_without_a_commit_recovers_or_ends(ulong seed, long ends)
     {
         var lines = new List<string>();
         ChaosVerdict verdict = ChaosRun.Of(ChaosWorld.Draw(seed), lines.Add);
-        Assert.Equal((null, 1), (verdict.Violation, verdict.FaultCounts["RunSpent"]));
+        Assert.Equal((null, ends), (verdict.Violation, verdict.FaultCounts["RunSpent"]));
         Assert.Contains(lines, line => line.Contains("this centre has revealed shares"));
+    }
+
+    [Fact]
+    public void Automatic_runs_on_unlike_sites_end_with_a_good_model()
+    {
+        ChaosSummary summary = ChaosRunner.Run(1, 40, null, null, () => 0, CancellationToken.None, automatic: true);
+
+        Assert.Empty(summary.Failures);
+        Assert.Equal(0, summary.FaultCounts["RunSpent"]);
     }
 
     [Fact]

@@ -118,17 +118,18 @@ public sealed class EncodingTests
 
         Assert.Empty(summary.Failures);
         Assert.InRange(summary.FaultCounts["SumWrapped"], 20, 200);
+        Assert.Equal(0, summary.FaultCounts["RunSpent"]);
     }
 
     [Fact]
-    public void Other_sites_do_not_stand_in_when_a_repetition_has_used_up_its_unmaskings()
+    public void A_repetition_that_has_used_up_its_unmaskings_is_formed_again_by_the_same_sites()
     {
         // Four of this world's seven sites repeat a sum, and two of them drop out while it is unmasked.
         ChaosSummary summary = ChaosRunner.Run(11272, 1, null, null, () => 0, CancellationToken.None, masks: true);
 
         Assert.Empty(summary.Failures);
         Assert.Equal(1, summary.FaultCounts["SumWrapped"]);
-        Assert.Equal(1, summary.FaultCounts["RunSpent"]);
+        Assert.Equal((1, 0), (summary.FaultCounts["SumRecovered"], summary.FaultCounts["RunSpent"]));
     }
 
     private static RunOptions Masked(RunOptions run) => run with { Encryption = new SecAggOptions { WeightMax = 1 << 24 } };

@@ -25,17 +25,22 @@ internal sealed class ChaosRun
     /// <param name="narrate">Receives a line for each event; null for no output.</param>
     public static ChaosVerdict Of(ChaosWorld world, Action<string>? narrate = null)
     {
-        ClusterTask task = world.Computation is { } computation
-            ? computation.ToTask() with { IsSynthetic = true }
-            : world.Cluster.Run.AdaptsRing ? NarrowWorlds.TaskFor(world.Centres)
-            : ChaosTask.Create(world.Centres, world.Strategy);
+        ClusterTask task = world switch
+        {
+            { Learning: { } learning } => learning.Task,
+            { Computation: { } computation } => computation.ToTask() with { IsSynthetic = true },
+            { Cluster.Run.AdaptsRing: true } => NarrowWorlds.TaskFor(world.Centres),
+            _ => ChaosTask.Create(world.Centres, world.Strategy),
+        };
         using var cluster = new SimulatedCluster(task, world.Cluster, world.Concurrent);
         return new ChaosRun(world, cluster, narrate).Run();
     }
 
     private ChaosVerdict Run()
     {
-        IReadOnlyList<WorldChecker> checkers = WorldChecker.All(_cluster, _violations.Add);
+        IReadOnlyList<WorldChecker> checkers = _world.Learning is { } learning
+            ? WorldChecker.ForLearning(_cluster.FirstRun, learning.Data, _violations.Add)
+            : WorldChecker.All(_cluster, _violations.Add);
         _cluster.SeedObserved += (_, happened) =>
         {
             _leaders += happened is LeadershipEvent.Led ? 1 : 0;
@@ -127,6 +132,7 @@ internal sealed class ChaosRun
         if (checkers.OfType<NarrowSumChecker>().FirstOrDefault() is { } narrow)
         {
             faults["SumWrapped"] = narrow.Repetitions;
+            faults["SumRecovered"] = narrow.Recoveries;
         }
 
         faults["RunSpent"] = Array.Exists(_runs, run => run.IsSpent) ? 1 : 0;

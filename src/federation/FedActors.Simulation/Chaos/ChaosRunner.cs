@@ -37,7 +37,7 @@ internal static class ChaosRunner
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
         CancellationToken stop, int threads = 0, int? runs = null, bool computes = false, bool lifecycle = false,
-        bool pacing = false, bool followUps = false, bool masks = false)
+        bool pacing = false, bool followUps = false, bool masks = false, bool automatic = false)
     {
         double begin = wallSeconds();
         var failures = new List<ChaosFailure>();
@@ -56,11 +56,7 @@ internal static class ChaosRunner
             for (; begun < seeds && ahead.Count < AheadPerThread * width; begun++)
             {
                 ulong seed = firstSeed + (ulong)begun;
-                ahead.Enqueue(jobs.Start(_ =>
-                    lifecycle ? Of(LifecycleWorld.Draw(seed), narrate)
-                        : followUps ? Of(FollowUpWorlds.Draw(seed), narrate)
-                        : masks ? Of(NarrowWorlds.Draw(seed), narrate)
-                    : Of(pacing ? PacedWorlds.Draw(seed) : Draw(seed, runs, computes), narrate)));
+                ahead.Enqueue(jobs.Start(_ => lifecycle ? Of(LifecycleWorld.Draw(seed), narrate) : Of(DrawWorld(seed), narrate)));
             }
 
             (ChaosVerdict verdict, bool isRepeated, ChaosFailure? failure) = ahead.Dequeue().Wait();
@@ -77,6 +73,15 @@ internal static class ChaosRunner
         }
 
         return new ChaosSummary(firstSeed, done, repeated, events, rounds, virtualSeconds, wallSeconds() - begin, faultCounts, failures);
+
+        ChaosWorld DrawWorld(ulong seed) => seed switch
+        {
+            _ when automatic => AutomaticWorlds.Draw(seed),
+            _ when followUps => FollowUpWorlds.Draw(seed),
+            _ when masks => NarrowWorlds.Draw(seed),
+            _ when pacing => PacedWorlds.Draw(seed),
+            _ => Draw(seed, runs, computes),
+        };
     }
 
     private static ChaosWorld Draw(ulong seed, int? runs, bool computes) =>
@@ -84,7 +89,7 @@ internal static class ChaosRunner
 
     private static Outcome Of(ChaosWorld world, Action<string>? narrate)
     {
-        world = QueuedWorlds.Extend(world);
+        world = world.Learning is null ? QueuedWorlds.Extend(world) : world;
         narrate?.Invoke(world.Describe());
         return Examine(
             world.Seed, ChaosRun.Of(world, narrate), world.Cluster.Faults, faults => ChaosRun.Of(world.WithFaults(faults)));

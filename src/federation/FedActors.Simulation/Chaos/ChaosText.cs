@@ -6,6 +6,11 @@ internal static class ChaosText
     public static string Of(ChaosWorld world)
     {
         ClusterOptions cluster = world.Cluster;
+        if (world.Learning is { } learning)
+        {
+            return string.Join('\n', DescribeLearning(cluster, learning.Data, learning.Task.InitialModel.Dimension));
+        }
+
         string title = $"seed {world.Seed}: {world.Centres} sites, {world.Seeds} seed nodes";
         IEnumerable<string> runs = world.Computation is { } computation
             ? [$"{title}, a computation of {world.RoundsAfterHealing} rounds, {(computation.IsMasked ? "masked" : "not masked")}"]
@@ -52,6 +57,18 @@ internal static class ChaosText
     }
 
     public static string At(SimulatedCluster cluster) => $"{cluster.Loop.Microseconds / 1e6,10:0.000} s";
+
+    private static IEnumerable<string> DescribeLearning(ClusterOptions cluster, UnlikeSites data, int parameters) =>
+    [
+        $"seed {data.Seed}: {data.Sites} sites, automatic training of {parameters} parameters, "
+            + (cluster.Run.HidesUpdates ? "masked" : "not masked"),
+        data.Holder is { } holder ? $"  only site {holder} holds the last class" : "  the classes overlap",
+        .. cluster.Devices.Sites.SelectMany(site => site.Value.Changes()
+            .Select(change => $"  site {site.Key} {(change.IsUp ? "joins" : "dies")} at {change.At.TotalSeconds} s")),
+        .. cluster.Devices.Sites.Where(site => site.Value.Machine.Upload is not null)
+            .Select(site => $"  site {site.Key} uploads {site.Value.Machine.Upload} bytes/s"),
+        .. cluster.Faults.Select(fault => $"    {fault}"),
+    ];
 
     private static string Tell(LeadershipEvent happened) => happened switch
     {

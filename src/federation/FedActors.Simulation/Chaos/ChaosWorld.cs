@@ -33,11 +33,14 @@ internal sealed record ChaosWorld
     /// <summary>The computation that the single run performs instead of training; see <see cref="ComputingWorlds"/>.</summary>
     public SimulatedComputation? Computation { get; init; }
 
+    /// <summary>The data and trainers of an automatic run; see <see cref="AutomaticWorlds"/>.</summary>
+    public (UnlikeSites Data, ClusterTask Task)? Learning { get; init; }
+
     // A round attempt uses two key pairs per site. Most simulated worlds reuse cached keys, because generating fresh keys makes
     // the simulation ten times slower.
     private const int KeysPerCentre = 8, FreshKeysEvery = 8;
 
-    private static readonly KnownAgreements Reused = new(KeysPerCentre);
+    public static readonly KnownAgreements Reused = new(KeysPerCentre);
 
     private static readonly WorldSize Full = new(CentresMax: 10, CentresMaxRarely: 40, SpanSeconds: 30, SpanSecondsMore: 170, FaultsMax: 25);
 

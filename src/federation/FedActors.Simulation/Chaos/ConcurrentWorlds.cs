@@ -142,7 +142,7 @@ internal static class ConcurrentWorlds
         {
             RunSetup setup = setups[index];
             int centres = setup.Task.Centres;
-            RunOptions plain = setup.Run with { Rule = null, Versions = null, Population = 0, Local = new LocalTraining() };
+            RunOptions plain = setup.Run with { Rule = null, Versions = null, Local = new LocalTraining() };
             RunOptions run = RunDraws.WithPrivacy(plain, random, centres);
             ClientPrivacy privacy = InPopulation(run.Privacy!, "shared") with
             {

@@ -8,7 +8,8 @@ internal sealed class LivenessChecker : WorldChecker
 {
     private const string Independent = "runs-are-independent";
 
-    private RoundPlan? _plan;
+    // Whether each site's last update exceeded the run's bound on a value.
+    private readonly Dictionary<ClientId, bool> _isOutOfRange = [];
     private int _from;
     private int _goal;
 
@@ -19,15 +20,15 @@ internal sealed class LivenessChecker : WorldChecker
     public LivenessChecker(SimulatedRun run, Action<Violation> report)
         : base(run, report)
     {
+        run.Trained += (site, _, _, update) =>
+            _isOutOfRange[site] = !Array.TrueForAll(update.Values, value => Math.Abs(value) <= Options.UpdateValueMax);
         run.Observed += (_, _, happened) =>
         {
             Committed += happened is RunEvent.RoundCommitted ? 1 : 0;
-            _plan = happened is RunEvent.RoundStarted started ? started.Plan : _plan;
             _hasDiverged = happened switch
             {
                 RunEvent.RoundCommitted => false,
-                RunEvent.SlotEnded { Outcome: SlotOutcome.Refused, Detail: { } why } =>
-                    why.Contains("run.update-value-max", StringComparison.Ordinal),
+                RunEvent.SlotEnded { Outcome: SlotOutcome.Refused } refused => _isOutOfRange.GetValueOrDefault(refused.Client),
                 _ => _hasDiverged,
             };
         };
@@ -38,10 +39,8 @@ internal sealed class LivenessChecker : WorldChecker
 
     public int Committed { get; private set; }
 
-    /// <summary>
-    /// Whether the run has stalled permanently because the sites have reached their limit on unmasking attempts for one round.
-    /// </summary>
-    public bool IsSpent { get; private set; }
+    /// <summary>Whether spent unmaskings have ended the run. <see cref="UnmaskingChecker"/> demands a cause for that.</summary>
+    public bool IsSpent => Run.End is { Reason: RunEndReason.UnmaskingsSpent };
 
     /// <summary>
     /// Whether the run can be expected to make progress: it is not paused, it is not waiting for another run with the same
@@ -49,13 +48,13 @@ internal sealed class LivenessChecker : WorldChecker
     /// </summary>
     public bool CanAdvance => Run is { DesiredState: not RunWish.Pause, IsTrainerBroken: false, WaitsFor: null };
 
-    public bool IsSatisfied => Options.Queries is not null ? Run.End is not null : Committed >= _goal || Run.IsClosed;
+    public bool IsSatisfied =>
+        Options is { Queries: null, Automatic: null } ? Committed >= _goal || Run.IsClosed : Run.End is not null;
 
     public void Expect(int rounds) => (_from, _goal, _hasDiverged) = (Committed, Committed + rounds, false);
 
     public void RequireProgress(TimeSpan limit)
     {
-        IsSpent = (!IsSatisfied || Run.End is { Reason: RunEndReason.Failed }) && HasReachedRevealLimit();
         SimulatedRun? resting =
             Cluster.Runs.FirstOrDefault(other => other != Run && (other.IsClosed || other.DesiredState != RunWish.Run));
         string name = Cluster.HasConcurrentRuns ? $"run {Run.Name}: " : "";
@@ -69,26 +68,9 @@ internal sealed class LivenessChecker : WorldChecker
     private bool IsOwnReason(RunEndReason reason) => reason switch
     {
         RunEndReason.Stopped => Run.DesiredState == RunWish.Stop,
-        RunEndReason.Failed => Options.AttemptsMax != int.MaxValue || HasReachedRevealLimit(),
+        RunEndReason.Failed => Options.AttemptsMax != int.MaxValue,
+        RunEndReason.UnmaskingsSpent => Options.HidesUpdates,
         RunEndReason.BudgetSpent => Options.Privacy?.EpsilonMax < double.MaxValue,
         _ => Run.Journal.LastRound == Options.RoundsMax,
     };
-
-    /// <summary>
-    /// Whether too few sites can still help to unmask the open round's sum. Each site helps to unmask a round only a limited
-    /// number of times. Repeated leader crashes between unmasking and commit can exhaust this limit. The repetition of a
-    /// wrapped sum needs every one of its sites, and no other site can stand in.
-    /// </summary>
-    private bool HasReachedRevealLimit()
-    {
-        if (_plan is not { Masked.Setting: var setting } || Cluster.Options.OnDemand)
-        {
-            return false;
-        }
-
-        IEnumerable<ClientId> sites = _plan.IsRepetition ? _plan.Slots.Select(slot => slot.Client)
-            : Enumerable.Range(0, Cluster.Centres).Select(centre => new ClientId(centre));
-        int left = sites.Count(site => Run.DiskOf(site).Seen.RevealFlaw(setting.RunId, _plan.Round, setting.Model) is null);
-        return left < (_plan.IsRepetition ? _plan.Slots.Count : Math.Max(setting.ParticipantsMin, _plan.UploadsMin));
-    }
 }

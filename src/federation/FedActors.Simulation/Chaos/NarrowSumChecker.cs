@@ -8,6 +8,7 @@ internal sealed class NarrowSumChecker : WorldChecker
 {
     private readonly Dictionary<(ClientId, RoundNumber), float[]> _updates = [];
     private readonly Dictionary<AggregatorProcess, Attempt> _open = [];
+    private readonly Dictionary<RoundNumber, List<Attempt>> _attempts = [];
     private readonly Dictionary<(AggregatorProcess, RoundNumber), Attempt> _wrapped = [];
 
     public NarrowSumChecker(SimulatedRun run, Action<Violation> report)
@@ -26,6 +27,9 @@ internal sealed class NarrowSumChecker : WorldChecker
             {
                 case RunEvent.RoundStarted { Plan: var plan }: OnStarted(leader, plan); break;
                 case RunEvent.SlotEnded { Outcome: SlotOutcome.Counted } ended: _open[leader].Sites.Add(ended.Client); break;
+                case RunEvent.RoundFailed { HasWrapped: true } failed when !_open[leader].IsKnown:
+                    _wrapped.TryAdd((leader, failed.Round), _open[leader]);
+                    break;
                 case RunEvent.RoundCommitted { Record: var record }: OnCommitted(leader, record); break;
             }
         };
@@ -33,27 +37,32 @@ internal sealed class NarrowSumChecker : WorldChecker
 
     public int Repetitions => _wrapped.Count;
 
+    /// <summary>The rounds that could only repeat a sum which sites had unmasked before.</summary>
+    public int Recoveries => _attempts.Values.Count(round => round.Exists(attempt => attempt.IsKnown));
+
     private void OnStarted(AggregatorProcess leader, RoundPlan plan)
     {
-        if (plan.IsRepetition)
-        {
-            _wrapped.TryAdd((leader, plan.Round), _open[leader]);
-        }
-
         RingLayout layout = plan.Masked!.Setting.Layout!;
+        bool isKnown = plan.Masked.Setting.Repeats is not null;
         Require(
-            "repetition-is-wide", !layout.IsNarrow || !_wrapped.ContainsKey((leader, plan.Round)),
+            "repetition-is-wide", !layout.IsNarrow || isKnown || !_wrapped.ContainsKey((leader, plan.Round)),
             $"round {plan.Round} uses a narrow ring again after its sum wrapped");
-        _open[leader] = new Attempt(layout.Parts[0], Run.Models.Find(plan.Model)?.Values.ToArray(), []);
+        _open[leader] = new Attempt(layout.Parts[0], Run.Models.Find(plan.Model)?.Values.ToArray(), [], isKnown);
+        _attempts.TryAdd(plan.Round, []);
+        _attempts[plan.Round].Add(_open[leader]);
     }
 
     private void OnCommitted(AggregatorProcess leader, RoundRecord record)
     {
-        (RingPart part, float[]? before, HashSet<ClientId> sites) = _open[leader];
+        (RingPart part, float[]? before, HashSet<ClientId> sites, bool isKnown) = _open[leader];
         Attempt? first = _wrapped.GetValueOrDefault((leader, record.Round));
         Require(
-            "repetition-has-same-sites", first?.Sites.SetEquals(sites) != false,
+            "repetition-has-same-sites", isKnown || first?.Sites.SetEquals(sites) != false,
             $"round {record.Round} was unmasked for {string.Join(' ', first!.Sites)}, and then for {string.Join(' ', sites)}");
+        Require(
+            "repeated-sum-is-known",
+            !isKnown || _attempts[record.Round].Exists(old => !old.IsKnown && old.Part == part && old.Sites.SetEquals(sites)),
+            $"round {record.Round} repeats a sum of {string.Join(' ', sites)} that no earlier attempt has formed");
         if (before is null || Run.Models.Find(record.NextModel) is not { } next)
         {
             // A paused leader hears of its commit after the model has left the store.
@@ -81,5 +90,6 @@ internal sealed class NarrowSumChecker : WorldChecker
             $"round {record.Round}: the model differs from the mean update by {error}; {part.Bits} bits allow {allowed}");
     }
 
-    private sealed record Attempt(RingPart Part, float[]? Model, HashSet<ClientId> Sites);
+    /// <param name="IsKnown">Whether the attempt claims to repeat a sum that sites have unmasked before.</param>
+    private sealed record Attempt(RingPart Part, float[]? Model, HashSet<ClientId> Sites, bool IsKnown);
 }

@@ -23,6 +23,7 @@ internal static class NarrowWorlds
             HeartbeatInterval = drawn.HeartbeatInterval,
             Late = LateUpdatePolicy.Refuse,
             OverSelection = 1,
+            Population = world.Centres,
             Encryption = new SecAggOptions { DropoutRate = 0.25, CorruptionRate = 0 },
         };
         return world with { Seed = seed, Strategy = new FedAvg(), Cluster = world.Cluster with { Run = run } };

@@ -94,6 +94,7 @@ internal static class RunDraws
         return run with
         {
             CohortSize = cohort,
+            Population = centres,
             OverSelection = 1,
             UploadsMin = Math.Min(run.UploadsMin, cohort),
             Late = LateUpdatePolicy.Refuse,

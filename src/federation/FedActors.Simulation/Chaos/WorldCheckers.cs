@@ -17,6 +17,13 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
             .. cluster.Runs.SelectMany(run => OfRun(run, found => report(found with { Detail = $"run {run.Name}: {found.Detail}" }))),
         ];
 
+    /// <summary>An automatic run chooses its own server steps, so its outcome is judged instead of its arithmetic.</summary>
+    public static IReadOnlyList<WorldChecker> ForLearning(SimulatedRun run, UnlikeSites data, Action<Violation> report) =>
+    [
+        new CommitChecker(run, report), new LeaderChecker(run, report), new BoundsChecker(run, report),
+        new UnmaskingChecker(run, report), new OutcomeChecker(run, data, report),
+    ];
+
     /// <summary>Runs the final checks after the simulation has ended.</summary>
     public virtual void Finish()
     {
@@ -45,6 +52,7 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
         new CommitChecker(run, report), new LeaderChecker(run, report), new CountingChecker(run, report),
         run.Options.AdaptsRing ? new NarrowSumChecker(run, report) : new SumChecker(run, report),
         new ModelChecker(run, report), new BoundsChecker(run, report), new ChargeChecker(run, report), new LateUpdateChecker(run, report),
+        new UnmaskingChecker(run, report),
     ];
 }
 

@@ -12,7 +12,7 @@ internal sealed class SiteDisk : IFinishedUpdates
     /// The commit history that the site has seen for each run. As on a real node, it is used to detect leaders that report
     /// conflicting histories.
     /// </summary>
-    public SiteMemory Seen { get; } = new(() => default);
+    public SiteMemory Seen { get; set; } = new(() => default);
 
     public void Save(FinishedUpdate update) => _kept = update;
 

@@ -36,9 +36,22 @@ internal sealed record Kept
 
 internal sealed record KeptMemory(DateOnly Day, int BegunToday, string LastRun, int LastRound, IReadOnlyList<KeptMemory.Run> Runs, double Spent = 0, IReadOnlyList<string>? Opened = null)
 {
+    public IReadOnlyList<Sha256Digest>? Cohorts { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? Sums { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? TagKey { get; init; }
+
     public static KeptMemory Of(SiteState state) => new(
         state.Day, state.BegunToday, state.LastBegun.RunId ?? "", state.LastBegun.Round.Value,
-        [.. state.Runs.Select(run => Run.Of(run.RunId, run.Seen))], state.Spent.InverseSquares, [.. state.Opened.Select(model => model.ToString())]);
+        [.. state.Runs.Select(run => Run.Of(run.RunId, run.Seen))], state.Spent.InverseSquares, [.. state.Opened.Select(model => model.ToString())])
+    {
+        Cohorts = state.Cohorts,
+        Sums = state.Sums.Count == 0 ? null : state.Sums.SelectMany(sum => sum.ToBytes()).ToArray(),
+        TagKey = state.TagKey,
+    };
 
     public SiteState State() => new(
         Day, BegunToday, (LastRun, new RoundNumber(LastRound)),
@@ -46,6 +59,12 @@ internal sealed record KeptMemory(DateOnly Day, int BegunToday, string LastRun, 
         Spent >= 0 && double.IsFinite(Spent) ? new SpentPrivacy(Spent) : throw new FormatException($"\"spent\" is {Spent}; it must be 0 or more"))
     {
         Opened = [.. (Opened ?? []).Select(Sha256Digest.Parse)],
+
+        // Earlier releases kept the cohorts among the models, from which they cannot be told apart.
+        Cohorts = Cohorts ?? [.. (Opened ?? []).Select(Sha256Digest.Parse)],
+        Sums = OpenedSum.ReadAll(Sums ?? []) ?? throw new FormatException("\"sums\" is cut off"),
+        TagKey = TagKey is null or { Length: SiteState.TagKeyLength } ? TagKey
+            : throw new FormatException($"\"tagKey\" must have {SiteState.TagKeyLength} bytes"),
     };
 
     internal sealed record Run(

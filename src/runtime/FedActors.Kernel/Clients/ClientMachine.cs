@@ -235,7 +235,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         if (_declined is var (declined, reason, _) && declined.Key == task.Key && declined.Terms == task.Terms
             && declined.AsksTheSameAs(task))
         {
-            Send(new AggregatorMessage.TaskDeclined(task.Key, reason));
+            Send(Sum.Decline(task, reason));
         }
         else if ((Sum.Validate(task) ?? Rules.Admit(task, _effects)) is { } refusal)
         {
@@ -478,7 +478,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     internal void Decline(string reason, bool isOfTraining = false)
     {
         _declined = (_task!, reason, isOfTraining);
-        Send(new AggregatorMessage.TaskDeclined(_task!.Key, reason));
+        Send(Sum.Decline(_task!, reason));
         EndTask(null, reason);
     }
 

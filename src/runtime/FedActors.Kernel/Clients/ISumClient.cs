@@ -19,6 +19,9 @@ internal interface ISumClient
     /// </summary>
     bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => false;
 
+    /// <summary>Returns the message that declines a task, with what the protocol's limits tell the aggregator.</summary>
+    AggregatorMessage.TaskDeclined Decline(ClientMessage.TrainTask task, string reason) => new(task.Key, reason);
+
     /// <summary>Called each time the client acknowledges the task.</summary>
     void Accept(ClientMachine client, ClientMessage.TrainTask task, bool isNewAttempt) { }
 

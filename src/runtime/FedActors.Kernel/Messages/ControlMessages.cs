@@ -188,7 +188,16 @@ public abstract record AggregatorMessage
 
     /// <summary>The client has declined this task and will not deliver an update for it.</summary>
     public sealed record TaskDeclined([property: JsonPropertyName("task")] TaskKey Key, [property: Sentence] string Reason)
-        : AggregatorMessage;
+        : AggregatorMessage
+    {
+        /// <summary>Whether the site has reached its limit on unmasking for this round or model.</summary>
+        [System.ComponentModel.DefaultValue(false)]
+        public bool IsSpent { get; init; }
+
+        /// <summary>The encoded sums of this round that the site would unmask again; null if there are none.</summary>
+        [MaxLength(2 * OpenedSum.BytesMax)]
+        public byte[]? OpenedSums { get; init; }
+    }
 
     /// <summary>The client's reply in a stage of secure aggregation.</summary>
     public sealed record Secured(TaskKey Key, SecAggReply Reply) : AggregatorMessage;

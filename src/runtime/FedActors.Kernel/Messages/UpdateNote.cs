@@ -46,6 +46,12 @@ public sealed record UpdateNote(
     [DefaultValue(false)]
     public bool HasMetricProblem { get; init; }
 
+    /// <summary>
+    /// A signed tag of a masked update, by which the other sites recognise a sum that they have unmasked before; otherwise null.
+    /// </summary>
+    [MaxLength(OpenedSum.TagBytesMax)]
+    public byte[]? InputTag { get; init; }
+
     /// <summary>Returns the reason why this update metadata is invalid, or null if it is valid.</summary>
     /// <param name="examplesMax">The number of examples that the site announced.</param>
     public string? Validate(long examplesMax)

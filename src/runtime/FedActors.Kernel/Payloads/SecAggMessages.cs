@@ -120,7 +120,11 @@ public sealed record ShareInbox(Sha256Digest Context, IReadOnlyList<SealedShare>
 /// Stage 3, server to every survivor: the list of survivors, that is, the clients whose updates are in the sum.
 /// </summary>
 /// <param name="Survivors">The slots of the clients whose updates are in the sum, in ascending order.</param>
-public sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survivors);
+public sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survivors)
+{
+    /// <summary>Each survivor's <c>UpdateNote.InputTag</c>; null unless every survivor has sent one.</summary>
+    internal IReadOnlyList<byte[]>? Tags { get; init; }
+}
 
 /// <summary>
 /// Stage 3, client to server: the client's signature on the survivor list. The client will reveal shares for this list only.

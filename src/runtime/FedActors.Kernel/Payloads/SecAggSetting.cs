@@ -94,6 +94,12 @@ public sealed record SecAggSetting
     /// <summary>How the update is packed; null for one element of <see cref="Encoding"/> for each value.</summary>
     internal RingLayout? Layout { get; init; }
 
+    /// <summary>The only sum that this attempt may unmask; null if it may unmask a new one.</summary>
+    internal OpenedSum? Repeats { get; init; }
+
+    /// <summary>Returns the slot that seeds a site's rounding. A site that repeats a sum must round as it did before.</summary>
+    internal int GetRoundingSlot(int slot) => slot < Repeats?.Members.Count ? Repeats.Members[slot].Slot : slot;
+
     internal int UpdateElements => checked((int)(Layout?.Words ?? Dimension));
 
     public bool IsMasked => KeyBits == 0;
@@ -223,6 +229,11 @@ public sealed record SecAggSetting
         }
 
         hash.AppendData(Layout?.ToBytes() ?? []);
+        if (Repeats is not null)
+        {
+            hash.AppendData([.. "fedactors/secagg/1/repeats"u8, .. hash.GetHashAndReset(), .. Repeats.ToBytes()]);
+        }
+
         return new Sha256Digest(hash.GetHashAndReset());
     }
 

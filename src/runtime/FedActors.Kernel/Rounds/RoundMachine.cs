@@ -587,7 +587,6 @@ public sealed class RoundMachine
             Report(new RunEvent.RoundFailed(Plan.Round, Plan.Attempt, reason)
             {
                 Refusal = declines.Select(TaskRefusal.Decode).FirstOrDefault(refusal => refusal is not null),
-                FirstDecline = declines.FirstOrDefault(),
                 HasWrapped = hasWrapped,
             });
         }

@@ -90,9 +90,6 @@ public abstract record RunEvent
         /// <summary>The first deliberate refusal of the round's task by a site; null if there was none.</summary>
         internal TaskRefusal? Refusal { get; init; }
 
-        /// <summary>The reason of the first site that declined the task, as the protocol carried it; null if none did.</summary>
-        internal string? FirstDecline { get; init; }
-
         /// <summary>Whether the sum wrapped, so that the same sites repeat it at once. Nobody is at fault.</summary>
         internal bool HasWrapped { get; init; }
     }

@@ -12,8 +12,11 @@ internal class SumLimits
     /// <summary>The members that would decline another attempt at the current round.</summary>
     public virtual IReadOnlySet<ClientId> Unwilling => System.Collections.Frozen.FrozenSet<ClientId>.Empty;
 
-    /// <summary>Advice to insert into the error message of a failed run. The text is either empty or ends in "; ".</summary>
-    public virtual string FailureAdvice => "";
+    /// <summary>Returns how a run ends that has given up its round.</summary>
+    /// <param name="failed">Says which round failed how often.</param>
+    /// <param name="cause">Why the last attempt failed.</param>
+    public virtual (RunEndReason Reason, string Detail) ExplainEnd(string failed, string? cause) =>
+        (RunEndReason.Failed, $"{failed}; last failure: {cause}");
 
     /// <summary>Whether the updates of a cohort of this size can be summed.</summary>
     public virtual bool Allows(RoundSetting setting, int cohort) => true;
@@ -27,11 +30,11 @@ internal class SumLimits
     {
     }
 
-    public virtual void OnDeclined(ClientId client, RoundNumber round, string reason)
+    public virtual void OnDeclined(ClientId client, AggregatorMessage.TaskDeclined declined)
     {
     }
 
-    public virtual void OnCommitted()
+    public virtual void OnCommitted(RoundRecord record)
     {
     }
 }

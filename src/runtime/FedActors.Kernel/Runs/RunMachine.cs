@@ -174,9 +174,9 @@ public sealed class RunMachine
             return;
         }
 
-        if (input.Message is AggregatorMessage.TaskDeclined(var key, var reason) && key.Round == Committed.Next)
+        if (input.Message is AggregatorMessage.TaskDeclined refusal && refusal.Key.Round == Committed.Next)
         {
-            _limits.OnDeclined(client, Committed.Next, reason);
+            _limits.OnDeclined(client, refusal);
         }
 
         if (_schedule.TryHandleMessage(input))
@@ -328,6 +328,8 @@ public sealed class RunMachine
     }
 
     internal bool IsOutOfTime(Instant now) => now - _startedAt >= Options.TimeBudget;
+
+    internal IReadOnlySet<ClientId> Unwilling => _limits.Unwilling;
 
     internal int NextAttempt() => ++Attempt;
 
@@ -487,7 +489,7 @@ public sealed class RunMachine
     private void OnCommitted(Instant now, RoundPlan plan, RoundRecord record)
     {
         (Setting, Model, Attempt) = (Setting.After(record), record.NextModel, 0);
-        _limits.OnCommitted();
+        _limits.OnCommitted(record);
         Cohorts.Enter(Options, record);
         Turns.Enter(record);
         _schedule.OnCommitted(now, plan, record);
@@ -513,8 +515,8 @@ public sealed class RunMachine
     {
         if (Attempt >= Options.AttemptsMax || (_limits.Unwilling.Count > 0 && !_schedule.CanDoWithout(_limits.Unwilling)))
         {
-            Stop(RunEndReason.Failed, $"round {failed} {ShownText.Failed(Attempt)}; {_limits.FailureAdvice}last failure: "
-                + $"{reason}");
+            (RunEndReason end, string detail) = _limits.ExplainEnd($"round {failed} {ShownText.Failed(Attempt)}", reason);
+            Stop(end, detail);
             return;
         }
 

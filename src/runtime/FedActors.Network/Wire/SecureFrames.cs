@@ -12,7 +12,9 @@ internal static class SecureFrames
     {
         SecAggAsk.Share share => new ShareSecretsFrame(message.Key, share.Cohort.Context, letter is null ? KeysEntry.Of(share) : null, letter),
         SecAggAsk.Mask { Inbox: var inbox } => new MaskUpdateFrame(message.Key, inbox.Context, SealedEntry.Of(inbox.Shares)),
-        SecAggAsk.Sign { Survivors: var list } => new SignSurvivorsFrame(message.Key, list.Context, letter is null ? list.Survivors : null, letter),
+        SecAggAsk.Sign { Survivors: var list } => new SignSurvivorsFrame(
+            message.Key, list.Context, letter is null ? list.Survivors : null, letter,
+            list.Tags?.Select(tag => new TagEntry(tag)).ToArray()),
         SecAggAsk.Reveal { Request: var request } => new RevealSharesFrame(
             message.Key, request.Context, request.Alive, request.Dropped, request.Sum, letter is null ? SignedEntry.Of(request.Signatures) : null, letter),
         _ => throw new InvariantBrokenException($"There is no wire format for {message.Ask.GetType().Name}."),
@@ -36,10 +38,18 @@ internal sealed record MaskUpdateFrame(TaskKey Task, Sha256Digest Context, [prop
 }
 
 internal sealed record SignSurvivorsFrame(
-    TaskKey Task, Sha256Digest Context, [property: MaxLength(WireLimits.MaskedCohortMax), Range(0, WireLimits.SlotMax)] IReadOnlyList<int>? Survivors, AttachmentNote? Letter) : IFrame
+    TaskKey Task, Sha256Digest Context, [property: MaxLength(WireLimits.MaskedCohortMax), Range(0, WireLimits.SlotMax)] IReadOnlyList<int>? Survivors, AttachmentNote? Letter,
+    [property: MaxLength(OpenedSum.SitesMax)] IReadOnlyList<TagEntry>? Tags = null) : IFrame
 {
-    public WireMessage ToMessage() => SecureFrames.Ask(this, Task, new SecAggAsk.Sign(new SurvivorList(Context, Survivors ?? [])), Survivors is not null, Letter);
+    public WireMessage ToMessage()
+    {
+        var list = new SurvivorList(Context, Survivors ?? []) { Tags = Tags?.Select(entry => entry.Tag).ToArray() };
+        return SecureFrames.Ask(this, Task, new SecAggAsk.Sign(list), Survivors is not null, Letter);
+    }
 }
+
+/// <summary>One survivor's signed tag of its input.</summary>
+internal sealed record TagEntry([property: MaxLength(OpenedSum.TagBytesMax)] byte[] Tag);
 
 internal sealed record RevealSharesFrame(
     TaskKey Task, Sha256Digest Context, [property: MaxLength(WireLimits.NeighboursMax), Range(0, WireLimits.SlotMax)] IReadOnlyList<int> Alive,

@@ -69,7 +69,8 @@ internal sealed record MaskedTerms(
     [property: Range(1, long.MaxValue)] long? CountDeviation,
     [property: DefaultValue(0), Range(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax)] int KeyBits,
     [property: DefaultValue(0), Range(0, MetricDigits.SlotsMax)] int MetricSlots = 0,
-    [property: MaxLength(RingLayout.PartsMax * RingLayout.PartBytes)] byte[]? Layout = null)
+    [property: MaxLength(RingLayout.PartsMax * RingLayout.PartBytes)] byte[]? Layout = null,
+    [property: MaxLength(OpenedSum.BytesMax)] byte[]? Repeats = null)
 {
     public static MaskedTerms Of(ClientMessage.TrainTask task)
     {
@@ -78,7 +79,7 @@ internal sealed record MaskedTerms(
         return new MaskedTerms(
             setting.RunId, setting.Dimension, ring.RingBits, ring.ValueMax, ring.WeightMax, ring.Exponent, ring.NoiseMax, setting.CohortMax, setting.Degree, setting.Threshold,
             setting.SurvivorsMin, setting.ColludersMax, task.Masked.NoiseDeviation, task.Masked.Noise, task.Masked.CountDeviation, setting.KeyBits,
-            setting.MetricSlots, setting.Layout?.ToBytes());
+            setting.MetricSlots, setting.Layout?.ToBytes(), setting.Repeats?.ToBytes());
     }
 
     public MaskedTask Of(TaskKey task, Sha256Digest model) => new(
@@ -98,9 +99,13 @@ internal sealed record MaskedTerms(
             KeyBits = KeyBits,
             MetricSlots = MetricSlots,
             Layout = Layout is { Length: > 0 } ? RingLayout.Read(Layout) : null,
+            Repeats = Repeats is { Length: > 0 } ? ReadSum(Repeats) : null,
             CountsClip = CountDeviation is not null,
         },
         NoiseDeviation, Noise, CountDeviation);
+
+    private static OpenedSum ReadSum(byte[] bytes) => OpenedSum.ReadAll(bytes) is [var sum] ? sum
+        : throw new WireException(Reasons.Malformed, "train-task: \"repeats\" must describe exactly one sum.");
 }
 
 /// <summary>The wire form of a <see cref="RegionOrder"/> within a task.</summary>

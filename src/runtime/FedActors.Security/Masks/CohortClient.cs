@@ -139,6 +139,10 @@ public abstract class CohortClient : IDisposable
         GC.SuppressFinalize(this);
     }
 
+    /// <summary>Returns the text by which a slot signs the tag of its input, for this attempt's keys only.</summary>
+    internal byte[] BindTag(int slot, ReadOnlySpan<byte> tag) =>
+        [.. "fedactors/secagg/1/input"u8, .. CohortContext.Bytes(Cohort.Cohort), .. CohortContext.Bytes(slot), .. tag];
+
     /// <summary>Returns this client's Paillier public key, or null if it is not a key holder.</summary>
     private protected virtual PaillierPublicKey? SumKey() => null;
 

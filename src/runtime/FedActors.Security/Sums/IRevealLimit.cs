@@ -10,5 +10,12 @@ internal interface IRevealLimit
     string? Validate(ClientMessage.TrainTask task);
 
     /// <summary>Records that the site is about to reveal shares. Returns the reason why it must not, or null.</summary>
-    string? Reveal(ClientMessage.TrainTask task);
+    /// <param name="sum">The sum to be unmasked; null if the site cannot identify it, so that it counts as new.</param>
+    string? Reveal(ClientMessage.TrainTask task, OpenedSum? sum);
+
+    /// <summary>Returns the sums that the site has helped to unmask for this model and round, in any run.</summary>
+    IEnumerable<OpenedSum> FindOpened(SecAggSetting setting);
+
+    /// <summary>Returns the site's lasting secret for tagging its inputs, or null if it keeps no state.</summary>
+    byte[]? GetTagKey();
 }

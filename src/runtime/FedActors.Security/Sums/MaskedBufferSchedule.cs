@@ -8,6 +8,9 @@ internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versio
 {
     private readonly Trainees _trainees = new(run.Options, versions);
 
+    // The sites that declined with an update of the current model. Others can train again, which renews their unmaskings.
+    private readonly HashSet<ClientId> _current = [];
+
     public override void StartRound(Instant now)
     {
         RoundNumber round = Run.Committed.Next;
@@ -90,12 +93,19 @@ internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versio
 
     public override void OnCommitted(Instant now, RoundPlan plan, RoundRecord record)
     {
+        _current.Clear();
         _trainees.Settle(plan, record);
         OpenVersion(now);
     }
 
+    public override bool CanDoWithout(IReadOnlySet<ClientId> unwilling) =>
+        WillingSites.MaySuffice(Run, unwilling.Count(_current.Contains));
+
     public override void OnFailed(Instant now, RoundMachine failed)
     {
+        _current.UnionWith(failed.Plan.Slots
+            .Where((slot, index) => slot.Deferred?.Model == Run.Model && failed.OutcomeOf(index) == SlotOutcome.Declined)
+            .Select(slot => slot.Client));
         _trainees.TakeBack(failed, now);
         base.OnFailed(now, failed);
     }

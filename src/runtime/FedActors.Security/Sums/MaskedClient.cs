@@ -42,6 +42,18 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => task.Masked is { } masked
         && (_part?.Key != task.Key || _part.Task.Masked != masked || (isFirstOfSession && _part.SentIn(SecAggStage.Sharing) is not null));
 
+    /// <summary>A site that is at its limit offers the sums that it would unmask again.</summary>
+    public AggregatorMessage.TaskDeclined Decline(ClientMessage.TrainTask task, string reason)
+    {
+        if (task is not { Query: null, Masked.Setting: var setting } || limit.Validate(task) is null)
+        {
+            return new(task.Key, reason);
+        }
+
+        byte[] sums = [.. limit.FindOpened(setting).TakeLast(RevealLimit.Max).SelectMany(sum => sum.ToBytes())];
+        return new(task.Key, reason) { IsSpent = true, OpenedSums = sums.Length == 0 ? null : sums };
+    }
+
     /// <summary>Keys are generated when the task first arrives, and resent whenever the task is repeated.</summary>
     public void Accept(ClientMachine client, ClientMessage.TrainTask task, bool isNewAttempt)
     {
@@ -72,7 +84,9 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
             long weight = task.Deferred?.Weight ?? update.Note.Examples;
             client.Enter(ClientPhase.Masking);
             var order = new UpdateMasking(update, weight, _part.Client, inbox, _part.Task.Masked!, secrets);
-            client.Emit(new ClientEffect.Mask(task.Key, _masking = order with { Growing = _part.Grow(order.Metrics) }));
+            byte[]? tag = _part.Tags.IsRepeatable && limit.GetTagKey() is { } key ? _part.Tags.Sign(key, order) : null;
+            _masking = order with { Growing = _part.Grow(order.Metrics), Tag = tag };
+            client.Emit(new ClientEffect.Mask(task.Key, _masking));
         }
     }
 
@@ -125,7 +139,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
             return;
         }
 
-        if (ask.Stage == part.Setting.ReleasingStage && part.SentIn(ask.Stage) is null && limit.Reveal(part.Task) is { } refusal)
+        if (part.SentIn(ask.Stage) is null && Authorise(part, ask) is { } refusal)
         {
             Withdraw(client, part, refusal);
             return;
@@ -136,6 +150,23 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         {
             client.SendUpdate();
         }
+    }
+
+    /// <summary>Applies the limit on unmasking to a request that is not answered yet. Returns a refusal, or null.</summary>
+    private string? Authorise(MaskedPart part, SecAggAsk ask)
+    {
+        if (ask is SecAggAsk.Sign sign)
+        {
+            part.Sum = part.Tags.Identify(sign.Survivors);
+
+            // Sites at their limit have sent their updates for the announced sum only, so every site enforces it.
+            if (part.Setting.Repeats is { } announced && announced.Id != part.Sum?.Id)
+            {
+                return "secure aggregation: the task was to repeat an earlier sum, but the sites or their updates differ";
+            }
+        }
+
+        return ask.Stage == part.Setting.ReleasingStage ? limit.Reveal(part.Task, part.Sum) : null;
     }
 
     /// <summary>
@@ -163,7 +194,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         }
     }
 
-    private static void Reply(ClientMachine client, MaskedPart part, SecAggReply? reply, string? refusal)
+    private void Reply(ClientMachine client, MaskedPart part, SecAggReply? reply, string? refusal)
     {
         if (reply is not null)
         {
@@ -179,7 +210,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     /// <summary>
     /// Notifies the aggregator that it should not wait for this client. The client's update may already be in the sum.
     /// </summary>
-    private static void Withdraw(ClientMachine client, MaskedPart part, string reason)
+    private void Withdraw(ClientMachine client, MaskedPart part, string reason)
     {
         client.Emit(new ClientEffect.Report(reason));
         if (client.Task == part.Key)
@@ -188,7 +219,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         }
         else
         {
-            client.Send(new AggregatorMessage.TaskDeclined(part.Key, reason));
+            client.Send(Decline(part.Task, reason));
         }
     }
 

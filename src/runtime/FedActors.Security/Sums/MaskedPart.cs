@@ -19,10 +19,16 @@ internal sealed class MaskedPart : IDisposable
         _client = setting.IsMasked
             ? new SecAggClient(setting, Key.Slot, secrets, trust, _book)
             : new PaillierClient(setting, Key.Slot, secrets, trust, _book, () => sumKey(setting.KeyBits));
+        Tags = new InputTags(task, _client, trust, _book);
     }
 
     /// <summary>The task that began the attempt.</summary>
     public ClientMessage.TrainTask Task { get; }
+
+    public InputTags Tags { get; }
+
+    /// <summary>The sum whose survivors this client signs; null if it is not identified.</summary>
+    public OpenedSum? Sum { get; set; }
 
     public TaskKey Key => Task.Key;
 
@@ -101,8 +107,9 @@ internal sealed class MaskedPart : IDisposable
             + $"certificate.");
         for (int i = 0; i < advertised.Count; i++)
         {
-            _book.Note(advertised[i].Slot, share.Certificates[i], out string? refusal);
+            ClientId site = _book.Note(advertised[i].Slot, share.Certificates[i], out string? refusal);
             SecAggRule.BadSignature.Require(refusal is null, $"Slot {advertised[i].Slot}: {refusal}.");
+            Tags.Sites[advertised[i].Slot] = site;
         }
 
         return new SecAggReply.Shares(_client.Share(share.Cohort));

@@ -216,9 +216,27 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
         }
         else
         {
-            _opening = (input.Stage + 1, input.Asks);
+            _opening = (input.Stage + 1, AddTags(input.Asks));
             BeginOpening();
         }
+    }
+
+    /// <summary>Passes the survivors' tags on with the list of survivors.</summary>
+    private IReadOnlyList<(int Slot, SecAggAsk Ask)> AddTags(IReadOnlyList<(int Slot, SecAggAsk Ask)> asks)
+    {
+        if (asks is not [(_, SecAggAsk.Sign { Survivors: var list }), ..] || asks.Count > OpenedSum.SitesMax)
+        {
+            return asks;
+        }
+
+        byte[][] tags = [.. asks.Select(ask => Slots.NoteOf(ask.Slot)?.InputTag).OfType<byte[]>()];
+        if (tags.Length < asks.Count)
+        {
+            return asks;
+        }
+
+        SecAggAsk tagged = new SecAggAsk.Sign(list with { Tags = tags });
+        return [.. asks.Select(ask => (ask.Slot, tagged))];
     }
 
     /// <summary>

@@ -27,6 +27,25 @@ internal sealed record SecureSum(
             Adaptive is null ? Encryption : Encryption with { WeightMax = 1 }, cohort, Math.Min(UploadsMin, cohort), ClipNorm,
             PrivacyOf(clipNorm));
 
+    /// <summary>
+    /// Returns the smallest cohort whose sum this many sites can unmask while its other members decline; null if there is none.
+    /// </summary>
+    public int? FindCohort(int sites, double clipNorm)
+    {
+        for (int cohort = sites; sites >= Math.Max(UploadsMin, SecAggSetting.CohortMin) && cohort < 2 * sites; cohort++)
+        {
+            if (ValidateCohort(cohort, clipNorm) is null)
+            {
+                SecAggOptions options = Encryption! with { WeightMax = 1, Dimension = Math.Max(1, Encryption.Dimension) };
+                MaskedTask task = MaskPlanning.TaskFor(
+                    options, RunId, new RoundNumber(1), 1, default, cohort, UploadsMin, ClipNorm, PrivacyOf(clipNorm));
+                return sites >= task.Setting.ParticipantsMin ? cohort : null;
+            }
+        }
+
+        return null;
+    }
+
     public RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf)
     {
         if (Adaptive is { } shape)

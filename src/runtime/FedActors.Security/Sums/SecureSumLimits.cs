@@ -7,6 +7,10 @@ namespace FedActors.Security.Sums;
 internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
 {
     private readonly HashSet<ClientId> _atRevealLimit = [];
+
+    // The models from which the last committed rounds started.
+    private readonly Queue<Sha256Digest> _models = [];
+    private RoundRecord? _last;
     private PrivacyStanding? _budget;
 
     // Caches the last result of the Allows method, which is slow to compute.
@@ -16,10 +20,24 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
 
     public override IReadOnlySet<ClientId> Unwilling => _atRevealLimit;
 
-    public override string FailureAdvice => _atRevealLimit.Count == 0 ? ""
-        : $"{_atRevealLimit.Count} site(s) reached the limit of {RevealLimit.Max} unmasked sums from the same model and will "
-            + "not unmask another, which could reveal single updates (add other sites, or start a new run with another random "
-            + "seed: --set seed=NUMBER); ";
+    /// <summary>A run that comes back to one of its own models has converged, at the precision of its sums.</summary>
+    public override (RunEndReason Reason, string Detail) ExplainEnd(string failed, string? cause)
+    {
+        if (_atRevealLimit.Count == 0)
+        {
+            return base.ExplainEnd(failed, cause);
+        }
+
+        if (_last is { } last && _models.Contains(last.NextModel))
+        {
+            return (RunEndReason.NoImprovement,
+                $"the model has converged: round {last.Round} produced exactly the model of an earlier round");
+        }
+
+        return (RunEndReason.UnmaskingsSpent, $"{failed}; {_atRevealLimit.Count} site(s) reached the limit of {RevealLimit.Max} "
+            + "unmasked sums from the same model and will not unmask another, which could reveal single updates (add other "
+            + $"sites, or start a new run with another random seed: --set seed=NUMBER); last failure: {cause}");
+    }
 
     /// <summary>
     /// Returns the reason why the privacy budget does not allow another round, or null if it does. Checking in advance avoids
@@ -41,33 +59,56 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
         return _checked.IsAllowed;
     }
 
-    public override void OnStart(RunInput.Start start) => _budget = start.Privacy;
+    public override void OnStart(RunInput.Start start)
+    {
+        _budget = start.Privacy;
+        if (start.Last is { } last)
+        {
+            OnCommitted(last);
+        }
+    }
 
     /// <remarks>A ledger entry counts as spent even if the round fails.</remarks>
     public override void OnRoundInput(RoundInput input) => _budget = (input as RoundInput.Charged)?.Standing ?? _budget;
 
-    public override void OnDeclined(ClientId client, RoundNumber round, string reason)
+    public override void OnDeclined(ClientId client, AggregatorMessage.TaskDeclined declined)
     {
-        if (reason == RevealLimit.ReachedFor(round) || reason == RevealLimit.ReachedForModel)
+        if (RevealLimit.IsReached(declined))
         {
             _atRevealLimit.Add(client);
         }
     }
 
-    public override void OnCommitted() => _atRevealLimit.Clear();
+    public override void OnCommitted(RoundRecord record)
+    {
+        _atRevealLimit.Clear();
+        _last = record;
+        _models.Enqueue(record.Model);
+        if (_models.Count > RevealLimit.RememberedMax)
+        {
+            _models.Dequeue();
+        }
+    }
 }
 
 /// <summary>
-/// Limits how often a site helps to unmask sums with the same update. The aggregator matches the refusal texts exactly, so they
-/// are part of the protocol and must not change.
+/// Limits how often a site helps to unmask sums with the same update. Seed nodes of earlier releases match the refusal
+/// texts exactly, so the texts must not change.
 /// </summary>
 internal static class RevealLimit
 {
     public const int Max = 2;
+
+    /// <summary>How many of its last unmaskings a site remembers.</summary>
+    public const int RememberedMax = 1024;
 
     public static string ReachedForModel { get; } =
         $"secure aggregation: this centre has revealed shares for {Max} sums that start from this model, and does so no more";
 
     public static string ReachedFor(RoundNumber round) =>
         $"secure aggregation: this centre has revealed shares for round {round} {Max} times, and does so no more";
+
+    /// <summary>Whether the site is at its limit. A node of an earlier release says so only in its text.</summary>
+    public static bool IsReached(AggregatorMessage.TaskDeclined declined) =>
+        declined.IsSpent || declined.Reason == ReachedFor(declined.Key.Round) || declined.Reason == ReachedForModel;
 }

@@ -12,6 +12,9 @@ internal sealed record UpdateMasking(
     /// <summary>The metrics that travel under the masks.</summary>
     public IReadOnlyList<NamedMetric>? Metrics => Task.Setting.MetricSlots > 0 ? Update.Note.Metrics : null;
 
+    /// <inheritdoc cref="UpdateNote.InputTag"/>
+    public byte[]? Tag { get; init; }
+
     /// <returns>
     /// The masked or encrypted update, with its bytes stored in a float array, or null if the client refuses to send it. The
     /// update's metadata omits metric values, which would otherwise leave the site unmasked.
@@ -66,6 +69,7 @@ internal sealed record UpdateMasking(
         var note = new UpdateNote(digest ?? Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null)
         {
             Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(Metrics), HasMetricProblem = Update.Note.HasMetricProblem,
+            InputTag = Tag,
         };
         return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = Metrics };
     }
@@ -104,7 +108,8 @@ internal sealed record UpdateMasking(
         int first = Task.Setting.MetricElements;
         Span<int> words = MemoryMarshal.Cast<float, int>(ring.AsSpan(first));
         words[^1] = (int)Math.Clamp(Weight, 1, Task.Setting.Encoding.WeightMax);
-        byte[] secret = System.Text.Encoding.ASCII.GetBytes($"rounding {Update.Note.Body} {Client.Slot}");
+        int slot = Task.Setting.GetRoundingSlot(Client.Slot);
+        byte[] secret = System.Text.Encoding.ASCII.GetBytes($"rounding {Update.Note.Body} {slot}");
         RingPacker.Pack(Task.Setting, Update.Values, words[^1], secret, words, count => packed?.Invoke(first + count));
     }
 

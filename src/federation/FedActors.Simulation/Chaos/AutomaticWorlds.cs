@@ -1,0 +1,89 @@
+namespace FedActors.Simulation.Chaos;
+
+/// <summary>
+/// Worlds in which a small built-in model trains automatically on unlike sites, with the settings that <c>init</c> writes. Sites
+/// die for good, join late or have slow links, and leaders fail. A quorum always remains, so every run must finish.
+/// </summary>
+internal static class AutomaticWorlds
+{
+    // A round takes about a second, so these faults strike in all phases of a run.
+    private const double SpanSeconds = 90;
+    private const int Quorum = 3, FaultsMax = 3;
+
+    private static readonly FaultKind[] Kinds =
+    [
+        FaultKind.AggregatorCrash, FaultKind.AggregatorCrashInCommit, FaultKind.AggregatorPause, FaultKind.CentreCrash,
+        FaultKind.CentreCut, FaultKind.SessionsCut,
+    ];
+
+    public static ChaosWorld Draw(ulong seed)
+    {
+        var random = new SeededRandom(seed, 0, 52, RandomPurpose.World);
+        bool dies = random.NextBool(0.5), joins = random.NextBool(0.4), isMasked = random.NextBool(0.3);
+        int sites = dies && joins ? Quorum + 2 : Quorum + 1;
+        int[] roles = random.Sample(sites, 3);
+        (int dying, int late, int slow) = (roles[0], roles[1], roles[2]);
+        var data = new UnlikeSites(seed, sites, random.NextBool(0.3) ? null : roles[random.NextBool(0.6) ? 0 : 1]);
+        FederationOptions options = ReadOptions(data, DrawModel(data, random), isMasked, joins ? sites - 1 : sites);
+        ExampleSet[] sets = data.DrawTrainingSets(), none = [.. sets.Select(set => set.Subset([]))];
+        FederatedTask task = FederatedTaskFactory.FromExamples(options, new SiteSets(sets, none));
+
+        TimeSpan DrawTime(double from, double until) => TimeSpan.FromSeconds(from + random.NextInt((int)(until - from)));
+        long? upload = random.NextBool(0.4) ? sizeof(float) * task.InitialModel.Dimension / (1 + random.NextInt(5)) : null;
+        var cluster = new ClusterOptions
+        {
+            Run = options.Run,
+            Client = options.Clients,
+            Seeds = 2,
+            ShuffleTies = true,
+            Agreements = ChaosWorld.Reused,
+            Devices = new DeviceOptions
+            {
+                Overhead = TimeSpan.FromSeconds(0.7),
+                Sites = new Dictionary<int, FleetSite>
+                {
+                    [dying] = new() { Outages = dies ? [new Period(DrawTime(8, SpanSeconds), Until: null)] : [] },
+                    [late] = new() { Joins = joins ? DrawTime(3, SpanSeconds / 2) : TimeSpan.Zero },
+                    [slow] = new() { Machine = new MachineProfile { Upload = upload } },
+                },
+            },
+            Faults = [.. Enumerable.Range(0, random.NextInt(FaultsMax + 1)).Select(_ => new Fault(
+                DrawTime(8, SpanSeconds), Kinds[random.NextInt(Kinds.Length)], random.NextInt(sites), DrawTime(1, 12)))
+                .OrderBy(fault => fault.At)],
+        };
+        return new ChaosWorld
+        {
+            Seed = seed,
+            Centres = sites,
+            Strategy = task.Strategy,
+            Cluster = cluster,
+            FaultSpan = TimeSpan.FromSeconds(SpanSeconds + 12),
+            RoundsAfterHealing = options.Run.RoundsMax,
+            LivenessLimit = TimeSpan.FromHours(6),
+            Learning = (data, new Scenario(options, cluster, task).Task with { IsSynthetic = true, Evaluator = null }),
+        };
+    }
+
+    private static string DrawModel(UnlikeSites data, SeededRandom random)
+    {
+        if (data.Holder is null)
+        {
+            // The first layer is just large enough for narrow masks.
+            return "kind = mlp, hidden = [48]";
+        }
+
+        return random.NextBool(0.5) ? "kind = softmax" : "kind = mlp, hidden = [12]";
+    }
+
+    private static FederationOptions ReadOptions(UnlikeSites data, string model, bool isMasked, int present) =>
+        FederationReader.ReadText(
+            $$"""
+            name = chaos, seed = {{data.Seed}}, threads = 1
+            run { cohort = all, deadline = auto, wait-max = auto, members-min = {{present}}, uploads-min = {{Quorum}} }
+            data { source = blobs, centres = {{data.Sites}} }
+            model { {{model}} }
+            training.automatic = true
+            {{(isMasked ? "aggregation { encryption = secagg-plus, dropout-rate = 0 }" : "")}}
+            """,
+            "(chaos)");
+}
