@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using FedActors.Cli.Cluster;
+using FedActors.Cli.Plans;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Core;
@@ -45,6 +46,29 @@ public sealed class RunSubmissionTests
                 new Problem(400, Reasons.BadSettings, "model.named-code: found an unknown setting", Retryable: false)), () => plain);
 
         Assert.Equal("again", (string?)JsonNode.Parse(_accepted!)!["signed-request"]);
+    }
+
+    [Theory]
+    [InlineData("seed=1", 24.0)]
+    [InlineData("run.wait-max=2h", 2.0)]
+    [InlineData("run.wait-max=null", null)]
+    public void A_started_run_has_a_bound_on_waiting_unless_it_states_otherwise(string setting, double? hours)
+    {
+        string[] stated = ["data.source=declared", "data.label=y", setting];
+        FederationOptions ofOptions = FederationReader.ReadAlone(RemoteRun.Parse(new RemoteRun(stated).Complete("first", 3)));
+
+        Assert.Equal(hours, ofOptions.Run.WaitMax?.TotalHours);
+        Assert.Equal(hours, StartChoice.ReadFile(RemoteRun.Parse(stated)).Run.WaitMax?.TotalHours);
+    }
+
+    [Fact]
+    public void An_earlier_seed_gets_the_run_without_the_automatic_bound()
+    {
+        var refusal = new Problem(400, Reasons.BadSettings, "run.wait-max: found the text \"auto\"", Retryable: false);
+        RunSubmission.Send(Run("run.wait-max = auto"), settings =>
+            settings.Contains("wait-max", StringComparison.Ordinal) ? throw new ProblemException(refusal) : EarlierSeed(settings));
+
+        Assert.NotNull(_accepted);
     }
 
     private static FederationOptions Run(string text) => FederationReader.ReadText($"data.source = declared, {text}", "run.conf");

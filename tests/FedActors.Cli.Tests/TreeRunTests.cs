@@ -155,6 +155,40 @@ public sealed class TreeRunTests : IDisposable
         Assert.Equal((2, false), (outcome.Code, Directory.Exists(_directory["runs/trees"])));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("aggregation.encryption = none")]
+    [InlineData("training.automatic = true")]
+    [InlineData("person-privacy { epsilon = 5, bounds { debt = [0, 140], age = [18, 80] }, levels.y = [no, yes] }, "
+        + "model.trees.depth = null")]
+    public void Trees_that_lose_a_site_for_good_end_with_a_partial_model(string settings)
+    {
+        settings = $"data.csv.key = bank, model.trees.count = 20, run.wait-max = auto\n{settings}\n";
+        int half = (int)(500 * Json("simulate", settings).GetProperty("virtualSeconds").GetDouble());
+
+        CliOutcome cut = Run("simulate", settings + LoseSite(half), "--json");
+
+        Assert.Contains("partial result: it waited longer than run.wait-max for b1", cut.Errors);
+        JsonElement summary = JsonElement.Parse(cut.Output);
+        Assert.Equal((5, "expired"), (cut.Code, summary.GetProperty("outcome").GetString()));
+        Assert.InRange(summary.GetProperty("partial").GetProperty("trees").GetInt32(), 1, 19);
+    }
+
+    [Theory]
+    [InlineData("", 1, "ended without a result")]
+    [InlineData("model = null, model.kind = logistic, data.centres = 3, run { rounds = 9999, cohort = 3, uploads-min = 3 }", 9000,
+        "this is a partial result")]
+    public void An_expired_simulation_says_whether_it_has_a_model(string settings, int milliseconds, string message)
+    {
+        CliOutcome cut = Run("simulate", $"data.csv.key = bank, run.wait-max = 5 m\n{settings}\n{LoseSite(milliseconds)}");
+
+        Assert.Contains(message, cut.Output + cut.Errors);
+        Assert.Equal(5, cut.Code);
+    }
+
+    private static string LoseSite(int milliseconds) =>
+        $"fleet.sites = [{{ name = b0 }}, {{ name = b1, outages = [\"{milliseconds}ms..\"] }}, {{ name = b2 }}]";
+
     private JsonElement Json(string command, string settings, params string[] more)
     {
         CliOutcome outcome = Run(command, settings, ["--json", .. more]);

@@ -140,11 +140,15 @@ public sealed class UnequalNodesTests : IDisposable
 
         string[] grown = TreesOf("trees");
         Assert.InRange(grown.Length, 5, 149);
-        (int code, string errors) = _cluster.Try("resume", "--run", "trees", "--without", "node-3");
-        Assert.True(isPermitted ? code == 0 : errors.Contains("changed-sites"), errors);
+        JsonElement answer = _cluster.Follow(_cluster.Status("trees"), "resume");
         if (!isPermitted)
         {
-            Assert.Equal(["trees waiting"], _cluster.Listed());
+            Assert.Contains("changed-sites", Text(answer, "warnings"));
+            Assert.Equal("wait-expired", Text(answer, "partial"));
+            Assert.Equal(["trees expired"], _cluster.Listed());
+            Assert.Equal(5, _cluster.Try("results", "--run", "trees", "--wait", "--to", _cluster.PathOf("out")).Code);
+            Assert.True(File.Exists(_cluster.PathOf("out/model.safetensors")));
+            Assert.Equal(grown, TreesOf("trees"));
             return;
         }
 

@@ -157,6 +157,8 @@ class ClusterRun(Run):
 
     def _progress_of(self, run: dict[str, Any]) -> Progress:
         is_over = run["phase"] == "ended"
+        if is_over and run.get("partial"):
+            raise FedActorsError(f"run {self.name}: {run.get('detail')}. export() and load() fetch the partial model.")
         if is_over and run.get("isFailing"):
             raise FedActorsError(f"run {self.name}: {run.get('detail')}")
         text = (run.get("detail") or run.get("purpose")) if not is_over else None

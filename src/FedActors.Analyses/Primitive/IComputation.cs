@@ -43,6 +43,13 @@ internal interface IReportsProgress<in TState>
     string? Progress(TState state);
 }
 
+/// <summary>The seed node's side of a study.</summary>
+internal interface IStudySource : Core.Queries.IQuerySource
+{
+    /// <summary>Returns the partial result that a checkpoint holds, or null if an analysis has none.</summary>
+    byte[]? FinishEarly(byte[] checkpoint);
+}
+
 /// <summary>A computation that has a usable result before its last round.</summary>
 internal interface IFinishesEarly<in TState>
 {

@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Privacy;
 
 /// <summary>The seed node's side of a private study. It sees only noisy totals, and counts no participants.</summary>
-internal sealed class PrivateSource(PrivateStudy run, Study study) : IQuerySource
+internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySource
 {
     private readonly Computation[] _steps = [.. run.Create(study).Select(analysis => analysis.Steps)];
     private readonly StudyNoise _noise = new(study, run.Plan.Analyses.Count);
@@ -24,9 +24,18 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IQuerySourc
         return next;
     }
 
-    public byte[] Finish(ReadOnlyMemory<byte> state)
+    public byte[] Finish(ReadOnlyMemory<byte> state) => WriteResult(Each(i => _steps[i].Finish(StepOf(state).State.Analyses[i])));
+
+    public byte[]? FinishEarly(byte[] checkpoint)
     {
-        AnalysisResult[] results = Each(i => _steps[i].Finish(StepOf(state).State.Analyses[i]) with
+        PrivateState state = StepOf(checkpoint).State;
+        AnalysisResult[] results = [.. Each(i => _steps[i].FinishEarly(state.Analyses[i])).OfType<AnalysisResult>()];
+        return results.Length == _steps.Length ? WriteResult(results) : null;
+    }
+
+    private byte[] WriteResult(AnalysisResult[] unnamed)
+    {
+        AnalysisResult[] results = Each(i => unnamed[i] with
         {
             Name = run.Plan.Analyses[i].Name, Kind = run.Plan.Analyses[i].Kind,
         });

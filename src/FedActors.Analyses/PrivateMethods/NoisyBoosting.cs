@@ -19,7 +19,7 @@ internal sealed record BoostingState(BoostingQuery Query, double Rows, float[] H
 /// feature, from noisy sums of gradients and Hessians. Trees with the same leaves are added up to one per feature.
 /// </summary>
 /// <remarks>H. Nori et al., ICML 2021, and S. Maddock et al., CCS 2022, found single features best under noise.</remarks>
-internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQuery>
+internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQuery>, IFinishesEarly<BoostingState>
 {
     private const double CountsShare = 0.1, LeafSignalMin = 3, BurnIn = 0.3, Untested = 0.6;
 
@@ -81,8 +81,14 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         _problem.Classes == 0 ? _problem.Label.Scale(row[_places[^1]]) : row[_places[^1]], row[^1] < Options.TestShare ? 1 : 0,
     ];
 
+    /// <summary>The state follows from noisy sums alone, so its model costs no further budget.</summary>
+    public AnalysisResult? FinishEarly(BoostingState state) => state.Query.Step > 1 ? Finish(state) : null;
+
     public override AnalysisResult Finish(BoostingState state)
     {
+        int done = state.Query.Step - 1;
+        PartialTrees? partial = done < Options.Count ? new(done, Options.Count) : null;
+        string whyUnscored = partial is null ? "the privacy noise hides it" : "the run ended before it had measured one";
         (double middle, double unit) = _problem.Classes == 0 ? (_problem.Label.Middle(), _problem.Label.Radius()) : (0, 1);
         var model = new TreeModel(
             _problem.Objective, _problem.Label, _problem.Features,
@@ -91,9 +97,9 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
                 feature, state.Query.Leaves, leaf => unit * state.Mean[(leaf * _outputs) + output],
                 leaf => Math.Max(0.01, state.Hessians[(leaf * _outputs) + output]))))]);
         HeldOutScores? test = state.Scores is null ? null : _scores.Read(state.Scores);
-        return new($"Boosted trees for {_problem.Label.Name}")
+        return new($"Boosted trees for {_problem.Label.Name}{(partial is null ? "" : " (partial)")}")
         {
-            Method = $"Trees of one feature each were boosted on noisy sums for {Options.Count} iterations at a learning rate of "
+            Method = $"Trees of one feature each were boosted on noisy sums for {done} iterations at a learning rate of "
                 + $"{Rate:0.####}, and added up to one tree per feature. The model has no interactions. Counts include noise."
                 + (test is null ? "" : " The test score is a noisy mean over the last iterations' models."),
             Statistics = new Dictionary<string, double>
@@ -101,14 +107,14 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
                 ["trees"] = model.Trees.Count, ["leaves"] = state.Hessians.Length, ["features"] = _grids.Count,
                 ["trainingRows"] = Whole(state.Rows),
             },
-            Training = new(Options.Count, Options.Count, TreeResult.ImportanceOf(model))
+            Training = new(done, done, TreeResult.ImportanceOf(model))
             {
-                TestRows = test?.Rows ?? 0,
+                TestRows = test?.Rows ?? 0, Partial = partial,
                 Summary = test is not null ? ModelSummaries.OfNoisy(test)
-                    : Options.TestShare == 0 ? ModelSummaries.NoTestRows : ModelSummary.None("the privacy noise hides it"),
+                    : Options.TestShare == 0 ? ModelSummaries.NoTestRows : ModelSummary.None(whyUnscored),
             },
             Validation = test is null ? null : [new(TreeResult.TestScheme, test)],
-            Warnings = Options.TestShare == 0 || test is not null ? null
+            Warnings = Options.TestShare == 0 || test is not null || partial is not null ? null
                 : ["The noise hides the test score. Raise epsilon, or set data.test-share = 0 to train on all rows. "
                     + CheckAdvice],
             Model = model.ToJson(),

@@ -4,7 +4,7 @@ using FedActors.Analyses.Preparation;
 namespace FedActors.Analyses.Studies;
 
 /// <summary>The seed node's side of a study. It counts the participants and then runs all analyses in shared rounds.</summary>
-internal sealed class StudySource : IQuerySource
+internal sealed class StudySource : IStudySource
 {
     // Checkpoints are spaced so that they write at most this many bytes per round on average.
     private const int CheckpointBytesPerRound = 1 << 13;
@@ -86,7 +86,6 @@ internal sealed class StudySource : IQuerySource
         return ResultOf(last, Each(i => _computations[i].Finish(last.Analyses[i])));
     }
 
-    /// <summary>Returns the partial result that a checkpoint holds, or null if an analysis has none.</summary>
     public byte[]? FinishEarly(byte[] checkpoint)
     {
         StudyState last = Read(Restore(checkpoint).State);

@@ -20,11 +20,12 @@ internal static class ClusterResults
     {
         StoredStudy Ask() => connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
         StoredStudy study = waits ? Poll<StoredStudy>(() => (Ask(), null), stop) : Ask();
-        return waits && study.Result.Partial is { } partial ? throw EndedEarly(study.Facts.Run, partial) : study;
+        return waits && study is { Result.Partial: { } partial, Facts.Partial: null }
+            ? throw EndedEarly(study.Facts.Run, partial) : study;
     }
 
     /// <summary>Waits until a run has ended, and prints whom it waits for.</summary>
-    /// <exception cref="RunEndedException">The run has ended without finishing.</exception>
+    /// <exception cref="RunEndedException">The run has neither finished nor a partial result.</exception>
     /// <param name="advice">A line to print after the first report of a wait.</param>
     public static RunStatus AwaitEnd(ClusterConnection connection, string run, string? advice = null)
     {
@@ -39,7 +40,7 @@ internal static class ClusterResults
             return (status.Phase == "ended" ? status : null,
                 isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
         }, CancellationToken.None, advice);
-        return ended is { Outcome: "finished" } or { Outcome: null, IsFailing: false, Wish: not "stop" }
+        return ended is { Outcome: "finished" } or { Partial: not null } or { Outcome: null, IsFailing: false, Wish: not "stop" }
             ? ended : throw new RunEndedException(ended);
     }
 

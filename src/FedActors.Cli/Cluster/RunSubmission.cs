@@ -26,6 +26,13 @@ internal static partial class RunSubmission
             {
                 return send(settings.ToJsonString());
             }
+            catch (ProblemException error) when (run.Run.SetupWaitMax is not null && UnknownWait().IsMatch(error.Problem.Detail))
+            {
+                ErrorLine.Warn(["the seed node runs an earlier release without run.wait-max = auto, so waits have no limit."]);
+                static FederationOptions Unbound(FederationOptions bound) =>
+                    bound with { Run = bound.Run with { WaitMax = null, SetupWaitMax = null } };
+                return Send(Unbound(run), send, withoutCode is null ? null : () => Unbound(withoutCode()));
+            }
             catch (ProblemException error) when (UnknownSetting().Match(error.Problem.Detail) is { Success: true } unknown)
             {
                 string path = unknown.Groups["path"].Value;
@@ -63,4 +70,7 @@ internal static partial class RunSubmission
 
     [GeneratedRegex(@"(?<path>[a-z0-9.-]+): found an unknown setting")]
     private static partial Regex UnknownSetting();
+
+    [GeneratedRegex(@"run\.wait-max: ")]
+    private static partial Regex UnknownWait();
 }

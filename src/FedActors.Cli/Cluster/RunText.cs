@@ -7,6 +7,7 @@ internal static class RunText
     public static string Explain(RunLife run, string detail, string? next) => detail
         + (run is { Lifecycle: "waiting" or "paused", Since: { } since }
             ? $" (since {since.ToLocalTime():yyyy-MM-dd HH:mm:ss})" : "")
+        + (run.WaitEnds is { } ends ? $". The wait runs out at {ends.ToLocalTime():yyyy-MM-dd HH:mm:ss} (run.wait-max)" : "")
         + (next is null ? "" : $". What to do: {next}");
 
     /// <summary>

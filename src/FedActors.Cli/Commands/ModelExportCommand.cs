@@ -189,7 +189,9 @@ internal static class ModelExportCommand
     private static ModelPlace Fetch(ParseResult parsed, int? round, string file, bool needsTrees = false)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
-        return Fetch(connection, connection.RunOf(parsed), round, file, needsTrees);
+        ModelPlace place = Fetch(connection, connection.RunOf(parsed), round, file, needsTrees);
+        ErrorLine.Warn(place.Partial is { } cause ? [$"the model of run {place.RunId} is a partial result ({cause})."] : []);
+        return place;
     }
 
     /// <summary>Fetches the trained tensors and adds the frozen tensors from the run's initial model.</summary>

@@ -71,6 +71,7 @@ internal static class ResultsCommand
     public static void Print(
         ParseResult parsed, StoredStudy study, string[] written, string? outcome = null, ModelSummary? summary = null)
     {
+        outcome ??= study.Facts.Partial is null ? null : RunFilter.WordFor(RunOutcome.Expired);
         JsonObject Json()
         {
             JsonObject json = StudyJson.ToObject(study.Result);
@@ -87,5 +88,6 @@ internal static class ResultsCommand
         IEnumerable<string> lines =
             [.. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), .. StudyText.Lines(summary), "", last];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
+        PartialResultException.ThrowIfPartial(study.Facts.Run, study.Facts.Partial);
     }
 }

@@ -14,8 +14,8 @@ internal static class RunControlCommands
             + "aggregation.encryption or privacy.mechanism.");
 
     private static readonly Option<string[]> Without = Options.Several(
-        "--without", "SITE", "Stop an analysis run and restart it under a new name without this site. The other sites may "
-            + "decline the new run.");
+        "--without", "SITE", "Stop waiting for this site. An analysis or tree run restarts under a new name without it, if the "
+            + "other sites allow that. Otherwise a run that waits for it ends, and keeps its model as a partial result.");
 
     public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run. The current round finishes, and no new "
         + "round starts until the run is resumed.",
@@ -54,7 +54,15 @@ internal static class RunControlCommands
                 + "no effect. Remove them.");
         }
 
-        StartCommand.Print(parsed, connection.Ask(client => client.RestartAsync(run, new RestartOrder(without))), isStudy: true);
+        RunRow row = connection.Ask(client => client.RestartAsync(run, new RestartOrder(without)));
+        if (row.RunId != run || parsed.WantsJson)
+        {
+            StartCommand.Print(parsed, row, isStudy: true);
+            return;
+        }
+
+        ErrorLine.Warn(row.Warnings ?? []);
+        Console.Out.WriteLine(Screen.Printable($"run {run}: {RunText.Explain(row, row.Detail!, row.Next)}"));
     }
 
     private static DocumentedCommand Build(string name, RunWish wish, string description, string outcome, string yes = "") => new DocumentedCommand(name, description, $"fedactors {name} --kit kits/olga{yes}")

@@ -92,7 +92,8 @@ internal static class RunsCommand
             table.Add(
             [
                 run.RunId, $"{run.Committed}", run.Wish,
-                (run.Lifecycle ?? run.State ?? "-") + (run.IsDeleted ? " (deleted)" : ""),
+                (run.Lifecycle ?? run.State ?? "-") + (run.Partial is null ? "" : " (partial)")
+                    + (run.IsDeleted ? " (deleted)" : ""),
                 run.IsConcurrent ? "yes" : "-", run.Kind ?? "-", run.Owner ?? "-", ClusterTables.Moment(run.CreatedAt),
                 run.Configuration[..Math.Min(12, run.Configuration.Length)],
                 .. hasProjects ? [run.Project ?? "-"] : Array.Empty<string>(),

@@ -16,7 +16,7 @@ internal static class StartCommand
         };
         Option<bool> now = Options.Flag("--now", "Start immediately, concurrently with the active runs, instead of queueing.");
         Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and print its outcome or result. Exit codes: "
-            + "0 finished, 3 failed or stopped, 4 declined, 5 expired.");
+            + "0 finished, 3 failed or stopped, 4 declined, 5 expired, with a partial result or none.");
         return new DocumentedCommand(
             "start",
             "Start a run on a running cluster. It is queued behind earlier runs unless --now is given.",
@@ -99,7 +99,7 @@ internal static class StartCommand
         ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
 
         // The advice after a finished run is to export its model, which --to does.
-        ended = directory is null || parsed.WantsJson ? ended : ended with { Next = null };
+        ended = directory is null || parsed.WantsJson || ended.Partial is not null ? ended : ended with { Next = null };
         PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary }, sites.Participation);
         if (directory is not null)
         {
@@ -114,6 +114,8 @@ internal static class StartCommand
 
             output.WriteLine(Screen.Printable($"Written: {model}"));
         }
+
+        PartialResultException.ThrowIfPartial(ended.RunId, ended.Partial);
     }
 
     private static void PrintEnd(ParseResult parsed, RunStatus ended, IReadOnlyList<SiteShare>? shares)

@@ -39,7 +39,7 @@ internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
     public void Print(ParseResult parsed, string? directory, string? report)
     {
         JsonObject json = new JsonObject().And("run", Run.RunId).And("outcome", Run.Outcome).And("rounds", Run.Committed)
-            .And("summary", ToJson(Summary));
+            .And("partial", Run.Partial).And("summary", ToJson(Summary));
         string title = ResultDocument.Text(Run.RunId);
         (string, string)[] files =
         [
@@ -53,5 +53,6 @@ internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
         string fetch = $"To fetch the model: {CommandText.Of("model", "export", "--run", Run.RunId, "--to", "model.safetensors")}";
         JsonAnswer.Print(parsed, () => json.And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null),
             StudyText.Lines(Summary).Concat(["", fetch, .. saved]).Select(Screen.Printable));
+        PartialResultException.ThrowIfPartial(Run.RunId, Run.Partial);
     }
 }

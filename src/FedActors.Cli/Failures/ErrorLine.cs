@@ -36,6 +36,7 @@ internal static class ErrorLine
     {
         UsageException or HoconException or ArgumentException => ExitCode.Usage,
         RunEndedException ended => ended.Code,
+        PartialResultException => ExitCode.Expired,
         MalformedInputException or ProblemException => ExitCode.BadInput,
         OperationCanceledException => ExitCode.Interrupted,
         _ => ExitCode.Failed,
@@ -43,7 +44,7 @@ internal static class ErrorLine
 
     private static string MessageOf(Exception cause) => cause switch
     {
-        UsageException or NoSeedException or DemoFailedException or RunEndedException => cause.Message,
+        UsageException or NoSeedException or DemoFailedException or RunEndedException or PartialResultException => cause.Message,
         ProblemException problem => $"the seed node refused the request ({problem.Problem.Reason}): {problem.Problem.Detail}",
         OperationCanceledException => "stopped before the command finished.",
         OutOfMemoryException => "not enough memory. Use fewer threads (--threads) or a smaller model.",
@@ -89,6 +90,20 @@ internal sealed class RunEndedException(RunStatus run) : Exception($"run {run.Ru
 
     public int Code =>
         run.Outcome switch { "declined" => ExitCode.Declined, "expired" => ExitCode.Expired, _ => ExitCode.BadInput };
+}
+
+/// <summary>Thrown after a command has printed and saved a partial result, so that no script takes it for complete.</summary>
+internal sealed class PartialResultException(string message) : Exception(message)
+{
+    /// <param name="cause">Why the run's result is partial; null if it is not.</param>
+    public static void ThrowIfPartial(string run, string? cause)
+    {
+        if (cause is not null)
+        {
+            throw new PartialResultException(
+                $"run {run} has only a partial result ({cause}). `fedactors status --run {run}` shows why, and how to continue.");
+        }
+    }
 }
 
 /// <summary>The command line is invalid. The message explains what is allowed.</summary>

@@ -167,6 +167,7 @@ internal sealed class InitPlan
     private IEnumerable<string> Defaults(ConfigSection stated, string name)
     {
         yield return $"name={HoconText.Quoted(name)}";
+        yield return RunDefaults.BoundedWait;
         if (StudyRun.IsIn(stated))
         {
             yield return "data.source=declared";

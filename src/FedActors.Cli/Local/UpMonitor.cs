@@ -21,7 +21,7 @@ internal sealed class UpMonitor(
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
     private readonly HashSet<string> _seen = [], _finished = [];
     private IReadOnlyList<string> _revoked = [];
-    private bool _hasFailedRun, _hasPolled;
+    private bool _hasFailedRun, _hasPartialRun, _hasPolled;
 
     /// <summary>Polls until a stop is requested, a process fails or, if <paramref name="exits"/>, all runs have ended.</summary>
     /// <param name="onServing">Called when the seed node first answers.</param>
@@ -61,7 +61,8 @@ internal sealed class UpMonitor(
 
                 if (exits && isOver)
                 {
-                    return _hasFailedRun || progress.IsRunFileChanged ? ExitCode.Failed : ExitCode.Done;
+                    int code = _hasPartialRun ? ExitCode.Expired : ExitCode.Done;
+                    return _hasFailedRun || progress.IsRunFileChanged ? ExitCode.Failed : code;
                 }
             }
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
@@ -176,7 +177,9 @@ internal sealed class UpMonitor(
             }
 
             _finished.Add(run.RunId);
-            _hasFailedRun |= run.IsFailing;
+            bool isPartial = (run.Partial ?? run.RefittedAs) is not null;
+            _hasPartialRun |= isPartial;
+            _hasFailedRun |= run.IsFailing && !isPartial;
         }
     }
 

@@ -14,11 +14,15 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         Print(["", .. StatusCommand.RunLines(shown, scores, StatusCommand.BestOf(connection, run, scores))]);
         try
         {
-            if (run is { IsFailing: false, IsDeleted: false, Committed: > 0 })
+            if (run is { IsDeleted: false, Committed: > 0 } and ({ IsFailing: false } or { Partial: not null }))
             {
                 Save(run);
                 _comparisons.Show(run.RunId, isStaying);
             }
+        }
+        catch (PartialResultException partial)
+        {
+            ErrorLine.Warn([partial.Message]);
         }
         catch (Exception error) when ((isStaying || run.Outcome != "finished")
             && error is not (NoSeedException or ProblemException { Problem.Retryable: true }))

@@ -18,13 +18,15 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings)
 
     public string? Project => _stated.HasValue("project") ? _stated.String("project", "") : null;
 
+    public bool StatesSiteCount => _stated.HasValue("run.members-min") || _stated.HasValue("data.centres");
+
     public static ConfigSection Parse(IReadOnlyList<string> settings) => ConfigurationLoader.Parse("", "the options", settings);
 
     /// <summary>Returns the stated settings, preceded by the defaults for a federation of the given size.</summary>
     public string[] Complete(string name, int known)
     {
-        string[] all =
-            [.. RunDefaults.Unstated(_stated, [$"name={HoconText.Quoted(name)}", "data.source=declared", .. Sites(known)])];
+        string[] defaults = [$"name={HoconText.Quoted(name)}", "data.source=declared", RunDefaults.BoundedWait, .. Sites(known)];
+        string[] all = [.. RunDefaults.Unstated(_stated, defaults)];
         string[] training = RunDefaults.Training(setting => Parse([.. all, setting, .. settings]), isGenerated: false);
         return [.. all, .. RunDefaults.Unstated(_stated, training), .. settings];
     }

@@ -3,6 +3,8 @@ namespace FedActors.Cli.Plans;
 /// <summary>The automatic settings of a run that options describe, as <c>path=value</c> settings.</summary>
 internal static class RunDefaults
 {
+    public const string BoundedWait = "run.wait-max=auto";
+
     private const int FewSites = 5;
 
     private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];

@@ -6,6 +6,9 @@ internal static class StartChoice
     // A seed node that has just started or taken over reads its store first.
     private static readonly TimeSpan LoadingMax = TimeSpan.FromSeconds(10), LoadingPause = TimeSpan.FromMilliseconds(250);
 
+    // Nodes may have been started just before the command.
+    private static readonly TimeSpan ConnectingMax = TimeSpan.FromSeconds(5);
+
     /// <param name="file">The command's argument, or null.</param>
     public static FederationOptions Read(ParseResult parsed, string? file, ClusterConnection cluster)
     {
@@ -18,7 +21,7 @@ internal static class StartChoice
         IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
         string[] changes = RunChoice.Changes(parsed, parsed.Settings);
         FederationOptions run = (file is null ? RunChoice.FileOf(parsed) : ConfigurationFile.Require(file)) is { } path
-            ? SettingWarnings.Read(SettingPlace.Start, ConfigurationLoader.Load(path, changes))
+            ? ReadFile(ConfigurationLoader.Load(path, changes))
             : chosen is [] ? throw new UsageException("fedactors start needs FILE.conf, or options that say what to compute: "
                 + "--label COLUMN trains a model, --model cnn classifies images, and --analysis KIND computes statistics.")
             : Compose(
@@ -31,6 +34,13 @@ internal static class StartChoice
         return run;
     }
 
+    /// <summary>Bounds the run's waits unless the file has its own value, which may be null.</summary>
+    internal static FederationOptions ReadFile(ConfigSection root)
+    {
+        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root);
+        return root.IsStated("run.wait-max") ? run : run with { Run = run.Run.WithAutomaticWait() };
+    }
+
     private static FederationOptions Compose(RemoteRun plan, ClusterConnection cluster)
     {
         if (plan.BringsCode)
@@ -38,7 +48,8 @@ internal static class StartChoice
             RunUpload.RequireSupport(cluster);
         }
 
-        int sites = cluster.Signer.SitesOf(plan.Project, cluster)?.Count ?? KnownSites(cluster);
+        IReadOnlyList<string>? listed = cluster.Signer.SitesOf(plan.Project, cluster);
+        int sites = listed?.Count ?? KnownSites(cluster);
 
         // A researcher cannot see which names other people's runs have taken.
         string name = $"{plan.Kind}-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
@@ -46,6 +57,11 @@ internal static class StartChoice
         PermissionNotice.OfRun(run, sites).ToList().ForEach(Console.Error.WriteLine);
         if (run.Study is null)
         {
+            if (run.Run.SelectsAll && !plan.StatesSiteCount)
+            {
+                run = run with { Run = run.Run with { MembersMin = CountFirstSites(run.Run, listed, cluster) } };
+            }
+
             Console.Error.WriteLine($"The run begins with {Figures.Count(run.Run.MembersMin, "site")}, and each round needs "
                 + $"{run.Run.UploadsMin}."
                 + (run.Data is not { Request.Label: null, Source: DataSource.Declared } ? ""
@@ -55,6 +71,29 @@ internal static class StartChoice
 
         return plan.BringsCode && RunCode.NamedBy(run.Model) is { } code
             ? run with { Model = run.Model with { Code = code with { IsRequired = true } } } : run;
+    }
+
+    /// <summary>Returns the number of sites to begin with: those that are online if they form a quorum, and else all.</summary>
+    /// <param name="listed">The sites of the run's project, or null for all sites.</param>
+    private static int CountFirstSites(RunOptions run, IReadOnlyList<string>? listed, ClusterConnection cluster)
+    {
+        for (long began = TimeProvider.System.GetTimestamp(); ; Thread.Sleep(LoadingPause))
+        {
+            IReadOnlyList<string> all = cluster.Ask(client => client.StatusAsync()).OfflineSites ?? [];
+            string[] offline = [.. all.Intersect(listed ?? all)];
+            int online = run.MembersMin - offline.Length;
+            if (offline is [] || online < Math.Max(run.UploadsMin, Steering.MaskedMin(run)))
+            {
+                return run.MembersMin;
+            }
+
+            if (TimeProvider.System.GetElapsedTime(began) > ConnectingMax)
+            {
+                ErrorLine.Warn([$"the run begins without the sites that are offline: {string.Join(", ", offline)}. They join "
+                    + $"when they return. To wait for all sites, start a run with --set run.members-min={run.MembersMin}."]);
+                return online;
+            }
+        }
     }
 
     private static int KnownSites(ClusterConnection cluster)

@@ -25,7 +25,13 @@ internal sealed class RunExport(ExportOptions options, Action<string> say) : IDi
         }
         finally
         {
-            _exports.End(summary?.EndReason switch { null or "failed" or "stepped-down" => ExportOutcome.Failed, "stopped" => ExportOutcome.Stopped, _ => ExportOutcome.Done }, summary?.ModelDigest ?? "");
+            ExportOutcome outcome = summary?.Outcome switch
+            {
+                RunOutcome.Finished => ExportOutcome.Done,
+                RunOutcome.Stopped => ExportOutcome.Stopped,
+                _ => ExportOutcome.Failed,
+            };
+            _exports.End(outcome, summary?.ModelDigest ?? "");
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         Finish(report, commandOf);
         if (report.Best is null && code == ExitCode.Done)
         {
-            ErrorLine.Print(results.TrueForAll(result => result.EndReason == "failed")
+            ErrorLine.Print(results.TrueForAll(result => RunSummary.IsIncomplete(result.EndReason))
                 ? $"there is no best trial, because every trial failed. The last failure: {results[^1].EndDetail}"
                 : $"there is no best trial, because {report.Goal.Name} was not measured for any model. Try other values, or "
                     + "choose another metric with --by.");

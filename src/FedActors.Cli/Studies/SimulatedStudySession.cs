@@ -19,16 +19,31 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         FederationOptions options = file.Options;
         (LocalStudy study, SimulatedOutcome simulated, RunOutcome ended) = SimulatedStudy.Run(file, path, Say, stop.Token);
         QueryOutcome outcome = simulated.Outcome;
+<<<<<<< HEAD
         string command = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
+=======
+        if (simulated.Checkpoint is { } checkpoint)
+        {
+            outcome = outcome with { Result = study.Source.FinishEarly(checkpoint) };
+        }
+
+        string command = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
+>>>>>>> 618434d17 (Bound every wait, and deliver partial results in every command)
         var summary = SummaryOf(options, outcome.End, ended).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
-        return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}")
-            : Show(summary, study, bytes, stop, result =>
+        if (outcome.Result is not { } bytes)
+        {
+            return Fail(file, summary, outcome.End, stop, $"start again: {command}");
+        }
+
+        int code = Show(summary, study, bytes, stop, result =>
         [
             $"{outcome.End.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; the sites sent "
             + $"{simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0} bytes",
             ReportDirectory is null ? $"{command} --report DIR   writes a report"
                 : $"report   {StudyReport.Write(ReportDirectory, result, FactsOf(file, StudyHost.Simulation, outcome, command))}",
         ]);
+        return ended == RunOutcome.Expired
+            ? throw new PartialResultException($"the run has ended with a partial result: {outcome.End.Detail}") : code;
     });
 }

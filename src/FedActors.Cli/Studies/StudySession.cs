@@ -63,6 +63,12 @@ internal abstract class StudySession : Session
             Console.Out.WriteLine(summary.ToJsonString());
         }
 
+        if (end.Reason.IsCutShort())
+        {
+            ErrorLine.Print($"the run has ended without a result: {end.Detail}");
+            return ExitCode.Expired;
+        }
+
         ErrorLine.Print(end.Reason == RunEndReason.Failed ? file.Locate(end.Detail)
             : $"stopped without a result: {end.Detail}\n{howToGoOn}");
         return stop.IsRequested ? ExitCode.Interrupted : ExitCode.Failed;

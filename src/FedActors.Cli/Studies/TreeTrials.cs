@@ -35,7 +35,8 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
         string run = connection.Start(SweepPlan.ReadTrees(root, isOnCluster: true)).RunId;
         try
         {
-            return (TreeSummary.Of(ClusterResults.Fetch(connection, run, waits: true, stop).Result), null);
+            StoredStudy study = ClusterResults.Fetch(connection, run, waits: true, stop);
+            return study.Result.Partial is { } partial ? (null, partial.Notice()) : (TreeSummary.Of(study.Result), null);
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.RunEnded)
         {

@@ -36,8 +36,10 @@ internal abstract record LifecycleInput
     public sealed record RoundCommitted(string Run) : OfRun(Run);
 
     /// <summary>An operator has ended the run's wait before its limit.</summary>
-    /// <param name="Sites">The sites that the run no longer waits for.</param>
-    public sealed record WaitEnded(string Run, IReadOnlyList<string> Sites, string By) : OfRun(Run);
+    public sealed record WaitEnded(string Run, string By) : OfRun(Run);
+
+    /// <summary>A site of an analysis has stated whether the analysis may be repeated with other sites.</summary>
+    public sealed record ConsentStated(string Run, string Site, bool Consents) : OfRun(Run);
 
     /// <summary>The step has completed, has failed or was interrupted.</summary>
     /// <param name="End">The run's end, if the step has determined it.</param>

@@ -50,6 +50,18 @@ internal abstract record LifecycleState
         [JsonIgnore]
         public bool IsResumable => Outcome is RunOutcome.Declined or RunOutcome.Failed or RunOutcome.Expired;
 
+        /// <summary>Whether a tree run was cut short before it had stored a tree.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool HasNoTrees { get; init; }
+
+        /// <summary>The run that repeats an expired analysis without its absent sites, or null.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? RefittedAs { get; init; }
+
+        /// <summary>Why an expired analysis was not repeated, or null. For operators only.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? RefitObstacle { get; init; }
+
         /// <summary>Whether the run's last model is delivered and scored, as a complete or a partial result.</summary>
         [JsonIgnore]
         public bool Delivers => !IsResumable || Reason.IsCutShort();

@@ -116,11 +116,11 @@ internal sealed class RunLifecycle
             case LifecycleInput.RoundCommitted when IsInStep:
                 _allowance.Renew();
                 break;
-            case LifecycleInput.WaitEnded ended:
-                _end ??= Expire(new LifecycleState.Waiting(WaitReason.Sites, ended.Sites)) with
-                {
-                    Detail = $"{ended.By} ended the wait for {string.Join(", ", ended.Sites)}",
-                };
+            case LifecycleInput.WaitEnded ended when Record.State is LifecycleState.Waiting wait:
+                _end ??= Expire(wait) with { Detail = $"{ended.By} ended the wait for {string.Join(", ", wait.Parties)}" };
+                break;
+            case LifecycleInput.ConsentStated stated when !IsEnding:
+                NoteConsent(stated.Site, stated.Consents);
                 break;
             case LifecycleInput.Progressed when IsInStep:
                 _allowance.Spend(now - (_stalledAt ?? now));
@@ -169,7 +169,7 @@ internal sealed class RunLifecycle
             _end = !IsOpen || _sites.HaveAnswered || clock.HasPassed(lostAt, AnswersMax) ? loss : null;
         }
         else if (Record.State is LifecycleState.Waiting wait && (Wait is not null || wait.For == WaitReason.PrivacyBudget)
-            && _allowance.Left is { } left && clock.HasPassed(stalledAt, left))
+            && _allowance.Left is { } left && clock.HasPassed(stalledAt, left) && !IsRecovering(clock))
         {
             _end = Expire(wait);
         }
@@ -238,6 +238,19 @@ internal sealed class RunLifecycle
             Record = Record with { Excluded = [.. excluded] };
         }
     }
+
+    private void NoteConsent(string site, bool consents)
+    {
+        IReadOnlyList<string> before = Record.Consenting ?? [];
+        if (before.Contains(site) != consents)
+        {
+            Record = Record with { Consenting = consents ? [.. before, site] : [.. before.Except([site])] };
+        }
+    }
+
+    /// <summary>An automatic limit can pass while no seed node runs, so the sites get time to find the new leader.</summary>
+    private bool IsRecovering(LifecycleClock clock) =>
+        Plan.SetupWaitMax is not null && _takenOverAt is { } at && !clock.HasPassed(at, PreparationMax);
 
     private bool IsReconnecting(LifecycleClock clock) => _takenOverAt is { } at && !clock.HasPassed(at, Grace);
 

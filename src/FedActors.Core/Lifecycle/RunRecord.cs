@@ -38,6 +38,10 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     /// <summary>The sites that have accepted the run and not withdrawn; null until one has, and without a project.</summary>
     public IReadOnlyList<string>? Accepted { get; init; }
 
+    /// <summary>The sites whose latest statement lets the analysis be repeated with other sites; null until one has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Consenting { get; init; }
+
     /// <summary>Every occasion on which the run continued after it had ended.</summary>
     public IReadOnlyList<Reopening> Reopenings { get; init; } = [];
 

@@ -64,6 +64,7 @@ internal static partial class Outbound
             AdaptsEncoding = claims.AdaptsEncoding,
             UploadsMin = claims.UploadsMin,
             RefusesChangedSites = claims.RefusesChangedSites,
+            PermitsChangedSites = claims.PermitsChangedSites,
         };
     }
 

@@ -85,7 +85,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         {
             _ when !state.IsLeading || record.Parent is not null => row,
             LifecycleState.Ended end =>
-                row with { State = end.IsResumable ? "failed" : "ended", Detail = RunAdvice.CauseOf(record) },
+                row with { State = end.IsResumable ? "failed" : "ended", Detail = RunAdvice.CauseOf(record, row.Committed) },
             _ => row with
             {
                 State = record is { IsConcurrent: false, Address: RunAddress.None } ? "queued"

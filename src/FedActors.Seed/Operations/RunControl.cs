@@ -39,6 +39,30 @@ internal sealed class RunControl(
             return null;
         }
 
+        RunRow? started = StartWithout(known, without, by, out problem);
+        bool endsWait = problem is { Reason: Reasons.BadSettings } && parent is null
+            && runs.StatusOf(run) is { } status && !without.Except(RunAdvice.FindAbsent(status)).Any();
+        return endsWait ? EndWait(run, by, problem!, out problem) : started;
+    }
+
+    /// <summary>Ends the wait of a run that cannot be restarted without its absent sites.</summary>
+    private RunRow? EndWait(string run, string by, Problem refusal, out Problem? problem)
+    {
+        Audit.Command(run, by, "end the wait");
+        leader?.EndWait(run, by);
+        if (runs.StatusOf(run) is not { Outcome: not null } ended)
+        {
+            problem = Problems.BadSettings($"Run {run} has not ended yet; its sites may be back. See `fedactors status`.");
+            return null;
+        }
+
+        problem = null;
+        return runs.RowOf(run) with { Next = ended.Next, Warnings = ended.IsStudy ? [refusal.Detail] : null };
+    }
+
+    private RunRow? StartWithout(RegisteredRun known, IReadOnlyList<string> without, string by, out Problem? problem)
+    {
+        string run = known.RunId;
         try
         {
             string settings = new StudyStart(runs, sites.Roster()).Without(known, without, state.Find(run));

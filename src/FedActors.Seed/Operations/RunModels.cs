@@ -4,10 +4,19 @@ namespace FedActors.Seed.Operations;
 internal sealed class RunModels(RunCatalog runs)
 {
     /// <inheritdoc cref="ISeedView.Model"/>
-    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) =>
-        ModelOf(run, round, out problem) is not { } place ? null
-        : site is not { } client ? place
-        : place with { LastCounted = ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value };
+    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem)
+    {
+        if (ModelOf(run, round, out problem) is not { } place)
+        {
+            return null;
+        }
+
+        return place with
+        {
+            LastCounted = site is { } client ? ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value : null,
+            Partial = runs.RecordOf(run) is { } record ? RunLife.FindPartialCause(record, place.LastRound ?? place.Round) : null,
+        };
+    }
 
     private ModelPlace? ModelOf(string run, int? round, out Problem? problem)
     {

@@ -118,6 +118,8 @@ internal sealed class SeedView : ISeedView, IRunResults
             RegionOf = Above?.Address,
             StandingBy = status.Standing == "leading" ? Watchers?.Invoke() : null,
             KnownSites = State.IsLoaded && Sites.Roster() is var roster ? roster.Known.Count - roster.Revoked.Count : null,
+            OfflineSites = State.IsLoaded && Sites.Roster() is var sites
+                && sites.Valid.Except(sites.Connected).Order(StringComparer.Ordinal).ToArray() is [_, ..] away ? away : null,
             Revoked = Sites.Revoked is { Count: > 0 } revoked ? [.. revoked.Order(StringComparer.Ordinal)] : null,
         };
     }
@@ -204,6 +206,9 @@ internal sealed class SeedView : ISeedView, IRunResults
         Control.Steer(run, change, by, out problem);
 
     public RunOrder? Scenario(string run, out Problem? problem) => Measured.Scenario(run, out problem);
+
+    public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run) =>
+        new CutShortStudies(Catalog, Sites.Roster(), Control, _kit.Identity.Name).Conclude(record, run);
 
     public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem) =>
         Control.Restart(run, without, by, out problem);

@@ -29,7 +29,7 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
             return null;
         }
 
-        StudyFacts facts = FactsOf(known, last, json) with { Run = run };
+        StudyFacts facts = FactsOf(known, last, json) with { Run = run, Partial = runs.RowOf(run).Partial };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
     }

@@ -33,8 +33,8 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         FederationOptions run = StartedRuns.OptionsOf(runs.Store, known);
         IReadOnlyList<string> sites = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
         string[] left = [.. sites.Except(without)];
-        string? error = run.Study is null ? "it trains a model; to continue without a site, use `fedactors resume "
-            + "--members-min N`."
+        string? error = run.Study is null ? "it trains a model, so --without only ends a wait for that site after the first "
+            + "round. To continue with fewer sites, use `fedactors resume --members-min N`."
             : run.Study.Privacy is not null ? "other sites would spend its epsilon again. Start a new run with run.sites."
             : sites.Count == 0 ? "its list of sites is not final yet. Use `fedactors resume --members-min N` to let the run "
                 + "begin with N sites."
@@ -43,7 +43,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
             : left.Length == 0 ? "no site would be left."
             : led is { HasEnded: false, HasRounds: true }
                 && led.SitesWith(site => site.RefusesChangedSites).Intersect(left).ToArray() is [_, ..] refusing
-                ? $"nothing was changed. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would reveal "
+                ? $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would reveal "
                     + $"the contribution of {string.Join(" and ", without)}. Each of them must add \"changed-sites\" to "
                     + "node.policy.permissions and restart its node."
                     + (run.Study.TrainsTrees ? RunAdvice.For(

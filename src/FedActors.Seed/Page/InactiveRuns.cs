@@ -74,6 +74,7 @@ internal sealed class InactiveRuns(RunCatalog catalog)
             record.End is { IsResumable: true }, record.IsConcurrent)
         {
             Outcome = record.End is null ? null : state,
+            Partial = RunLife.FindPartialCause(record, entry.Committed),
         };
     }
 

@@ -14,7 +14,10 @@ internal sealed record PageRun(
     /// <inheritdoc cref="RunLife.Outcome"/>
     public string? Outcome { get; init; }
 
+    /// <inheritdoc cref="RunLife.Partial"/>
+    public string? Partial { get; init; }
+
     public static PageRun Of(RunStatus run) =>
         new(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, run.IsFailing,
-            run.IsConcurrent) { Outcome = run.Outcome };
+            run.IsConcurrent) { Outcome = run.Outcome, Partial = run.Partial };
 }

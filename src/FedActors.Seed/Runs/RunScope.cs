@@ -232,9 +232,10 @@ internal sealed class RunScope
         string made = end.Model == default ? ""
             : Options.Study is null ? $"; {rounds}model {end.Model}"
             : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows the results" : "";
-        string how = isFailed ? "has failed" : $"has ended{(RunLife.IsPartial(Record, end.CommittedRounds) ? " with a partial result" : "")}";
+        string partial = RunLife.IsPartial(Record, end.CommittedRounds) ? " with a partial result" : "";
+        string how = isFailed ? "has failed" : $"has ended{partial}";
         Log.Event(Record.End!.IsResumable ? LogLevel.Error : LogLevel.Information, "run-ended",
-            $"the run {how}: {end.Detail.TrimEnd('.')}{made}",
+            $"the run {how}: {end.Detail.TrimEnd('.')}{made}{RunAdvice.DescribeRefit(Record.End)}",
             ("rounds", end.CommittedRounds), ("model", (trees?.Model ?? end.Model).ToString()), ("reason", end.Reason.ToString()),
             ("detail", end.Detail),
             ("outcome", RunFilter.WordFor(Record.State)));

@@ -47,13 +47,19 @@ internal interface IRunKeeper
     /// <summary>Reopens a declined, failed or expired run. Returns false if it has not released its sites yet.</summary>
     bool Resume(string run, string by);
 
+    /// <summary>Ends a waiting run as if its limit had passed. Has no effect if the run has stopped waiting.</summary>
+    void EndWait(string run, string by);
+
     /// <summary>Deletes an ended run's models and results. Returns false if it has not released its sites yet.</summary>
     bool Delete(string run, string by);
 }
 
-/// <summary>Reports the quality of a finished run's model.</summary>
+/// <summary>Settles and reports what an ended run delivers.</summary>
 internal interface IRunResults
 {
+    /// <summary>Returns the end of a run that was cut short, completed by what follows from it. It may start a refit.</summary>
+    LifecycleState.Ended Conclude(RunRecord record, FederationOptions run);
+
     /// <summary>Logs the scores of a model and warnings about it. Called after any secure aggregation of the scores.</summary>
     void SayEnded(string run);
 

@@ -52,7 +52,15 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                     break;
                 case RunEvent.MemberLeft left: Array.ForEach([members, unfit, empty], each => each.Remove(left.Client)); break;
                 case RunEvent.MemberUnfit member: unfit.Add(member.Client); break;
-                case RunEvent.MemberDescribed member: unfit.Remove(member.Client); break;
+                case RunEvent.MemberDescribed member:
+                    unfit.Remove(member.Client);
+                    if (isMain && cohort is not null)
+                    {
+                        bool consents = member.Capabilities.PermitsChangedSites;
+                        tell(new LifecycleInput.ConsentStated(run, lane.NameOf(member.Client), consents));
+                    }
+
+                    break;
                 case RunEvent.MemberEmpty { Reason: null } member: empty.Remove(member.Client); break;
                 case RunEvent.MemberEmpty member: empty.Add(member.Client); break;
                 case RunEvent.WaitingForMembers { Served: { } served }:

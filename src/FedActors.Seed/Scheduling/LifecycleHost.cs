@@ -61,6 +61,15 @@ internal sealed class LifecycleHost : IRunKeeper
 
     public bool Resume(string run, string by) => WhenClosed(run, record => _planner.Reopen(record, ReopenCause.Resumed, by));
 
+    public void EndWait(string run, string by)
+    {
+        if (_runs.GetValueOrDefault(run) is { } loaded)
+        {
+            Tell(new LifecycleInput.WaitEnded(run, by));
+            loaded.Closed.Task.Wait(CloseMax);
+        }
+    }
+
     public bool Delete(string run, string by) => WhenClosed(run, record => Delete(record, by));
 
     /// <summary>Leads a run of a region's parent, which replaces the region's earlier runs.</summary>
@@ -275,6 +284,9 @@ internal sealed class LoadedRun(PlannedRun plan)
     public RunRecord Record { get; set; } = null!;
 
     public bool HasRounds { get; set; }
+
+    /// <summary>The result of <see cref="IRunResults.Conclude"/>, which must not start a second refit.</summary>
+    public LifecycleState.Ended? Conclusion { get; set; }
 
     /// <summary>Null until the run is offered to sites.</summary>
     public RunScope? Scope { get; set; }

@@ -13,6 +13,13 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
 
     public void Store(LoadedRun run, RunRecord record)
     {
+        if (record.End is { } end && end.Reason.IsCutShort())
+        {
+            // A refit is registered before the end is stored, so that nobody takes the federation for idle in between.
+            run.Conclusion ??= run.Record.End ?? _seed.Results.Conclude(record, run.Plan.Options);
+            record = record with { State = run.Conclusion };
+        }
+
         // A new leader begins with the first step, so a mere change of step is not worth a flush to disk.
         RunRecord before = run.Record;
         if ((before.State, record.State) is not (LifecycleState.Running, LifecycleState.Running)
@@ -112,7 +119,8 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         RunEnd last = StoredEnds.AtLastRound(_seed.Store, record.Name, end.Reason, RunAdvice.DetailOf(end));
         _log.Event(end.IsResumable ? LogLevel.Error : LogLevel.Information,
             end.Outcome == RunOutcome.Stopped && !record.IsConcurrent ? "run-dropped" : "run-ended",
-            $"run {record.Name}: {RunAdvice.CauseOf(record)}", ("run", record.Name), ("rounds", last.CommittedRounds),
+            $"run {record.Name}: {RunAdvice.CauseOf(record, last.CommittedRounds)}",
+            ("run", record.Name), ("rounds", last.CommittedRounds),
             ("model", $"{last.Model}"), ("reason", $"{end.Reason}"), ("detail", last.Detail), ("outcome", RunFilter.WordFor(end)));
     }
 

@@ -26,7 +26,7 @@ internal static partial class RunAdvice
                 Phase = "ended",
                 IsFailing = end.IsResumable,
                 IsDeclined = end.Outcome == RunOutcome.Declined,
-                Detail = CauseOf(record),
+                Detail = CauseOf(record, status.Committed),
                 Next = NextOf(record, options, status.Committed, isStopped: status.Wish == "stop"),
             },
             LifecycleState.Paused => status with { Phase = "paused", Wish = "pause", Detail = paused.Cause, Next = paused.Next },
@@ -40,7 +40,19 @@ internal static partial class RunAdvice
             LifecycleState.Waiting wait => status with { Detail = $"{status.Detail}. It is waiting for {Whom(wait)}" },
             _ => status,
         };
+<<<<<<< HEAD
         return ShiftAdvice.AddTo(status, record, options);
+=======
+        return options is { Run.IsRegion: false } && FindAbsent(status) is [_, ..] absent
+            ? status with { Next = $"{status.Next}. {AdviseEndingWait(status, record.Kind, absent, options)}" } : status;
+    }
+
+    /// <summary>Returns the sites that a run waits for after it has begun. An operator can end such a wait.</summary>
+    public static IReadOnlyList<string> FindAbsent(RunStatus status)
+    {
+        bool hasBegun = status.Committed > 0 || status.Sites is not null;
+        return hasBegun && status.WaitsFor is { } wait && wait.Reason == RunFilter.WordFor(WaitReason.Sites) ? wait.Parties : [];
+>>>>>>> 618434d17 (Bound every wait, and deliver partial results in every command)
     }
 
     /// <summary>Explains a wait for a privacy budget to a caller who may not see the run that holds the budget.</summary>
@@ -50,13 +62,22 @@ internal static partial class RunAdvice
 
     public static string SteerCommand(string run) => $"fedactors steer --run {Quoted(run)}";
 
-    public static string CauseOf(RunRecord record) => record.End!.Outcome switch
+    public static string CauseOf(RunRecord record, int committed) => record.End!.Outcome switch
     {
+        _ when RunLife.IsPartial(record, committed) => "it has expired with a partial result",
         RunOutcome.Declined => "it was declined",
         RunOutcome.Expired => "it has expired",
         RunOutcome.Failed => "it has failed",
         _ => "it has ended",
-    } + $": {DetailOf(record.End).TrimEnd('.')}{(record.IsDeleted ? ". Its models and results have been deleted" : "")}";
+    } + $": {DetailOf(record.End).TrimEnd('.')}{DescribeRefit(record.End)}"
+        + (record.IsDeleted ? ". Its models and results have been deleted" : "");
+
+    public static string DescribeRefit(LifecycleState.Ended end) => end switch
+    {
+        { RefittedAs: { } next } => $". Run {next} repeats it with the remaining sites, as all sites had permitted",
+        { RefitObstacle: { } obstacle } => $". It was not repeated with the remaining sites: {obstacle.TrimEnd('.')}",
+        _ => "",
+    };
 
     public static string DetailOf(LifecycleState.Ended end) => end switch
     {
@@ -96,6 +117,19 @@ internal static partial class RunAdvice
         _ => Raise("raise run.time-budget"),
     };
 
+    private static string AdviseEndingWait(RunStatus status, RunKind kind, IReadOnlyList<string> absent, FederationOptions run)
+    {
+        string effect = kind switch
+        {
+            RunKind.Training => "ends the run now, with its best model as a partial result",
+            RunKind.Trees => "ends the run now, with the trees grown so far as a partial result",
+            _ => "ends the run now, without a result",
+        };
+        return status.Sites is { } sites && RunNotice.CanRestart(absent.Count, sites.Count, run)
+            ? $"If a remaining site would refuse the restart, {RunNotice.FormatWithout(absent)} {effect}"
+            : $"{RunNotice.FormatWithout(absent)} {effect}";
+    }
+
     private static string NextOf(LifecycleState.Waiting wait) => wait.For == WaitReason.PrivacyBudget
         ? $"no action is needed: this run begins when {wait.Parties[0]} has ended. `fedactors stop --run {Quoted(wait.Parties[0])} "
             + "--yes` ends that run now"
@@ -108,7 +142,7 @@ internal static partial class RunAdvice
         {
             string fetch = committed == 0 || record.IsDeleted ? ""
                 : record.Kind == RunKind.Training ? "`fedactors model export --to model.safetensors` fetches the run's model; "
-                : end.Outcome != RunOutcome.Finished && options?.PersonPrivacy is not null
+                : end.Outcome != RunOutcome.Finished && options?.PersonPrivacy is not null && record.Kind != RunKind.Trees
                     ? "a private run keeps no partial result, but the same settings under a new name cost no further budget; "
                 : end.Outcome == RunOutcome.Finished || record.Kind == RunKind.Trees ? "`fedactors results` shows the results; "
                 : "";
@@ -116,9 +150,25 @@ internal static partial class RunAdvice
                 + (options is not { Model.IsShapeOnly: true } && Further(record) is { } further ? $". {further}" : "");
         }
 
+        if (end.RefittedAs is { } next)
+        {
+            return $"`fedactors results --run {Quoted(next)} --wait` shows the result of the remaining sites";
+        }
+
+        string continuing = AdviseContinuing(end, options, committed);
+        return RunLife.IsPartial(record, committed)
+            ? $"`fedactors model export --to model.safetensors` fetches the partial model. For a complete one: {continuing}"
+            : continuing;
+    }
+
+    private static string AdviseContinuing(LifecycleState.Ended end, FederationOptions? options, int committed)
+    {
         string resume = $"`fedactors resume` then continues with round {committed + 1}";
         string again = end switch
         {
+            { Reason: RunEndReason.UnmaskingsSpent } =>
+                "check the sites' connections with `fedactors members`, and start the run under a new name",
+            { Wait.For: WaitReason.Sites } when committed > 0 => $"start the missing nodes; {resume}",
             { Wait.For: WaitReason.Sites } =>
                 $"correct any mistyped name in run.sites and start a new run, or start the missing nodes; {resume}",
             { Outcome: RunOutcome.Expired } => $"remove the cause of the wait; {resume}",

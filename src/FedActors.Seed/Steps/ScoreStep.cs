@@ -20,7 +20,12 @@ internal sealed class ScoreStep : IRunStep
     {
         try
         {
-            if (IsDue(run.Store, run.Options, run.End!))
+            if (run.Options.Run.Encryption is not null && run.End is { IsPartial: true }
+                && run.Record.End?.SitesLeft < Math.Max(run.Options.Run.UploadsMin, SecAggSetting.CohortMin))
+            {
+                LogUnknown(run, "too few sites are left for a masked sum");
+            }
+            else if (IsDue(run.Store, run.Options, run.End!))
             {
                 await ScoreAsync(run, run.Store.LastEntry(run.Name)!.Open(run.Store.Name), cancellation);
             }

@@ -67,6 +67,9 @@ internal sealed partial class ConfigSection
     /// <summary>Whether the setting is present and not null. Calling this method marks the name as known.</summary>
     public bool HasValue(string name) => Find(name, out _) is not null;
 
+    /// <summary>Whether the setting is present, even as null.</summary>
+    public bool IsStated(string name) => At(name, out var last)._object.Fields.TryGetValue(last, out _);
+
     /// <summary>Returns the setting and its contents as JSON, for custom readers, or null if it is absent.</summary>
     public string? Json(string name) => Find(name, out _)?.ToCanonicalJson();
 

@@ -41,7 +41,7 @@ internal abstract record RunNotice
         AggregatorRestarts => "the run's aggregator is restarting",
         NothingAbove => "waiting for the parent run",
         AttemptFailed failed => $"retrying round {failed.Round}",
-        Ended { IsFailure: true } => Ended.FailureForSites,
+        Ended { IsFailure: true } ended => Ended.DescribeForSites(ended.End.Reason),
         ColumnsAreAdded or AboveIsBusy or NotCommitted or Paused => Cause,
         _ => null,
     };
@@ -68,11 +68,19 @@ internal abstract record RunNotice
         bool losesMasks = isMasked && all - sites.Count < SecAggSetting.CohortMin;
         return sites.Count == all || (losesMasks && !run!.MasksByDefault) ? null
             : run?.Study?.Privacy is not null ? "`fedactors start` can begin a new run with only the others in run.sites"
-            : $"`fedactors resume {string.Join(' ', sites.Select(site => $"--without {site}"))}` restarts the run with the remaining sites"
+            : $"{FormatWithout(sites)} restarts the run with the remaining sites"
                 + (losesMasks ? ", which are too few for secure aggregation" : "")
-                + (hasAnswers && run?.Study?.TrainsTrees == true ? ", and keeps the trees grown so far" : "")
+                + (hasAnswers && run is { Study.TrainsTrees: true, IsAutomatic: false, Validation: null }
+                    ? ", and keeps the trees grown so far" : "")
                 + (hasAnswers || isMasked ? $"; {DifferencingRule}" : "");
     }
+
+    /// <summary>Whether an analysis can be restarted without some of its sites, provided that the others agree.</summary>
+    public static bool CanRestart(int absent, int all, FederationOptions run) =>
+        run.PersonPrivacy is null && all - absent >= (run.Run.Encryption is null ? 1 : SecAggSetting.CohortMin);
+
+    public static string FormatWithout(IEnumerable<string> sites) =>
+        $"`fedactors resume {string.Join(' ', sites.Select(site => $"--without {site}"))}`";
 
     private static string Ready(IReadOnlyList<string> sites) =>
         sites.Count == 0 ? "none is ready" : $"{string.Join(", ", sites)} {(sites.Count == 1 ? "is" : "are")} ready";
@@ -299,7 +307,8 @@ internal abstract record RunNotice
     public sealed record Ended(RunEnd End) : RunNotice
     {
         /// <summary>The failure message sent to sites. It omits the reason, which may quote another site's message.</summary>
-        public const string FailureForSites = "it has failed; the operators can see the reason";
+        public static string DescribeForSites(RunEndReason reason) =>
+            $"it has {(reason.IsCutShort() ? "expired before its work was done" : "failed")}; the operators can see the reason";
 
         public override string Cause => $"it has {(IsFailure ? "failed" : "ended")}: {End.Detail.TrimEnd('.')}";
 

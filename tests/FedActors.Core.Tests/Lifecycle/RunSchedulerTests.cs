@@ -59,6 +59,78 @@ public sealed class RunSchedulerTests
         Assert.Equal(RunOutcome.Expired, Stored("run").End?.Outcome);
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(25, false)]
+    [InlineData(25, true)]
+    public void A_site_that_rejoins_keeps_a_run_alive_only_if_rounds_commit(int secondsAway, bool commits)
+    {
+        Submit("run", Training with { SitesMin = 3, WaitMax = TimeSpan.FromSeconds(60), HasRounds = true });
+        int waited = 0;
+        for (; waited < 200 && !IsInterrupted; waited++)
+        {
+            if (waited % secondsAway == 0)
+            {
+                Connect("a", "b", "c");
+                Take(new LifecycleInput.Progressed("run"));
+                Take(commits ? new LifecycleInput.RoundCommitted("run") : new LifecycleInput.TimerFired());
+                LoseSite();
+            }
+
+            Pass(1);
+        }
+
+        Assert.InRange(waited, commits ? 200 : 60, commits ? 200 : 61);
+    }
+
+    [Fact]
+    public void A_wait_that_an_operator_ends_expires_the_run_and_its_model_is_scored()
+    {
+        Submit("run", Training with { SitesMin = 3, HasRounds = true });
+        Take(new LifecycleInput.WaitEnded("run", "ada"));
+        Assert.False(IsInterrupted);
+
+        LoseSite();
+        Pass(3);
+        Take(new LifecycleInput.WaitEnded("run", "ada"));
+        Take(new LifecycleInput.StepEnded("run"));
+        Assert.Equal((RunOutcome.Expired, "ada ended the wait for c"), (Stored("run").End!.Outcome, Stored("run").End!.Detail));
+        Assert.Contains(new LifecycleEffect.BeginStep("run", RunStep.Score), _effects);
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 14)]
+    public void An_automatic_wait_is_longer_before_the_first_round_and_lets_sites_find_a_new_leader(bool hasRounds, int days)
+    {
+        Submit("run", new RunPlan([RunStep.Describe, RunStep.Train])
+        {
+            SitesMin = 3, WaitMax = TimeSpan.FromDays(1), SetupWaitMax = TimeSpan.FromDays(14), HasRounds = hasRounds,
+        });
+        LoseSite();
+        Pass(3);
+        Assert.Equal(default(Instant) + TimeSpan.FromDays(days), Stored("run").WaitEnds);
+
+        _now += TimeSpan.FromDays(days);
+        FailOver();
+        Pass(59);
+        Assert.False(IsInterrupted);
+        Pass(1);
+        Assert.True(IsInterrupted);
+    }
+
+    [Fact]
+    public void The_latest_consent_of_each_site_outlasts_a_failover()
+    {
+        Submit("run", Training);
+        Take(new LifecycleInput.ConsentStated("run", "a", true));
+        Take(new LifecycleInput.ConsentStated("run", "c", true));
+        FailOver("a", "b");
+        Take(new LifecycleInput.ConsentStated("run", "a", false));
+
+        Assert.Equal("c", Assert.Single(Stored("run").Consenting!));
+    }
+
     [Fact]
     public void Training_expects_the_connected_sites_except_those_that_declined_under_an_earlier_leader()
     {
@@ -147,6 +219,14 @@ public sealed class RunSchedulerTests
 
         Assert.Equal([RunStep.Validate, RunStep.Train, RunStep.Score], steps);
         Assert.Equal(RunOutcome.Failed, run.Outcome);
+    }
+
+    private bool IsInterrupted => _effects.OfType<LifecycleEffect.Interrupt>().Any();
+
+    private void LoseSite()
+    {
+        Connect("a", "b");
+        Take(new LifecycleInput.Stalled("run", new SiteNeed(["a", "b"])));
     }
 
     private RunRecord Stored(string run) =>

@@ -153,7 +153,8 @@ internal static class WireSamples
         ["sign-survivors.letter"] = SecureSamples.FromSeed(new SecAggAsk.Sign(new SurvivorList(SecureSamples.Context, [])), new AttachmentNote(Model, 9)),
         ["reveal-shares.letter"] = SecureSamples.FromSeed(new SecAggAsk.Reveal(new UnmaskRequest(SecureSamples.Context, [1], [], [])), new AttachmentNote(Model, 9)),
         ["hello.paced"] = FromNode(
-            new AggregatorMessage.Hello(600, Key, new Capabilities(2, 1024, ["managed"]) { UploadsMin = 3, RefusesChangedSites = true })
+            new AggregatorMessage.Hello(600, Key, new Capabilities(2, 1024, ["managed"])
+                { UploadsMin = 3, RefusesChangedSites = true, PermitsChangedSites = true })
             {
                 IsTransferring = true,
             }),

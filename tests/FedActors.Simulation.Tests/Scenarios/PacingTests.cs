@@ -141,6 +141,18 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public void A_site_that_died_between_two_leaders_does_not_count_as_present()
+    {
+        var records = Played.Watched("fleet", same => same, Fleet([])).Cluster.FirstRun.Journal.ReadDisk();
+        var tracker = new SiteTracker();
+        tracker.Recall(records.Take(2), selectsAll: true);
+        tracker.Hear(records[2].StartedAt, new RunEvent.MemberJoined(new(0), default, 1));
+        tracker.Hear(records[2].ClosedAt, new RunEvent.RoundCommitted(records[2]));
+
+        Assert.Equal((1, 2), (tracker.Fleet.Sites[0].Presence.Count, tracker.Fleet.Sites[1].Presence.Count));
+    }
+
+    [Fact]
     public void Tasks_that_a_stop_interrupts_are_not_late()
     {
         using var stop = new CancellationTokenSource();

@@ -6,6 +6,7 @@ const phases = {
 
 // Returns a run's label and colour.
 function statusOf(each) {
+  if (each.partial) return ['Partial result', 'warn'];
   if (each.outcome) return [each.outcome[0].toUpperCase() + each.outcome.slice(1), each.isFailing ? 'bad' : ''];
   if (each.isFailing) return [each.phase === 'ended' ? 'Failed' : 'Failing', 'bad'];
   return each.phase === 'ended' && each.wish === 'stop' ? ['Stopped', ''] : phases[each.phase] ?? [each.phase, ''];
@@ -78,6 +79,7 @@ function detailText() {
     chosen && run && chosen !== run ? `Run ${chosen} is not available, so this page shows run ${run}.` : '',
     data.run?.phase === 'queued' ? 'The run begins when the runs ahead of it have ended.' : sentence(data.run?.detail),
     data.run?.waitsFor ? `Waiting since ${new Date(data.run.since).toLocaleString()}.` : '',
+    data.run?.waitEnds ? `The wait runs out at ${new Date(data.run.waitEnds).toLocaleString()}.` : '',
     objection ? sentence(`This site refuses the run: ${objection}`) : '',
     openRoundText(),
     data.run?.isStudy && hasEnded() && !data.run.isFailing && data.reader ? 'Only operators can see the report.' : '',

@@ -45,7 +45,7 @@ internal sealed class LocalStudy
 
     public Study Study { get; }
 
-    public IQuerySource Source { get; }
+    public IStudySource Source { get; }
 
     /// <inheritdoc cref="Study.Observe"/>
     public Action<IterationReport>? Observe { get; set; }

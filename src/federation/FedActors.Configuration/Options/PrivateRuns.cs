@@ -11,6 +11,6 @@ internal static class PrivateRuns
         options.Study is not { Privacy: not null } plan ? null
         : new(plan, options.Data.IsTable ? options.Data.Request : options.Data.RequestForSites, options.Methods);
 
-    public static IQuerySource QueriesFor(this FederationOptions options, Study study) =>
-        options.PrivateStudy() is { } run ? new PrivateSource(run, study) : options.SourceFor(study);
+    public static IStudySource QueriesFor(this FederationOptions options, Study study, byte[]? checkpoint = null) =>
+        options.PrivateStudy() is { } run ? new PrivateSource(run, study) : options.SourceFor(study, checkpoint);
 }

@@ -188,7 +188,9 @@ internal static class RunSettings
                 + "\"fedactors init\" writes auto, and \"fedactors start\" uses it unless the run file has this setting. Time "
                 + "spent queued or paused does not count. null sets no limit.",
                 "duration of 1 s or more, auto, or null", "null", [])])
-            .CountsNever().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Simulate))
+            .CountsNever().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Simulate)
+                | (SettingScope.Of(SettingPlace.Run)
+                    & SettingScope.When("run.wait-max = auto", use => use.Options.Run.SetupWaitMax is not null)))
         .Several(
             (section, o) => section.HasValue("shift-min")
                 ? o with { ShiftMin = section.Int("shift-min", 1, min: 1, max: Roster.PopulationMax) } : o,

@@ -8,7 +8,8 @@ internal static class ComparisonTables
 
     public const string EarlyNote = $"{EarlyMark} the run failed before its last round; the value is for its last model.";
 
-    public static string Cell(ComparedRun run) => $"{Figures.Percent(run.Accuracy)}{(run.EndReason == "failed" ? EarlyMark : "")}";
+    public static string Cell(ComparedRun run) =>
+        $"{Figures.Percent(run.Accuracy)}{(RunSummary.IsIncomplete(run.EndReason) ? EarlyMark : "")}";
 
     /// <summary>Returns a CSV table with one row for each run.</summary>
     public static string Csv(Comparison comparison)
@@ -56,7 +57,8 @@ internal static class ComparisonTables
             page.Append($"<tr><th class=\"text\">{Text(row.Key)}</th>").AppendJoin("", row.Select(run => $"<td>{Text(Cell(run))}</td>")).Append("</tr>\n");
         }
 
-        string note = comparison.Runs.Any(run => run.EndReason == "failed") ? $"<p class=\"soft\">{Text(EarlyNote)}</p>" : "";
+        string note = comparison.Runs.Any(run => RunSummary.IsIncomplete(run.EndReason))
+            ? $"<p class=\"soft\">{Text(EarlyNote)}</p>" : "";
         return page.Append($"</table></div>{note}</section>\n<section><h2>Run it "
             + $"again</h2><p><code>{Text(command)}</code></p><p class=\"soft\">Data files in this folder: table.csv, "
             + "summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();

@@ -20,6 +20,10 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
     /// <summary>The permissions that the analyses and their validation required from each site.</summary>
     public SitePermissions Permissions { get; init; }
 
+    /// <summary>Why the run's model is a partial result: wait-expired or unmaskings-spent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Partial { get; init; }
+
     /// <summary>The number of committed rounds.</summary>
     public int? Rounds { get; init; }
 

@@ -163,6 +163,9 @@ internal sealed record RunSummary
 
     public required string EndDetail { get; init; }
 
+    /// <summary>Whether a run with this <see cref="EndReason"/> has failed or was cut short.</summary>
+    public static bool IsIncomplete(string endReason) => endReason is "failed" or "wait-expired" or "unmaskings-spent";
+
     /// <summary>The number of simulated events; 0 outside the simulator.</summary>
     public long Events { get; init; }
 

@@ -38,7 +38,8 @@ internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, do
             ModelMeasure.Loss => loss,
             _ => metrics is null ? null : judged.In(metrics),
         };
-        return new TrialResult(trial, rounds, accuracy, loss, judged, value is { } number && double.IsFinite(number) && endReason != "failed" ? number : null, seconds, endReason)
+        return new TrialResult(trial, rounds, accuracy, loss, judged,
+            value is { } number && double.IsFinite(number) && !RunSummary.IsIncomplete(endReason) ? number : null, seconds, endReason)
         {
             Examples = judged is ModelMeasure.Accuracy or ModelMeasure.Loss ? null : metrics?.Examples,
         };

@@ -3,8 +3,8 @@ namespace FedActors.Simulation.Scenarios;
 /// <summary>Runs a computation in a simulated world.</summary>
 internal static class SimulatedQueries
 {
-    // The virtual time without progress after which the simulation is abandoned. A real computation waits indefinitely for a
-    // missing site, but a simulation has to end.
+    // The virtual time without progress after which the simulation is abandoned. Without run.wait-max, a real computation
+    // waits indefinitely for a missing site, but a simulation has to end.
     private static readonly TimeSpan StallMax = TimeSpan.FromHours(48);
 
     /// <summary>Runs until the computation ends, is stuck or is asked to stop.</summary>
@@ -21,16 +21,19 @@ internal static class SimulatedQueries
             new SimulatedCluster(computation.ToTask(), FleetReader.Place(world, computation.Sites, computation.Names));
         SimulatedRun run = cluster.FirstRun;
         long progressAt = 0;
+        Sha256Digest? checkpoint = null;
+        TimeSpan stallMax = StallMax + (run.Options.WaitMax ?? TimeSpan.Zero);
         IReadOnlyList<ClientId> missing = [];
         run.Observed = (_, now, happened) =>
         {
             progressAt = happened is RunEvent.RoundCommitted ? cluster.Loop.Microseconds : progressAt;
             missing = happened is RunEvent.RoundCommitted ? [] : (happened as RunEvent.WaitingForMembers)?.Missing ?? missing;
+            checkpoint = (happened as RunEvent.RoundCommitted)?.Record.ServerVectors ?? checkpoint;
             observe?.Invoke(now, happened);
         };
         cluster.Start();
         cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested
-            || cluster.Loop.Microseconds - progressAt > StallMax.TotalMicroseconds);
+            || cluster.Loop.Microseconds - progressAt > stallMax.TotalMicroseconds);
         if (cluster.Failure is { } failure)
         {
             throw failure as MalformedInputException
@@ -41,7 +44,10 @@ internal static class SimulatedQueries
         SimulatedRun[] levels = [run, .. cluster.Regions.Select(region => region.FirstRun)];
         return new SimulatedOutcome(
             QueryOutcome.Of(end, run.Models), TimeSpan.FromMicroseconds(run.End is null ? cluster.Loop.Microseconds : progressAt),
-            cluster.Loop.Events, levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes));
+            cluster.Loop.Events, levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes))
+        {
+            Checkpoint = end.IsPartial && checkpoint is { } last ? QueryBlob.Unpack(run.Models.Find(last)!) : null,
+        };
     }
 
     private static (string Setting, string Error)? Validate(ClusterOptions world, SimulatedComputation computation) =>
@@ -77,4 +83,8 @@ internal static class SimulatedQueries
 /// <summary>How a simulated computation ended.</summary>
 /// <param name="Elapsed">The virtual time until the last commit, or until the simulation was abandoned.</param>
 internal sealed record SimulatedOutcome(
-    QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes);
+    QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes)
+{
+    /// <summary>The last stored state of a computation that was cut short; otherwise null.</summary>
+    public byte[]? Checkpoint { get; init; }
+}

@@ -40,6 +40,10 @@ public sealed record Capabilities(
     [DefaultValue(false)]
     public bool RefusesChangedSites { get; init; }
 
+    /// <summary>Whether the site consents in advance to repeating this analysis with other sites, or without itself.</summary>
+    [DefaultValue(false)]
+    public bool PermitsChangedSites { get; init; }
+
     /// <summary>The start of the digest of the site's script or assembly, and any class; null if it has no such code.</summary>
     [MaxLength(CodeLengthMax)]
     public string? Code { get; init; }

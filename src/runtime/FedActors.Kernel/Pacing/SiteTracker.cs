@@ -12,6 +12,8 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
     private readonly Dictionary<ClientId, Activity> _sites =
         earlier?.Sites.ToDictionary(site => new ClientId(site.Key), site => new Activity(site.Value)) ?? [];
 
+    // The sites of an earlier leader, until this leader's first commit.
+    private ClientId[] _inherited = [];
     private int _selected, _members;
     private bool _hasSeenAttempt;
 
@@ -52,7 +54,10 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
                 site.End(now, task, late.Counted ? late.Steps : null);
                 break;
             case RunEvent.RoundFailed: OnAttemptEnded([]); break;
-            case RunEvent.RoundCommitted committed: OnCommitted(committed.Record); break;
+            case RunEvent.RoundCommitted committed:
+                NoteMissedDepartures(now);
+                OnCommitted(committed.Record);
+                break;
         }
     }
 
@@ -84,6 +89,18 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         // No site has joined the new leader yet.
         _hasSeenAttempt = false;
         _sites.Values.ToList().ForEach(site => site.IsPresent = false);
+        _inherited = [.. _sites.Keys];
+    }
+
+    /// <summary>A site that died while there was no leader was never reported as having left.</summary>
+    private void NoteMissedDepartures(Instant now)
+    {
+        foreach (ClientId client in _inherited.Where(client => !_sites[client].IsPresent))
+        {
+            OnPresence(now, client, isPresent: false, _members);
+        }
+
+        _inherited = [];
     }
 
     private void SetOutcome(IEnumerable<ClientId> clients, SlotOutcome outcome)

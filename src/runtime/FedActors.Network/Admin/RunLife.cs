@@ -42,6 +42,10 @@ internal abstract record RunLife
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Partial { get; init; }
 
+    /// <inheritdoc cref="LifecycleState.Ended.RefittedAs"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RefittedAs { get; init; }
+
     /// <inheritdoc cref="RunRecord.Reopenings"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunReopening>? Reopenings { get; init; }
@@ -52,7 +56,12 @@ internal abstract record RunLife
 
     /// <summary>Whether the run was cut short after a commit. An unfinished analysis has nothing to deliver.</summary>
     public static bool IsPartial(RunRecord record, int committed) =>
-        record is { Kind: RunKind.Training or RunKind.Trees, End: { } end } && end.Reason.IsCutShort() && committed > 0;
+        record is { Kind: RunKind.Training or RunKind.Trees, End: { HasNoTrees: false } end }
+        && end.Reason.IsCutShort() && committed > 0;
+
+    /// <inheritdoc cref="Partial"/>
+    public static string? FindPartialCause(RunRecord record, int committed) =>
+        IsPartial(record, committed) ? RunFilter.WordFor(record.End!.Reason) : null;
 
     public static T Add<T>(T view, RunRecord record, int committed)
         where T : RunLife => view with
@@ -67,7 +76,8 @@ internal abstract record RunLife
             WaitsFor = record.State is LifecycleState.Waiting wait
                 ? new RunWait(RunFilter.WordFor(wait.For), wait.Parties) : null,
             WaitEnds = record is { State: LifecycleState.Waiting, WaitEnds: { } ends } ? Moment(ends) : null,
-            Partial = IsPartial(record, committed) ? RunFilter.WordFor(record.End!.Reason) : null,
+            Partial = FindPartialCause(record, committed),
+            RefittedAs = record.End?.RefittedAs,
             Reopenings = record.Reopenings is [] ? null : [.. record.Reopenings.Select(
                 each => new RunReopening(RunFilter.WordFor(each.Cause), RunFilter.WordFor(each.From), each.By, Moment(each.At)))],
             IsDeleted = record.IsDeleted,

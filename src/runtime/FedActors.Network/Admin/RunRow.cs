@@ -145,6 +145,10 @@ internal sealed record ModelPlace(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? LastCounted { get; init; }
+
+    /// <inheritdoc cref="RunLife.Partial"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Partial { get; init; }
 }
 
 /// <summary>Confirms that the weights with this digest are in the store, so that a run can start from them.</summary>

@@ -27,6 +27,10 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? KnownSites { get; init; }
 
+    /// <summary>The known sites that are not connected; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? OfflineSites { get; init; }
+
     /// <summary>The newest protocol version of the seed node; null before version 9.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Protocol { get; init; }

@@ -71,7 +71,10 @@ internal interface ISeedView
     /// <summary>Completes when a run led by this seed node may have ended, so that callers can check the run again.</summary>
     Task RunsChanged { get; }
 
-    /// <summary>Stops an analysis run and restarts it without the given sites. Returns null if the run does not exist.</summary>
+    /// <summary>
+    /// Stops an analysis run and restarts it without the given sites. If a run waits for them and cannot be restarted, ends its
+    /// wait and returns that run. Returns null if the run does not exist.
+    /// </summary>
     /// <param name="problem">The reason for refusing the restart; otherwise null.</param>
     RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem);
 
