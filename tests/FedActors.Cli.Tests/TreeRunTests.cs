@@ -172,12 +172,13 @@ public sealed class TreeRunTests : IDisposable
         JsonElement summary = JsonElement.Parse(cut.Output);
         Assert.Equal((5, "expired"), (cut.Code, summary.GetProperty("outcome").GetString()));
         Assert.InRange(summary.GetProperty("partial").GetProperty("trees").GetInt32(), 1, 19);
+        Assert.Equal(!settings.Contains("person-privacy"), cut.Output.Contains("The learning curve gives these trees"));
     }
 
     [Theory]
     [InlineData("", 1, "ended without a result")]
-    [InlineData("model = null, model.kind = logistic, data.centres = 3, run { rounds = 9999, cohort = 3, uploads-min = 3 }", 9000,
-        "this is a partial result")]
+    [InlineData("model = null, model.kind = logistic, data { source = csv, label = null, csv.label = y, centres = 3 }, "
+        + "run { rounds = 9999, cohort = 3, uploads-min = 3 }", 9000, "this is a partial result")]
     public void An_expired_simulation_says_whether_it_has_a_model(string settings, int milliseconds, string message)
     {
         CliOutcome cut = Run("simulate", $"data.csv.key = bank, run.wait-max = 5 m\n{settings}\n{LoseSite(milliseconds)}");

@@ -30,13 +30,8 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.TaskDeclined)] = "IsSpent Key OpenedSums Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
-<<<<<<< HEAD
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
-            + "RefusesChangedSites "
-=======
-        [typeof(Capabilities)] = "AdaptsEncoding Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
             + "PermitsChangedSites RefusesChangedSites "
->>>>>>> 618434d17 (Bound every wait, and deliver partial results in every command)
             + "Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region Score Seal Steps TrainLoss WithinClip",
         [typeof(NamedMetric)] = "Count IsOfTraining Kind Name Total",

@@ -29,7 +29,7 @@ internal static class TreeResult
         string[] warnings = [.. Warnings(problem, outcome, training, test?.All)];
         return new AnalysisResult($"Boosted trees for {model.Label.Name}{(partial is null ? "" : " (partial)")}")
         {
-            Method = MethodOf(problem, outcome),
+            Method = MethodOf(problem, outcome) + (partial is null ? "" : DescribeLastScore(outcome)),
             Statistics = new Dictionary<string, double>
             {
                 ["trees"] = model.Trees.Count, ["leaves"] = model.Trees.Sum(tree => tree.Nodes.Count(node => node.IsLeaf)),
@@ -55,6 +55,18 @@ internal static class TreeResult
         return [.. model.Features.Select(
             (column, at) => new FeatureImportance(column.Name, total > 0 ? gains[at] / total : 0, gains[at], splits[at]))
             .OrderByDescending(feature => feature.Gain)];
+    }
+
+    /// <summary>A partial model has no final scoring round, but all sites have scored it while it grew.</summary>
+    private static string DescribeLastScore(BoostOutcome outcome)
+    {
+        if (outcome.History.Length == 0)
+        {
+            return "";
+        }
+
+        IEnumerable<string> scores = outcome.Metrics.Zip(outcome.History[outcome.Kept], (name, value) => $"{name} {value:G4}");
+        return $" The learning curve gives these trees' scores on the test rows: {string.Join(", ", scores)}.";
     }
 
     private static string MethodOf(TreeProblem problem, BoostOutcome outcome)

@@ -19,16 +19,12 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         FederationOptions options = file.Options;
         (LocalStudy study, SimulatedOutcome simulated, RunOutcome ended) = SimulatedStudy.Run(file, path, Say, stop.Token);
         QueryOutcome outcome = simulated.Outcome;
-<<<<<<< HEAD
-        string command = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
-=======
         if (simulated.Checkpoint is { } checkpoint)
         {
             outcome = outcome with { Result = study.Source.FinishEarly(checkpoint) };
         }
 
-        string command = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
->>>>>>> 618434d17 (Bound every wait, and deliver partial results in every command)
+        string command = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
         var summary = SummaryOf(options, outcome.End, ended).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
         if (outcome.Result is not { } bytes)

@@ -23,18 +23,12 @@ internal static class NodeClient
         bool permits = part?.Rules.Permissions.HasFlag(SitePermissions.ChangedSites) == true;
         bool refuses =
             part is { Rules.Approval: ApprovalMode.Automatic, Description: { Study.Privacy: null, Protection.IsMasked: true } }
-<<<<<<< HEAD
-            && !part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
-        Capabilities? capabilities = task is null ? new(1, 0, []) { RefusesChangedSites = refuses }
+            && !permits;
+        Capabilities? capabilities = task is null ? new(1, 0, []) { RefusesChangedSites = refuses, PermitsChangedSites = permits }
             : CapabilitiesOf(node.Options, task) with
             {
                 UploadsMin = quorum > 1 ? quorum : null, Classes = ListClasses(task, part),
             };
-=======
-            && !permits;
-        Capabilities? capabilities = task is null ? new(1, 0, []) { RefusesChangedSites = refuses, PermitsChangedSites = permits }
-            : CapabilitiesOf(node.Options, task) with { UploadsMin = quorum > 1 ? quorum : null };
->>>>>>> 618434d17 (Bound every wait, and deliver partial results in every command)
         return security.CreateClient(node.Number, task?.Trainer.Examples ?? 1, node.Options.Federation.Clients, capabilities);
     }
 

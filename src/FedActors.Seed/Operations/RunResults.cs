@@ -105,16 +105,11 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
                 Summary = !hasEnded || isScoring || last is null || options is not { Study: null } ? null
                     : ModelSummary.AddFindings(
                         Warned(ClusterSummary.Of(options, summary, final, total, classes), options.Run, last),
-<<<<<<< HEAD
                         [
                             .. Finding.PartialResult.Collect(reason, last.Round.Value),
                             .. TrainingFindings.Collect(options.Run, last, NameOf),
                             .. CoverageFindings.CheckScore(summary, last, classes),
                         ]),
-=======
-                        [.. Finding.PartialResult.Collect(reason, last.Round.Value),
-                            .. TrainingFindings.Collect(options.Run, last, NameOf)]),
->>>>>>> 618434d17 (Bound every wait, and deliver partial results in every command)
                 Leak = leak, Approximate = Approximation.Of(card),
                 SeriesWarning = SeriesWarnings.Load(runs.Store, run),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),

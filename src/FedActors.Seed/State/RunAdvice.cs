@@ -40,9 +40,7 @@ internal static partial class RunAdvice
             LifecycleState.Waiting wait => status with { Detail = $"{status.Detail}. It is waiting for {Whom(wait)}" },
             _ => status,
         };
-<<<<<<< HEAD
-        return ShiftAdvice.AddTo(status, record, options);
-=======
+        status = ShiftAdvice.AddTo(status, record, options);
         return options is { Run.IsRegion: false } && FindAbsent(status) is [_, ..] absent
             ? status with { Next = $"{status.Next}. {AdviseEndingWait(status, record.Kind, absent, options)}" } : status;
     }
@@ -52,7 +50,6 @@ internal static partial class RunAdvice
     {
         bool hasBegun = status.Committed > 0 || status.Sites is not null;
         return hasBegun && status.WaitsFor is { } wait && wait.Reason == RunFilter.WordFor(WaitReason.Sites) ? wait.Parties : [];
->>>>>>> 618434d17 (Bound every wait, and deliver partial results in every command)
     }
 
     /// <summary>Explains a wait for a privacy budget to a caller who may not see the run that holds the budget.</summary>
@@ -167,7 +164,7 @@ internal static partial class RunAdvice
         string again = end switch
         {
             { Reason: RunEndReason.UnmaskingsSpent } =>
-                "check the sites' connections with `fedactors members`, and start the run under a new name",
+                "check the sites' connections with `fedactors members`, and start the run with another name and random seed",
             { Wait.For: WaitReason.Sites } when committed > 0 => $"start the missing nodes; {resume}",
             { Wait.For: WaitReason.Sites } =>
                 $"correct any mistyped name in run.sites and start a new run, or start the missing nodes; {resume}",
