@@ -94,4 +94,9 @@ public enum SitePermissions
 
     /// <summary>Computing a run's own expressions in formulas, filters and derived columns.</summary>
     Expressions = 128,
+
+    /// <summary>
+    /// Adding the site's classes and categories to a masked run that has begun. The node checks this permission.
+    /// </summary>
+    NewCategories = 4096,
 }

@@ -37,7 +37,7 @@ internal sealed class TrainedFolds
     {
         double[] outcomes = LocalNetwork.OutcomesOf(examples);
         ulong[] contents = [.. outcomes.Select((outcome, row) => RowFingerprints.Hash(
-            MemoryMarshal.Cast<float, char>(examples.Features.Slice(row * examples.FeatureCount, examples.FeatureCount)),
+            MemoryMarshal.Cast<float, char>(examples.EncodeAsAtFirst(row)),
             BitConverter.DoubleToUInt64Bits(outcome)))];
         return FoldDraw.Of(contents, groups, examples.IsClassification ? outcomes : null, terms.Count, terms.Seed);
     }

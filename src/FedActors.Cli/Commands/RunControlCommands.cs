@@ -17,6 +17,10 @@ internal static class RunControlCommands
         "--without", "SITE", "Stop waiting for this site. An analysis or tree run restarts under a new name without it, if the "
             + "other sites allow that. Otherwise a run that waits for it ends, and keeps its model as a partial result.");
 
+    private static readonly Option<string[]> With = Options.Several(
+        "--with", "SITE", "Stop a run that cannot take in this late site or its classes, and start it again under a new name "
+            + "with that site.");
+
     public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run. The current round finishes, and no new "
         + "round starts until the run is resumed.",
         "will pause after its current round");
@@ -29,6 +33,7 @@ internal static class RunControlCommands
         command.Add(MembersMin);
         command.Add(UploadsMin);
         command.Add(Without);
+        command.Add(With);
         return command;
     }
 
@@ -65,6 +70,18 @@ internal static class RunControlCommands
         Console.Out.WriteLine(Screen.Printable($"run {run}: {RunText.Explain(row, row.Detail!, row.Next)}"));
     }
 
+    private static void RestartWith(ClusterConnection connection, string run, string[] added, ParseResult parsed)
+    {
+        if ((parsed.GetValue(MembersMin) ?? parsed.GetValue(UploadsMin)) is not null || parsed.GetValue(Without) is [_, ..])
+        {
+            throw new UsageException(
+                "--with determines the sites of the new run. Remove --without, --members-min and --uploads-min.");
+        }
+
+        RunRow started = connection.Ask(client => client.RestartAsync(run, new RestartOrder([]) { With = added }));
+        StartCommand.Print(parsed, started, isStudy: true);
+    }
+
     private static DocumentedCommand Build(string name, RunWish wish, string description, string outcome, string yes = "") => new DocumentedCommand(name, description, $"fedactors {name} --kit kits/olga{yes}")
     {
         Options.Run, Options.Json, ClusterConnection.Chosen,
@@ -81,6 +98,12 @@ internal static class RunControlCommands
 
         using ClusterConnection connection = ClusterConnection.Open(parsed);
         string run = connection.RunOf(parsed);
+        if (wish == RunWish.Run && parsed.GetValue(With) is [_, ..] added)
+        {
+            RestartWith(connection, run, added, parsed);
+            return;
+        }
+
         if (wish == RunWish.Run && parsed.GetValue(Without) is [_, ..] without)
         {
             Restart(connection, run, without, parsed);

@@ -30,6 +30,7 @@ internal static class InitClasses
 
         plan.Add($"data.schema={{ label = {HoconText.Quoted(label.Name)}, "
             + $"classes = [{string.Join(", ", label.Classes.Select(HoconText.Quoted))}] }}");
+        plan.Add("data.open-classes=true");
     }
 
     private static AgreementException? DoubtOf(InitPlan plan)

@@ -19,6 +19,12 @@ internal static class ClusterCard
                 card = card with { Schema = null };
             }
 
+            if (told.RootElement.TryGetProperty("added", out JsonElement added))
+            {
+                IReadOnlyList<AddedWord> words = added.Deserialize(AgreementJson.Default.IReadOnlyListAddedWord)!;
+                card = card with { Schema = card.Schema?.Remove([.. words.Where(word => word.Round > place.Round)]) };
+            }
+
             string? code = told.RootElement.TryGetProperty("code", out JsonElement digest) ? $"{digest}" : null;
             return known with { Architecture = card.Architecture, Schema = card.Schema, Code = code };
         }

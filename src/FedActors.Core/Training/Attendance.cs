@@ -93,7 +93,7 @@ internal sealed class Attendance(RunOptions options, Func<ClientId, bool> isMemb
         return Prolong(control, round) with { Returns = (control.Returns ?? 0) + 1 };
     }
 
-    private TrainingControl Prolong(TrainingControl control, int round)
+    public TrainingControl Prolong(TrainingControl control, int round)
     {
         bool annealsAgain = control.AnnealsAfter is not null && options.Automatic!.ChoosesEnd;
         return annealsAgain ? control.CatchUp(round).Anneal(round) : control.CatchUp(round);

@@ -17,7 +17,8 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
     /// <summary>Restores state from a round that another aggregator committed, and retains that round's starting model.</summary>
     public void Recall(RoundRecord last)
     {
-        Before = last.Model;
+        // The model from before a growth has another shape, and the growth has changed no weight.
+        Before = last.IsGrowth ? last.NextModel : last.Model;
         if (rule.StartsFromLastChange)
         {
             ports.Models.Keep(last.Model);

@@ -43,6 +43,11 @@ internal sealed class TrainingController
         return plan with { Control = control, Local = local, Slots = [.. plan.Slots.Select(Resize)] };
     }
 
+    /// <summary>
+    /// Gives a grown model time to learn its new words, even if a site that had already trained has brought them.
+    /// </summary>
+    public TrainingControl CatchUpAfterGrowth(TrainingControl control, int round) => _attendance.Prolong(control, round);
+
     /// <summary>Adds the validation loss, the best model and the next decisions to a round's record.</summary>
     /// <param name="best">The best model before this round.</param>
     public RoundRecord Decide(RoundRecord record, RoundPlan plan, BestModel? best, ValidationSum[] parts, CloseResult result)

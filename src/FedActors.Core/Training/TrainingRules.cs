@@ -33,7 +33,10 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     public override RoundPlan Adapt(RoundPlan plan, RoundSetting setting)
     {
         _lastEncoding = setting.Encoded?.Encoding;
-        return Encoding.Plan(Controller?.Plan(plan, setting.Control) ?? plan, _lastEncoding);
+        bool hasGrown = setting.Added?[^1].Round == setting.Committed.Value;
+        TrainingControl? control =
+            hasGrown ? Controller!.CatchUpAfterGrowth(setting.Control!, setting.Committed.Value) : setting.Control;
+        return Encoding.Plan(Controller?.Plan(plan, control) ?? plan, _lastEncoding);
     }
 
     public override RoundPlan BeforeClose(RoundPlan plan) => Encoding.BeforeClose(plan);
@@ -70,9 +73,9 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
             ?? record;
     }
 
-    /// <remarks>A region's run ends when its parent run does.</remarks>
+    /// <remarks>A region's run ends when its parent run does. A model that has just grown has more to learn.</remarks>
     public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) =>
-        options.IsRegion ? null
+        options.IsRegion || record.IsGrowth ? null
         : StoppingCriteria.TargetMet(options, record) ?? Controller?.EndAfter(record) ?? base.EndAfter(record);
 
     private static IEnumerable<SizedSlot> SizedSlots(RoundPlan plan)

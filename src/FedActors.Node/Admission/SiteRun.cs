@@ -75,6 +75,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>The reason why the site has left the run after accepting it. Any thread may set it.</summary>
     public RunRefusal? Setback { get; set; }
 
+    /// <inheritdoc cref="RunBrief.WordRefusal"/>
+    public string? WordRefusal { get; set; }
+
     /// <summary>Returns the approver's current decision; null if the site does not require manual approval.</summary>
     public Func<Verdict?>? Approval { get; init; }
 

@@ -20,6 +20,7 @@ internal sealed class SiteExit(
     private volatile ConcurrentDictionary<string, JsonElement> _firstSteps = [];
     private (string? Text, long At) _trouble;
     private (string Run, SiteDecision Decision)? _told;
+    private (string Run, string Json)? _offered;
 
     /// <summary>Creates the instance for a concurrent run. The new instance contacts the current leader first.</summary>
     public SiteExit ForLane(string run, ILogger runLog)
@@ -142,6 +143,22 @@ internal sealed class SiteExit(
         bool mayLeave = part.IsAccepted && (table is null || Record(EntryOf(table), isDurable: true));
         return mayLeave
             ? SendAsync(table!, AgreementJson.Default.SiteTable, cancellation, known) : Task.FromResult<RunBrief?>(null);
+    }
+
+    /// <summary>Offers the site's new classes and categories as far as its policy allows, and returns the answer.</summary>
+    /// <param name="known">The version of the step whose schema lacks the words.</param>
+    public Task<RunBrief?> OfferAsync(SiteRun part, WordOffer found, int known, CancellationToken cancellation)
+    {
+        WordOffer offer = NewWords.Limit(found, part);
+        JsonElement values = JsonSerializer.SerializeToElement(offer, AgreementJson.Default.WordOffer);
+        SiteLogEntry entry = Release(part, "columns", "classes and categories that the run lacks") with { Values = values };
+        if (!part.IsAccepted || (_offered != (part.Run, values.GetRawText()) && !Record(entry, isDurable: true)))
+        {
+            return Task.FromResult<RunBrief?>(null);
+        }
+
+        _offered = (part.Run, values.GetRawText());
+        return SendAsync(offer, AgreementJson.Default.WordOffer, cancellation, known);
     }
 
     /// <summary>Returns the table description that the site may disclose before a run, or null if it may disclose none.</summary>

@@ -30,17 +30,26 @@ internal static class LocalSchema
         return schema;
     }
 
+    /// <summary>Throws if the site could not train even if the schema had its words, so that no model grows in vain.</summary>
+    public static void RequireUsable(RunBrief brief, SiteRun part)
+    {
+        RequireApprovedModel(brief, part);
+        Schema grown =
+            Of(brief.Schema!.Append([.. NewWords.Find(brief.Schema!, part).NewWords.Select(word => word.AddIn(0))]), part);
+        if (part.Data?.Rows?.Table is { } table)
+        {
+            table.By(grown, isReadNext: false).RequireFits(grown);
+        }
+    }
+
     /// <summary>Returns the node's options for training in the run.</summary>
     /// <exception cref="DataRequestException">The seed node requests more than the site approved.</exception>
     public static NodeOptions ForTraining(RunBrief brief, SiteRun part, ILogger log)
     {
-        if (part.NeedsApproval && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
-        {
-            throw Unapproved("another model");
-        }
-
+        RequireApprovedModel(brief, part);
         Table? table = part.Data?.Rows?.Table;
-        Schema? schema = brief.Schema is null || (table is null && part.Data?.Pictures is null) ? null : Of(brief.Schema, part);
+        Schema? schema = brief.Schema is null || (table is null && part.Data?.Pictures is null) ? null
+            : Of(NewWords.KeepRows(brief, part), part);
         foreach (string note in part.Data?.Rows?.Notes ?? [])
         {
             log.Event(LogLevel.Information, "data", note);
@@ -114,10 +123,19 @@ internal static class LocalSchema
             : [.. (agreed?.Columns.Select(column => column.Name) ?? []).Append(table.Options.Label!)
             .Where(name => table.Profile.Find(name) is null).Take(NamedMax).Select(name => $"\"{name}\"")];
         string subject = part.Data?.Pictures is null ? "its file does" : "its images do";
+        string reason = part.WordRefusal?.TrimEnd('.') ?? "the site's log has the reason";
         return error is DataRequestException ? RunRefusal.OfData(error, part.Rules)
             : part.Rules.Metrics.Allows(SiteMetrics.Columns) && missing.Length > 0
             ? new(DeclineCause.NoColumn, $"its file has no column {string.Join(", ", missing)}", own)
-            : new(DeclineCause.Misfit, $"{subject} not fit the run; the site's log has the reason", own);
+            : new(DeclineCause.Misfit, $"{subject} not fit the run; {reason}", own);
+    }
+
+    private static void RequireApprovedModel(RunBrief brief, SiteRun part)
+    {
+        if (part.NeedsApproval && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
+        {
+            throw Unapproved("another model");
+        }
     }
 
     private static string TextOf(ModelTerms model) => JsonSerializer.Serialize(model, AgreementJson.Default.ModelTerms);

@@ -159,6 +159,8 @@ internal sealed class RunFollower(
                 && BriefedRun.FoldOf(brief) is not null && brief.Sites?.Contains(node.Kit.Identity.Name) != false:
                 _end = While(brief, over => FoldStep.Run(node, brief, part, over));
                 return Now();
+            case RunStage.Train when AwaitsGrowth(brief, part, out RunBrief? next):
+                return next;
             case RunStage.Train:
                 Train(brief, part);
                 return part.IsAccepted ? Next(brief) : Now();
@@ -272,6 +274,48 @@ internal sealed class RunFollower(
         {
             watching.Cancel();
         }
+    }
+
+    /// <summary>Offers the words that the run's schema lacks. Returns false if the site must make do with this schema.</summary>
+    private bool AwaitsGrowth(RunBrief brief, SiteRun part, out RunBrief? next)
+    {
+        next = null;
+        if (brief is not { TakesWords: true, Schema: { } schema })
+        {
+            return false;
+        }
+
+        WordOffer found = NewWords.Find(schema, part);
+        if (!found.IsEmpty)
+        {
+            LocalSchema.RequireUsable(brief, part);
+            string fix = part.Rules.Metrics.Allows(SiteMetrics.Columns) ? ""
+                : ". To let the model grow, add \"columns\" to node.policy.metrics";
+            _exit.Warn("columns", $"run {part.Run} lacks {SchemaMerge.Names(found.NewWords.Select(word => $"{word}"))}{fix}");
+        }
+
+        // An empty offer withdraws an earlier one.
+        bool isEmpty = NewWords.Limit(found, part).IsEmpty;
+        if (isEmpty && brief.WordRefusal is null)
+        {
+            return false;
+        }
+
+        next = Await(token => _exit.OfferAsync(part, found, brief.Version, token));
+        if (next is not { Stage: RunStage.Train } || next.Version != brief.Version)
+        {
+            return true;
+        }
+
+        if (next.WordRefusal is { } refusal)
+        {
+            part.WordRefusal = refusal;
+            _exit.Warn("columns", refusal);
+            return false;
+        }
+
+        next = isEmpty ? next : Next(next);
+        return true;
     }
 
     private void Train(RunBrief brief, SiteRun part)

@@ -24,7 +24,8 @@ internal sealed class LeakWatch(ILogger log)
                 return _last.Warning;
             }
 
-            ModelCard card = StoredColumns.OptionsOf(run) is { } options ? FederatedTaskFactory.CardOf(options) : new ModelCard();
+            ModelCard card = StoredColumns.OptionsOf(run) is { } options
+                ? FederatedTaskFactory.CardOf(StoredColumns.Grow(options, last.Added)) : new ModelCard();
             ModelVector? Model() => StoredColumns.Read(store, last.Best?.Model ?? last.NextModel);
 
             // Fall back to the training metrics unless an AUC or R2 value based on enough test rows is available.

@@ -32,16 +32,16 @@ internal sealed class RunControl(
     }
 
     /// <inheritdoc cref="ISeedView.Restart"/>
-    public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem)
+    public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem)
     {
         if ((problem = Problems.NotLeading(state)) is not null || Find(run) is not { } known)
         {
             return null;
         }
 
-        RunRow? started = StartWithout(known, without, by, out problem);
-        bool endsWait = problem is { Reason: Reasons.BadSettings } && parent is null
-            && runs.StatusOf(run) is { } status && !without.Except(RunAdvice.FindAbsent(status)).Any();
+        RunRow? started = StartAgain(known, order, by, out problem);
+        bool endsWait = problem is { Reason: Reasons.BadSettings } && parent is null && order.With is null
+            && runs.StatusOf(run) is { } status && !order.Without.Except(RunAdvice.FindAbsent(status)).Any();
         return endsWait ? EndWait(run, by, problem!, out problem) : started;
     }
 
@@ -60,12 +60,15 @@ internal sealed class RunControl(
         return runs.RowOf(run) with { Next = ended.Next, Warnings = ended.IsStudy ? [refusal.Detail] : null };
     }
 
-    private RunRow? StartWithout(RegisteredRun known, IReadOnlyList<string> without, string by, out Problem? problem)
+    private RunRow? StartAgain(RegisteredRun known, RestartOrder order, string by, out Problem? problem)
     {
         string run = known.RunId;
         try
         {
-            string settings = new StudyStart(runs, sites.Roster()).Without(known, without, state.Find(run));
+            IReadOnlyList<string> without = order.Without;
+            string settings = order.With is { } added
+                ? new RestartWith(runs, sites.Roster()).DeriveSettings(known, added, state.Find(run))
+                : new StudyStart(runs, sites.Roster()).Without(known, without, state.Find(run));
 
             // Stop the current run only after the new run is accepted.
             RunRecord? record = runs.RecordOf(run);

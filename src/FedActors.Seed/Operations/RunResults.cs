@@ -72,10 +72,11 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         {
             CentreRow[] rows = [.. runs.Store.Sites.All()
                 .Select(site => Row(site.Site, known.Of(site.Site.Client.Value), said.GetValueOrDefault(site.Site.Client)))];
-            FederationOptions? options = StoredColumns.OptionsOf(runs.Find(run)!);
+            RoundRecord? last = runs.Journal().Last(run);
+            FederationOptions? options =
+                StoredColumns.OptionsOf(runs.Find(run)!) is { } begun ? StoredColumns.Grow(begun, last?.Added) : null;
             ModelCard card = options is null ? new ModelCard() : FederatedTaskFactory.CardOf(options);
             IReadOnlyList<string>? classes = card.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
-            RoundRecord? last = runs.Journal().Last(run);
             int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
             CentreReport[] final = [.. said.Values.Where(report => report.Round == exported)];
             PublishedScores? total = StoredScores.Of(run, last?.Round.Value ?? 0, runs.Store, classes);
@@ -114,6 +115,12 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
                 SeriesWarning = SeriesWarnings.Load(runs.Store, run),
                 CodeWarning = options is null ? null : SiteCodes.Load(runs.Store, run).WarningFor(options.Model),
             };
+            if (summary.Summary is { } scored)
+            {
+                Finding[] refused = [.. RefusedWords.Load(runs.Store, run).Select(verdict => verdict.Refusal!)];
+                summary = summary with { Summary = ModelSummary.AddFindings(scored, refused) };
+            }
+
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;
         });
     }
@@ -121,9 +128,17 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
     /// <summary>Returns each site's latest evaluation of the run's models.</summary>
     public IReadOnlyList<(ClientId Client, CentreReport Report)> Reports(string run) => runs.Store.Reports.Of(run);
 
-    public JsonDocument? Schema(string run) =>
-        runs.Find(run) is { } known && StoredColumns.SchemaOf(known) is { Model: not null } found
-        ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.RunColumns) : null;
+    public JsonDocument? Schema(string run)
+    {
+        if (runs.Find(run) is not { } known || StoredColumns.SchemaOf(known) is not { Model: not null } begun)
+        {
+            return null;
+        }
+
+        IReadOnlyList<AddedWord>? added = StoredEnds.LastOf(runs.Store, run)?.Added;
+        return JsonSerializer.SerializeToDocument(
+            begun with { Schema = begun.Schema?.Append(added), Added = added }, AgreementJson.Default.RunColumns);
+    }
 
     public JsonDocument? Statistics(string run) => StoredColumns.StatisticsOf(run, runs.Store) is { } found
         ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.FederationStatistics) : null;

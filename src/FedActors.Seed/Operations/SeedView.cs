@@ -210,8 +210,8 @@ internal sealed class SeedView : ISeedView, IRunResults
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run) =>
         new CutShortStudies(Catalog, Sites.Roster(), Control, _kit.Identity.Name).Conclude(record, run);
 
-    public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem) =>
-        Control.Restart(run, without, by, out problem);
+    public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem) =>
+        Control.Restart(run, order, by, out problem);
 
     public bool Report(string run, ClientId client, CentreReport report, out Problem? problem) =>
         Results.Report(run, client, report, out problem);

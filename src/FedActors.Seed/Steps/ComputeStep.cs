@@ -17,6 +17,11 @@ internal sealed class ComputeStep : IRunStep
         });
         run.Progress.Fix(cohort);
         run.Term.WhileLeading(() => run.Lane.Tables.Decisions.Restrict(study.Sites));
+        if (run.Options.Study is { TrainsTrees: true, Privacy: null })
+        {
+            run.Term.WhileLeading(() => run.Lane.Tables.Newcomers = new LateForTrees(run, study));
+        }
+
         return MainRounds.LeadAsync(run, async () =>
         {
             lines = new StudyLines(run, cohort);

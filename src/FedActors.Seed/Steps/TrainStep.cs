@@ -26,11 +26,13 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
 
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
-        FederationOptions options = OptionsOf(run);
+        var growth = new ModelGrowth(run);
+        FederationOptions options = growth.Options;
+        run.Term.WhileLeading(() => run.Lane.Tables.Newcomers = above is null ? growth : null);
 
         // Announce the training step first, so that nodes load their rows while this seed node opens the run.
         run.CloseSessions(Lane.NotYet("the run is starting"));
-        run.Brief(brief ?? BriefOf(run, options));
+        run.Brief(brief ?? growth.CreateBrief());
         SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? FederatedTaskFactory.CreateForSeed(options);
         if (Approximation.Of(FederatedTaskFactory.CardOf(options)) is { } notice)
         {
@@ -61,7 +63,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
                     LogLevel.Warning, "timeline", $"the timeline of run {run.Name} could not be stored: {error.Message}",
                     ("run", run.Name)),
             };
-        Task rounds = MainRounds.LeadAsync(run, () =>
+        Task<RunEnd?> LeadUntilGrowthAsync()
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);
             AggregatorHostOptions observed = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, task), (now, happened) =>
@@ -72,12 +74,26 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
                 if (happened is RunEvent.RoundCommitted committed)
                 {
                     run.Progress.Rounds.Follow(committed.Record);
+                    growth.Follow(committed.Record);
                 }
 
                 code.Hear(happened);
                 above?.Hear(happened);
             });
-            return LeadAsync(run, observed, cancellation);
+            return LeadAsync(run, observed, growth, cancellation);
+        }
+
+        Task rounds = MainRounds.LeadAsync(run, async () =>
+        {
+            RunEnd? end;
+            while ((end = await LeadUntilGrowthAsync()) is null)
+            {
+                options = growth.Options;
+                run.Brief(growth.CreateBrief());
+                task = FederatedTaskFactory.CreateForSeed(options);
+            }
+
+            return end;
         }, cancellation);
         try
         {
@@ -100,12 +116,13 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
         }
     }
 
-    private async Task<RunEnd> LeadAsync(RunScope run, AggregatorHostOptions options, CancellationToken cancellation)
+    private async Task<RunEnd?> LeadAsync(
+        RunScope run, AggregatorHostOptions options, ModelGrowth growth, CancellationToken cancellation)
     {
         if (above is null)
         {
             options = options with { Asking = rounds => rounds with { BeginsInShifts = run.FirstShift is not null } };
-            return await run.Aggregator.Start(options).Result.WaitAsync(cancellation);
+            return await growth.AwaitEndAsync(run.Aggregator.Start(options, growth.RefuseOutdated), cancellation);
         }
 
         // The parent's run announcement does not list the tensors, so a model mismatch is detected only after connecting to the

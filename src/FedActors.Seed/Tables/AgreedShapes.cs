@@ -17,6 +17,13 @@ internal static class AgreedShapes
         }
     }
 
+    /// <summary>Makes the next run ask the sites again, because one of them has further classes or categories.</summary>
+    public static void Forget(FederationStore store, FederationOptions run)
+    {
+        string name = NameOf(RunDescription.Of(run).DataDigest(), run.Run.StartedBy, run.Project);
+        store.Documents.TryReplace(Kind, name, store.Documents.Find(Kind, name), "{}");
+    }
+
     public static JsonDocument? Find(FederationStore store, Sha256Digest request, string? owner, string? project) =>
         store.Documents.Find(Kind, NameOf(request, owner, project)) is { } json ? JsonDocument.Parse(json) : null;
 

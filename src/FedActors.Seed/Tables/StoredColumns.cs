@@ -2,11 +2,15 @@ namespace FedActors.Seed.Tables;
 
 internal static class StoredColumns
 {
-    /// <summary>Returns a run's schema, whether configured or agreed.</summary>
+    /// <summary>Returns the schema that a run began with, whether configured or agreed.</summary>
     public static RunColumns SchemaOf(RegisteredRun run) =>
         OptionsOf(run) is { } options && FederatedTaskFactory.CardOf(options) is var card
             ? new(card.Schema, ModelTerms.Of(options.Model) with { Loss = card.Architecture?.Loss }) { Code = card.Code }
             : new(null, null);
+
+    /// <summary>Returns the options with the words that the agreed schema has gained during training.</summary>
+    public static FederationOptions Grow(FederationOptions run, IReadOnlyList<AddedWord>? added) =>
+        added is null ? run : run with { Data = run.Data with { AgreedSchema = run.Data.AgreedSchema!.Append(added) } };
 
     /// <summary>
     /// Returns the column statistics that may be published, taking into account the statistics of earlier runs. Null if the

@@ -37,6 +37,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>Called with each table description that a site sends.</summary>
     public Action<string, SiteTable>? Described { get; set; }
 
+    /// <summary>Null until the run's rounds begin.</summary>
+    public INewcomers? Newcomers { get; set; }
+
     /// <summary>The digest of the run description that is sent to nodes; null before the first run.</summary>
     public Sha256Digest? DescriptionDigest => _gate.Read(() => _described?.Digest);
 
@@ -129,7 +132,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     /// <summary>Forgets the previous run at this address. Nodes wait until the new run's first step is announced.</summary>
     public void Begin(SiteDecisions decisions) =>
-        _gate.Read(() => (Decisions, _described, _brief, _isBriefExpected) = (decisions, null, null, true));
+        _gate.Read(() => (Decisions, Newcomers, _described, _brief, _isBriefExpected) = (decisions, null, null, null, true));
 
     /// <summary>Begins a run, for which every node must describe its table again.</summary>
     /// <param name="isAgain">Whether the same run is restarting, in which case reports of mismatched files are kept.</param>
@@ -275,6 +278,18 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             return Answer(present, node.Name);
         }
 
+        if (said is not null && Read(said, AgreementJson.Default.WordOffer) is { } offer)
+        {
+            // An offer answers one announcement. The node repeats it if it still applies to the next.
+            RunBrief? present = _gate.Read(() => BriefFor(node.Name));
+            if (present is { Stage: RunStage.Train } && present.Version == after && !Decisions.Excludes(node.Name))
+            {
+                Newcomers?.Hear(node, offer);
+            }
+
+            return Answer(present, node.Name);
+        }
+
         if (said is not null && Read(said, AgreementJson.Default.JudgedModel) is { } judged)
         {
             lock (_gate)
@@ -362,8 +377,14 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             ? new RunBrief(brief.Description?.Run ?? brief.Run,
                 RunStage.Describe) { Version = brief.Version, Description = brief.Description }
             : brief;
-        return brief is null
-            ? (null, NotLeading()) : (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
+        if (brief is null)
+        {
+            return (null, NotLeading());
+        }
+
+        // A region passes on its parent's announcement, but not its sites' words.
+        brief = Newcomers?.Brief(site, brief) ?? brief with { TakesWords = false };
+        return (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
     }
 
     /// <summary>Deserialises a message, or returns null if it is of another type.</summary>

@@ -29,7 +29,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return null;
     }
 
-    public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem)
+    public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem)
     {
         problem = null;
         return null;

@@ -7,6 +7,8 @@ internal static class PermissionNames
     [
         (SitePermissions.Expressions,
             "a run's own conditions, arithmetic and splines, which the site checks for singling out rows"),
+        (SitePermissions.NewCategories,
+            "adding the site's classes and categories to a masked training that has begun, whose new weights reveal its part"),
         (SitePermissions.EventTimes, "sums for each event time, which often differ by a single person"),
         (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite secure "
             + "aggregation"),

@@ -131,6 +131,10 @@ internal static class DataSettings
             + "is number, category, yes-no or date. If \"columns\", or any column's \"mean\" and \"deviation\", are omitted, "
             + "all are derived from the sites' data. \"fedactors data show FILE\" prints the schema of a table.")
             .In(WithSchema)
+        .Set("open-classes", Flag, o => o.HasOpenClasses,
+            "Whether a site that joins an automatic training may add classes to those that data.schema lists. Without such a "
+            + "list, it always may.")
+            .OmittedIfUsual().In(WithSchema)
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
             "Written to the store by seed nodes: the schema that the sites agreed on.")
             .CountsNever().In(WithSchema)

@@ -14,6 +14,9 @@ internal sealed record UnscoredRun(
     /// <summary>Returns a site's name in the scenario, or null.</summary>
     public Func<int, string?>? NameOf { get; init; }
 
+    /// <summary>What a cluster would do differently from the simulation.</summary>
+    public IReadOnlyList<Finding> Differences { get; init; } = [];
+
     public ContributionMeter? Contributions { get; init; }
 
     public PersonalModels? Personal { get; init; }
@@ -44,7 +47,7 @@ internal sealed record UnscoredRun(
             : Summary with { Quality = quality with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
         string? warning = Model is null ? null : Log.WarningFor(Run, summary.Quality);
         Finding[] findings = Model is null ? [] : Log.CollectFindings(Run, site => Name(NameOf, site) ?? $"site {site}");
-        findings = [.. Finding.PartialResult.Collect(End.Reason, End.CommittedRounds), .. findings];
+        findings = [.. Finding.PartialResult.Collect(End.Reason, End.CommittedRounds), .. findings, .. Differences];
         summary = summary with { Quality = ModelSummary.AddFindings(ModelSummary.Warned(summary.Quality, warning), findings) };
         return summary.Measured(test?.Metrics(Task.ClassNames), "test")
             .With(sites with

@@ -43,7 +43,13 @@ internal static class TableLoader
             (schema, rows) = TableScale.Fit(schema, rows, [.. trained.SelectMany(held => held).Order()], csv.Standardise);
         }
 
-        ExampleSet RowsOf(int[] held) => rows.Examples.Subset(held);
+        ExampleSet RowsOf(int[] held)
+        {
+            ExampleSet examples = rows.Examples.Subset(held);
+            examples.FirstFeatures = given?.FirstFeatures;
+            return examples;
+        }
+
         int[] GroupsOf(int[] held) => Array.ConvertAll(held, row => rows.Groups![row]);
         bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
         return new SiteExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)

@@ -74,6 +74,7 @@ internal sealed class RunRecorder
         {
             Participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions(),
             Contributions = _meter,
+            Differences = [.. LateWords.Find(_scenario)],
             NameOf = _scenario.NameOf,
             Personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf),
         };

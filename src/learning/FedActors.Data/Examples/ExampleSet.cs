@@ -39,6 +39,9 @@ public sealed class ExampleSet
     /// <summary>The image shape of each example's features; null if the examples are not images.</summary>
     public PictureShape? Picture { get; private init; }
 
+    /// <summary>If the run's schema has grown, each feature's index in the first schema. Copies of the set lack it.</summary>
+    internal int[]? FirstFeatures { get; set; }
+
     /// <summary>Whether examples carry class labels rather than regression targets.</summary>
     public bool IsClassification => ClassCount > 0;
 
@@ -127,6 +130,24 @@ public sealed class ExampleSet
     {
         TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = Picture,
     };
+
+    /// <summary>Returns a row's features as the run's first schema encoded them, which identifies it across a growth.</summary>
+    internal ReadOnlySpan<float> EncodeAsAtFirst(int row)
+    {
+        ReadOnlySpan<float> features = Features.Slice(row * FeatureCount, FeatureCount);
+        if (FirstFeatures is not { } places)
+        {
+            return features;
+        }
+
+        var first = new float[places.Max() + 1];
+        for (int i = 0; i < features.Length; i++)
+        {
+            first[places[i]] = first[places[i]] == 0 ? features[i] : first[places[i]];
+        }
+
+        return first;
+    }
 
     private static void ThrowIfLengthsDiffer(int featureLength, int featureCount, int count)
     {

@@ -29,6 +29,12 @@ internal sealed record Schema
     public IReadOnlyDictionary<string, string>? Derived { get; init; }
 
     /// <summary>
+    /// If the schema has grown, the feature of the run's first schema that encoded each feature's value; otherwise null. It is
+    /// not serialised.
+    /// </summary>
+    public int[]? FirstFeatures { get; init; }
+
+    /// <summary>
     /// Whether the schema is partial: it specifies only the label, and the columns are determined from the sites' tables.
     /// </summary>
     public bool IsPart => Columns.Count == 0 && Picture is null;

@@ -86,6 +86,9 @@ internal sealed record DataOptions
 
     public Schema? AgreedSchema { get; init; }
 
+    /// <summary>Whether sites may add classes to those that <see cref="Schema"/> lists.</summary>
+    public bool HasOpenClasses { get; init; }
+
     /// <summary>The effective schema; null if columns are matched by position.</summary>
     public Schema? SchemaInForce => (AgreedSchema ?? (Schema is { IsPart: false } ? Schema : null))?.Deriving(Request.Derive);
 

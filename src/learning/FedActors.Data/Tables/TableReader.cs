@@ -208,7 +208,7 @@ internal sealed class TableReader
                 throw Unknown(rows, encoder, text);
             }
 
-            // Treat an unknown level as missing, because a site that joins later may have a level that is not in the schema.
+            // Treat an unknown level as missing, because it may be too rare to disclose, or the model may be unable to grow.
             _strange.Add($"{schema.Name} \"{Cells.Shorten(text)}\"");
         }
 

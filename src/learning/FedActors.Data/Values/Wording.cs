@@ -86,6 +86,25 @@ internal static class Wording
             && (a.StartsWith(b, StringComparison.Ordinal) || b.StartsWith(a, StringComparison.Ordinal) || (least > 3 && 2 * Distance(a, b) <= least));
     }
 
+    /// <summary>
+    /// Whether a word is probably a slip or an abbreviation for a known one. Codes such as W7 and "ward C" never are, and
+    /// neither are north and south.
+    /// </summary>
+    public static bool IsMisspelt(string word, string known)
+    {
+        string[] words = Key(word).Split(' '), others = Key(known).Split(' ');
+        (string a, string b) = (string.Concat(words.Except(others)), string.Concat(others.Except(words)));
+        (int shorter, int longer) = (Math.Min(a.Length, b.Length), Math.Max(a.Length, b.Length));
+        if (shorter < 3 || !(a + b).All(char.IsLetter))
+        {
+            return false;
+        }
+
+        bool isAbbreviated = shorter < 5 && a.AsSpan().CommonPrefixLength(b) == shorter;
+        bool isLongEnough = longer >= 5 || (longer == 4 && a[0] == b[0]);
+        return isAbbreviated || (isLongEnough && Distance(a, b) <= (longer < 10 ? 1 : 2));
+    }
+
     /// <summary>Returns the edit distance, counting substitutions, insertions, deletions and swaps of adjacent letters.</summary>
     private static int Distance(string a, string b)
     {

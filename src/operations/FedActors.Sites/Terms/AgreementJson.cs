@@ -10,6 +10,8 @@ namespace FedActors.Sites.Terms;
 [JsonSerializable(typeof(SiteTable))]
 [JsonSerializable(typeof(SiteDecision))]
 [JsonSerializable(typeof(JudgedModel))]
+[JsonSerializable(typeof(WordOffer))]
+[JsonSerializable(typeof(GrowthVerdict[]))]
 [JsonSerializable(typeof(RunBrief))]
 [JsonSerializable(typeof(FederationStatistics))]
 [JsonSerializable(typeof(RunColumns))]

@@ -12,6 +12,16 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 
+    /// <summary>The words of <see cref="Schema"/> that it has gained during training; null if there are none.</summary>
+    public IReadOnlyList<AddedWord>? Added { get; init; }
+
+    /// <summary>For <see cref="RunStage.Train"/>: whether the seed node answers a <see cref="WordOffer"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TakesWords { get; init; }
+
+    /// <summary>Why this site's last <see cref="WordOffer"/> was refused; null if it was not.</summary>
+    public string? WordRefusal { get; init; }
+
     /// <summary>
     /// Whether the schema has no scaling because no site disclosed its column sums. Each site then scales using statistics of
     /// its own rows.

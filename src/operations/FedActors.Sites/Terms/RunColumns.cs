@@ -7,4 +7,7 @@ internal sealed record RunColumns(Schema? Schema, ModelTerms? Model)
 {
     /// <summary>The digest of the run's code; null if it names none.</summary>
     public string? Code { get; init; }
+
+    /// <summary>The words that the schema has gained during training, which the models of earlier rounds lack.</summary>
+    public IReadOnlyList<AddedWord>? Added { get; init; }
 }

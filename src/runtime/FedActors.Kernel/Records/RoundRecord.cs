@@ -97,6 +97,17 @@ public sealed record RoundRecord
     [JsonInclude]
     internal RoundEncoding? Encoding { get; init; }
 
+    /// <summary>The words that the run's schema has gained up to and including this round; null if there are none.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<AddedWord>? Added { get; init; }
+
+    /// <summary>In a round that grows the model, the sites that load their rows for the next round; otherwise null.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<ClientId>? Awaited { get; init; }
+
+    /// <summary>Whether this round has no updates, and only widens the model for new classes or categories.</summary>
+    internal bool IsGrowth => Added is [.., var latest] && latest.Round == Round.Value;
+
     /// <summary>The round's privacy cost; null if the run has no client-level privacy.</summary>
     public PrivacyCharge? Privacy { get; init; }
 

@@ -50,6 +50,7 @@ internal static class RoundRecordFactory
                     plan.Slots.Any(slot => slot.Budget is not null), plan.UploadsMin, setting.Options.MembersMin,
                     setting.Options.SteeredBy)
                 : null,
+            Added = setting.Added,
             Privacy = privacy,
             Metrics = new RoundMetrics(UpdateNorm: result.UpdateNorm),
             Previous = setting.Previous,

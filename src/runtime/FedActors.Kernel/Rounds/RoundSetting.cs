@@ -29,6 +29,9 @@ public sealed record RoundSetting(
     /// <summary>The last committed decisions of automatic training.</summary>
     internal TrainingControl? Control { get; init; }
 
+    /// <inheritdoc cref="RoundRecord.Added"/>
+    internal IReadOnlyList<AddedWord>? Added { get; init; }
+
     /// <summary>The bound on an update's norm in this round; the sum protocol may adapt it.</summary>
     public double ClipNorm { get; init; } = Options.ClipNorm;
 
@@ -43,6 +46,7 @@ public sealed record RoundSetting(
         Committed = committed.Round,
         Previous = committed.Hash,
         Link = committed.Link,
+        Added = committed.Added,
         Best = committed.Best,
         Control = committed.Control,
         Encoded = committed.Encoding is null ? null : committed,

@@ -23,7 +23,8 @@ internal sealed class ShiftQuorum(RunMachine run)
     /// <summary>The quorum of the present shift; null if the run's own minimums apply.</summary>
     public int? Value { get; private set; }
 
-    public void Recall(RoundRecord last) => _admitted = last.Cohort.Count;
+    /// <remarks>A round that grows the model has no cohort, and admits no shift.</remarks>
+    public void Recall(RoundRecord last) => _admitted = last.IsGrowth ? int.MaxValue : last.Cohort.Count;
 
     /// <summary>A site whose approval names the run's quorum refuses a lower one.</summary>
     public void NoteFailure(RoundMachine failed)

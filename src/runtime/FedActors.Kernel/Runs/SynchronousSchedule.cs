@@ -14,7 +14,11 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
 
     public override void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
-        if (Run.Options.ReconveneMax > TimeSpan.Zero)
+        if (last.Awaited is { } loading)
+        {
+            WaitFor(loading, now, PopulationWait);
+        }
+        else if (Run.Options.ReconveneMax > TimeSpan.Zero)
         {
             WaitFor(last.Cohort, now, Run.Options.ReconveneMax);
         }

@@ -37,8 +37,12 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
     public IReadOnlyList<string>? Warnings { get; init; }
 }
 
-/// <summary>A request to restart an analysis run without the given sites.</summary>
-internal sealed record RestartOrder(IReadOnlyList<string> Without);
+/// <summary>A request to restart an analysis run without some sites, or any run with further ones.</summary>
+internal sealed record RestartOrder(IReadOnlyList<string> Without)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? With { get; init; }
+}
 
 /// <summary>An operator's request to start a run.</summary>
 internal sealed record RunOrder(string Settings);

@@ -171,11 +171,13 @@ internal sealed class AdminEndpoint(ISeedView view)
     }
 
     internal async Task<Problem?> Restart(HttpContext context) =>
-        await Read(context, AdminJson.Default.RestartOrder) is { Without: [_, ..] sites }
+        await Read(context, AdminJson.Default.RestartOrder) is { } order
+            && order is { Without: [_, ..], With: null } or { Without: [], With: [_, ..] }
             ? await Ask(context,
-                () => (For(context).Restart(RunOf(context), sites, NameOf(context), out Problem? problem), problem),
+                () => (For(context).Restart(RunOf(context), order, NameOf(context), out Problem? problem), problem),
                 AdminJson.Default.RunRow)
-            : Malformed("The request body must be {\"without\": [\"SITE\"]} with at least one site.");
+            : Malformed("The request body must be {\"without\": [\"SITE\"]} with at least one site, or "
+                + "{\"without\": [], \"with\": [\"SITE\"]}.");
 
     internal async Task<Problem?> Rounds(HttpContext context)
     {

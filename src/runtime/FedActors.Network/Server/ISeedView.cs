@@ -72,11 +72,11 @@ internal interface ISeedView
     Task RunsChanged { get; }
 
     /// <summary>
-    /// Stops an analysis run and restarts it without the given sites. If a run waits for them and cannot be restarted, ends its
+    /// Stops a run and restarts it with other sites. If a run waits for the removed ones and cannot be restarted, ends its
     /// wait and returns that run. Returns null if the run does not exist.
     /// </summary>
     /// <param name="problem">The reason for refusing the restart; otherwise null.</param>
-    RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem);
+    RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem);
 
     /// <summary>Stores a site's evaluation report. Returns false if there is no such run.</summary>
     /// <param name="problem">Set if the report refers to a model that the run has not produced yet; otherwise null.</param>

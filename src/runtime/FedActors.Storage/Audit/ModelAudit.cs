@@ -75,7 +75,8 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
     /// <summary>Recomputes a round's update norm if the models before and after the round are both stored.</summary>
     public void Recompute(RoundRecord record)
     {
-        if (QueryBlob.IsOfComputation(record) || !_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))
+        if (QueryBlob.IsOfComputation(record) || record.IsGrowth || !_stored.Contains(record.Model)
+            || !_stored.Contains(record.NextModel))
         {
             return;
         }

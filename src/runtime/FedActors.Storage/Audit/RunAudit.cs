@@ -89,6 +89,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
             + $"{record.Configuration.Short}, but the run began with {_configuration?.Short}.");
         notes.Require(_model is null || record.Model == _model, runId, record.Round, "the round starts from model "
             + $"{record.Model.Short}, but the previous round produced {_model?.Short}.");
+        notes.Require(!record.IsGrowth || record.Accepted.Count == 0, runId, record.Round,
+            "the round grows the model, but also counts updates.");
         if (record.ClosedAt < record.StartedAt)
         {
             notes.Warning(runId, record.Round, "the round's end time is earlier than its start time.");

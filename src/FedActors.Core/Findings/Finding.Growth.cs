@@ -1,0 +1,29 @@
+namespace FedActors.Core.Findings;
+
+// Findings on sites that join a run after it has begun.
+[JsonDerivedType(typeof(WordsLeftOut), "words-left-out")]
+[JsonDerivedType(typeof(SiteLeftOut), "site-left-out")]
+[JsonDerivedType(typeof(GrowthAssumed), "growth-assumed")]
+internal abstract partial record Finding
+{
+    /// <summary>The model has not grown by a site's classes or categories. The finding never names them.</summary>
+    public sealed record WordsLeftOut(string Site, string Reason, string Advice) : Finding
+    {
+        public override string Describe() =>
+            $"the model lacks classes or categories that {Site} has, because {Reason}. {Advice}.";
+    }
+
+    /// <summary>A site has connected while boosted trees were being trained.</summary>
+    public sealed record SiteLeftOut(string Site, string Advice) : Finding
+    {
+        public override string Describe() =>
+            $"{Site} has joined too late, because boosted trees keep the sites that they began with. {Advice}.";
+    }
+
+    /// <summary>A simulated model knew a late site's words from the start, but a cluster's model would not gain them.</summary>
+    public sealed record GrowthAssumed(string Site, string Reason, string Advice) : Finding
+    {
+        public override string Describe() => $"the simulated model has the classes and categories that {Site} brings late. On a "
+            + $"cluster it would lack them, because {Reason}. {Advice}.";
+    }
+}

@@ -1,0 +1,79 @@
+namespace FedActors.Seed.Operations;
+
+/// <summary>Derives the run that <c>resume --with</c> starts: the same settings, with sites that came too late.</summary>
+internal sealed class RestartWith(RunCatalog runs, SiteRoster roster)
+{
+    /// <exception cref="MalformedInputException">The run cannot be restarted with these sites.</exception>
+    public string DeriveSettings(RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
+    {
+        FederationOptions run = StartedRuns.OptionsOf(runs.Store, known);
+        if (added.Except(roster.Connected.Except(roster.Revoked)).ToArray() is [var absent, ..])
+        {
+            throw Refuse(run, $"no site named {absent} is connected. `fedactors members` lists the sites.");
+        }
+
+        run = run.Study is null ? WidenTraining(run, added) : WidenStudy(run, known, added, led);
+        return EffectiveConfiguration.Json(run with
+        {
+            Name = NextRun.NameAfter(known.RunId, next => runs.Find(next) is not null),
+            Export = new ExportOptions(), Run = run.Run with { StartedBy = null },
+        });
+    }
+
+    private static MalformedInputException Refuse(FederationOptions run, string reason) => new($"run {run.Name}", reason);
+
+    private FederationOptions WidenTraining(FederationOptions run, IReadOnlyList<string> added)
+    {
+        if (run.Model is not { IsKnownToSites: false, From: null })
+        {
+            throw Refuse(run, $"its initial model has a fixed shape. {GrowthRules.AdviseRestart(run, added[0])}.");
+        }
+
+        IEnumerable<AddedWord> refused = RefusedWords.Load(runs.Store, run.Name)
+            .Where(verdict => added.Contains(verdict.Refusal!.Site)).SelectMany(verdict => verdict.ForRestart ?? [])
+            .Select(word => word.AddIn(0));
+        AddedWord[] words = [.. (StoredEnds.LastOf(runs.Store, run.Name)?.Added ?? []).Concat(refused)
+            .DistinctBy(word => (word.Column, CategoryKey.Of(word.Word)))];
+        bool needsSoftmax = run.Model.Kind == ModelKind.Logistic && words.Any(word => word.Column is null);
+
+        // The new run must not begin before the added sites have described their tables, or wait for a site that has gone.
+        int sites = roster.Connected.Except(roster.Revoked).Except(runs.RecordOf(run.Name)?.Excluded ?? []).Union(added).Count();
+        return run with
+        {
+            Model = run.Model with { Kind = needsSoftmax ? ModelKind.Softmax : run.Model.Kind, Whole = null },
+            Data = run.Data with { AgreedSchema = null, Schema = run.Data.Schema?.Append(words) },
+            Run = run.Run with { MembersMin = Math.Max(sites, run.Run.UploadsMin) },
+        };
+    }
+
+    private FederationOptions WidenStudy(
+        FederationOptions run, RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
+    {
+        if (run.Study!.Privacy is not null)
+        {
+            throw Refuse(run, "its sites would spend its epsilon again. Start a new run with run.sites.");
+        }
+
+        IReadOnlyList<string> sites =
+            FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
+        if (sites.Count == 0)
+        {
+            throw Refuse(run, "its list of sites is not final yet, so every connected site can still take part.");
+        }
+
+        if (added.FirstOrDefault(sites.Contains) is { } present)
+        {
+            throw Refuse(run, $"{present} is already one of its sites.");
+        }
+
+        if (led is { HasEnded: false } && led.SitesWith(site => site.RefusesChangedSites).ToArray() is [_, ..] refusing)
+        {
+            throw Refuse(
+                run, $"nothing was changed. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums "
+                + $"would reveal the contribution of {string.Join(" and ", added)}. Each of them must add \"changed-sites\" to "
+                + "node.policy.permissions and restart its node.");
+        }
+
+        return run with { Run = run.Run with { Sites = [.. sites.Union(added)], MembersMin = 1, UploadsMin = 1 } };
+    }
+}
