@@ -33,17 +33,21 @@ public sealed partial class ExitTests
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
             + "PermitsChangedSites RefusesChangedSites "
             + "Trainers UploadBytesPerSecond UploadsMin",
-        [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region Score Seal Steps TrainLoss WithinClip",
+        [typeof(UpdateNote)] =
+            "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region "
+            + "Score Seal Steps TrainLoss WithinClip",
+        [typeof(FedActors.Core.Payloads.UpdateCheck)] = "IsFaulty IsUnbounded Size",
         [typeof(NamedMetric)] = "Count IsOfTraining Kind Name Total",
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "CellMin Classes Columns GivesSums GrowsTrial IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy "
-            + "RowsMagnitude RowsPerPerson SeriesColumn",
+            "CellMin ChecksOutcomes Classes Columns GivesSums GrowsTrial IsSmall Label Lacks Magnitude MissingWords Parts "
+            + "Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",
-        [typeof(JudgedModel)] = "CellMin Classes HasEnoughRows HasFourthPowers HasMetrics Outputs",
+        [typeof(JudgedModel)] = "CellMin Classes HasEnoughRows HasFourthPowers HasMetrics IsReversed Magnitudes Outputs",
+        [typeof(FedActors.Federation.Tasks.ColumnMagnitude)] = "Column IsLabel Magnitude",
         [typeof(SiteDecision)] = "Cause Decision Flaw HasOwnData Run Threshold",
     };
 

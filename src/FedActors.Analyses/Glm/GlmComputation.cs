@@ -7,6 +7,8 @@ namespace FedActors.Analyses.Glm;
 /// </summary>
 internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : IComputation<GlmState, GlmQuery>
 {
+    private readonly OutcomeCheck _check = new(options.Family, frame.Study);
+
     public GlmState Start() => new(GlmStage.Census);
 
     public GlmQuery? Ask(GlmState state) => state.Stage == GlmStage.Done ? null : new GlmQuery(
@@ -15,7 +17,8 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
 
     public SumLayout Layout(GlmQuery query) =>
         query.Stage == GlmStage.Census
-            ? Census.Layout(frame) : GlmSums.Layout(query.Coding!.Centres.Length, query.Coefficients is null);
+            ? Census.Layout(frame)
+            : _check.AddTo(GlmSums.Layout(query.Coding!.Centres.Length, query.Coefficients is null), query.Stage);
 
     public void Answer(GlmQuery query, ISiteData data, SumWriter sum)
     {
@@ -26,18 +29,27 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         }
 
         Census.RequireAnswerable(frame, data);
-        new GlmSums(options.Family, new Design(frame, query.Coding!), query).Write(data, sum);
+        double[]? predictors = _check.IsAnswered(query.Stage, data) ? new double[data.Rows] : null;
+        new GlmSums(options.Family, new Design(frame, query.Coding!), query).Write(data, sum, predictors);
+        if (predictors is not null)
+        {
+            _check.Answer(predictors, frame.Outcome(data), data, sum);
+        }
     }
 
     public GlmState Update(GlmState state, SumReader total) => state.Stage switch
     {
         GlmStage.Census => Begin(Census.Read(frame, total)),
         GlmStage.Robust => state with { Stage = GlmStage.Done, Fit = WithMeat(state, total) },
-        _ => new NewtonRound(options, frame.HasIntercept, state, total).Next(),
+        _ => new NewtonRound(options, frame.HasIntercept, state, total).Next()
+            with { Reversed = _check.Read(state.Stage, total) },
     };
 
     public AnalysisResult Finish(GlmState state) =>
-        new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
+        new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult() with
+        {
+            Findings = state.Reversed is { } sites ? LabelCheck.Find(sites, pooled: null) : null,
+        };
 
     /// <summary>With G clusters, the variance has the factor G / (G - 1), as in R's sandwich::vcovCL for a glm.</summary>
     private GlmFit WithMeat(GlmState state, SumReader total)

@@ -34,6 +34,9 @@ internal sealed class GlmMethod : IPredictiveMethod
             study, options.FrameIn, frame => Computation.Of(new GlmComputation(options, frame), GlmJson.Default));
     }
 
+    public Computation CreateForFold(AnalysisSettings settings, Study study) =>
+        Create(settings, study with { ChecksOutcomes = false });
+
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
         GlmOptions.Read(settings).Family == Family.Binomial ? PredictionKind.Probability : PredictionKind.Mean;
 

@@ -52,6 +52,9 @@ internal sealed record GlmState(GlmStage Stage)
     public int Iterations { get; init; }
 
     public GlmFit? Fit { get; init; }
+
+    /// <summary>The sites at which the latest coefficients were worse than guessing; null if there are none.</summary>
+    public string[]? Reversed { get; init; }
 }
 
 /// <param name="Objective">The deviance plus the penalty.</param>

@@ -18,7 +18,8 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
         .Exact("information", SymmetricSystem.PackedLength(columns)).Exact("score", columns)
         .Exact("deviance").Exact("pearson").Exact(isFirst ? "saturated" : "repeats").Exact("null", 3);
 
-    public void Write(ISiteData data, SumWriter sum)
+    /// <param name="predictors">Receives the linear predictor of each row, unless it is null.</param>
+    public void Write(ISiteData data, SumWriter sum, double[]? predictors)
     {
         double[] outcomes = design.Frame.Outcome(data);
         double[] offsets = design.Frame.Offset(data) ?? data.Cached(typeof(GlmSums), () => new double[data.Rows]);
@@ -41,6 +42,11 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
             else
             {
                 Start(outcomes.AsSpan(first, block.Rows), offsets.AsSpan(first, block.Rows));
+            }
+
+            if (predictors is not null)
+            {
+                Array.Copy(_predictors, 0, predictors, first, block.Rows);
             }
 
             block.AddCrossProducts(_weights, sum.Values("information"));

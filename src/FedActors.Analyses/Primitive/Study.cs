@@ -51,6 +51,14 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool LacksTrial { get; init; }
 
+    /// <summary>Whether all nodes can say if a logistic regression is worse than guessing at their site.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool ChecksOutcomes { get; init; }
+
+    /// <summary>The findings on the sites' columns; null if there are none, and in queries.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<Finding>? Findings { get; init; }
+
     /// <summary>Whether people have several rows, so that answers have a <see cref="PeopleField"/>.</summary>
     internal bool CountsPeople => RowsPerPerson > 0;
 

@@ -40,6 +40,10 @@ public sealed record AnalysisResult(string Title)
     /// <summary>Warnings about the result, as complete sentences.</summary>
     public IReadOnlyList<string>? Warnings { get; init; }
 
+    /// <summary>The facts behind some of the warnings; null if there are none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<Finding>? Findings { get; init; }
+
     /// <summary>Kaplan-Meier curves, one for each group.</summary>
     [JsonInclude]
     internal IReadOnlyList<SurvivalCurve>? Curves { get; init; }

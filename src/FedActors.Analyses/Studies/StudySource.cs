@@ -27,7 +27,8 @@ internal sealed class StudySource : IStudySource
             _pages.Put(page);
         }
 
-        (_plan, _study, _studyJson) = (plan, study, JsonSerializer.SerializeToElement(study, ResultJson.Default.Study));
+        (_plan, _study) = (plan, study);
+        _studyJson = JsonSerializer.SerializeToElement(study with { Findings = null }, ResultJson.Default.Study);
         _computations = Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, study with { Pages = _pages }));
         _roundsMax = Each(i => StudyNeeds.MethodOf(plan.Analyses[i], methods).RoundsMax);
         _screening = new(study.Derived, StudyNeeds.Of(plan, methods).Expressions);
@@ -102,7 +103,7 @@ internal sealed class StudySource : IStudySource
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
-            return IsWritable(result) ? result
+            return IsWritable(result) ? StudyFindings.AddTo(result, _study)
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(

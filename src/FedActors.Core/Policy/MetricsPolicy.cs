@@ -62,6 +62,7 @@ public sealed record MetricsPolicy
         Score: note.Score is { } score && Blur(score.By, score.Value, secrets) is { } told ? new SiteScore(score.By, told) : null)
     {
         Region = note.Region,
+        Check = note.Check,
         Metrics = Release(note.Metrics, secrets),
         HasMetricProblem = note.HasMetricProblem && Allows(SiteMetrics.NamedMetrics),
     };

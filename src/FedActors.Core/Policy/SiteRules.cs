@@ -27,9 +27,19 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
     public UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note)
     {
         UpdateNote disclosed = site.Metrics.Within(task.MayBeTold).Release(note, site.Secrets);
-        return !task.MayMaskMetrics ? disclosed : disclosed with
+        if (!task.MayMaskMetrics)
         {
-            Metrics = site.Metrics.Release(note.Metrics, site.Secrets),
+            // A plain update shows its size anyway.
+            return task.MayBeTold == SiteMetrics.All ? disclosed : disclosed with { Check = null };
+        }
+
+        bool tellsCheck = site.Metrics.For(note.Examples) is { Noise: 0 } policy && policy.Allows(SiteMetrics.TrainLoss);
+        UpdateCheck? check = tellsCheck ? note.Check : null;
+        return disclosed with
+        {
+            Metrics =
+                SizeMetrics.Append(site.Metrics.Release(note.Metrics, site.Secrets), check, task.Masked!.Setting.MetricSlots),
+            Check = check,
             HasMetricProblem = note.HasMetricProblem && site.Metrics.Allows(SiteMetrics.NamedMetrics),
         };
     }

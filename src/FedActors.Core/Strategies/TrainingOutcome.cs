@@ -24,6 +24,9 @@ public abstract record TrainingOutcome
 
         /// <summary>A fall-back that the trainer took, for the site's own log; null if it took none.</summary>
         internal string? Notice { get; init; }
+
+        /// <summary>The reported loss as a multiple of the one that is minimised, which has a standardised label.</summary>
+        internal double LossUnit { get; init; } = 1;
     }
 
     /// <summary>Training failed; the contents of the update are undefined.</summary>

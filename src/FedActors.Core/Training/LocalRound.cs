@@ -48,6 +48,8 @@ internal static class LocalRound
             trained = trained with { Examples = Math.Clamp(tested?.Examples ?? 1, 1, trained.Examples) };
         }
 
+        var guard = new UpdateGuard(centre, strategy, task, model, cancellation);
+        bool isFaulty = guard.Contain(update, trained);
         Compensate(strategy, task, trained.Steps, model.Shape, update);
         if (centre.ClipNorm is { } own)
         {
@@ -80,7 +82,8 @@ internal static class LocalRound
             task.Local.TellWithinClip ? isWithinClip : null,
             Score: score)
         {
-            Metrics = (tested?.Metrics).Tested().Concat(trained.Metrics ?? []).OrNull(),
+            Metrics = (tested?.Metrics).Tested().Concat(guard.Filter(trained.Metrics ?? [])).OrNull(),
+            Check = guard.Describe(update, isFaulty),
             HasMetricProblem = tested?.Problem is not null || trained.HasMetricProblem,
         })
         {

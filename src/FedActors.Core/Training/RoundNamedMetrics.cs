@@ -10,7 +10,7 @@ internal static class RoundNamedMetrics
     {
         // The validation loss travels as a named metric, but has its own place in the record.
         static IReadOnlyList<NamedMetric>? OfScripts(IEnumerable<NamedMetric>? all) =>
-            all?.Where(metric => !ValidationPool.IsLoss(metric)).OrNull();
+            all?.Where(metric => !ValidationPool.IsLoss(metric) && !SizeMetrics.Includes(metric)).OrNull();
         IReadOnlyList<NamedMetric>?[] sites = [.. notes.Select(note => OfScripts(note.Metrics))];
         string? problem = null;
         IReadOnlyList<NamedMetric>? named = plan.Privacy is not null ? null

@@ -118,8 +118,10 @@ internal sealed class TrainingAggregation : IAggregation
             }
         }
 
+        double? damping = options.Rule is null ? UpdateWatch.ComputeDamping(plan, sum) : null;
+        double? denominator = damping is null ? plan.Denominator : damping * strategy.DivisorOf(sum.TotalWeight);
         return (RoundClose.Run(
-            strategy, sum, model.Values, next, plan.Denominator, round, own, plan.Local.SendsModel, model.Shape), gain);
+            strategy, sum, model.Values, next, denominator, round, own, plan.Local.SendsModel, model.Shape), gain);
     }
 
     public void Keep(RoundRecord committed)

@@ -36,10 +36,11 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         bool hasGrown = setting.Added?[^1].Round == setting.Committed.Value;
         TrainingControl? control =
             hasGrown ? Controller!.CatchUpAfterGrowth(setting.Control!, setting.Committed.Value) : setting.Control;
-        return Encoding.Plan(Controller?.Plan(plan, control) ?? plan, _lastEncoding);
+        return Encoding.Plan(UpdateWatch.Plan(Controller?.Plan(plan, control) ?? plan, options), _lastEncoding);
     }
 
-    public override RoundPlan BeforeClose(RoundPlan plan) => Encoding.BeforeClose(plan);
+    public override RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes) =>
+        Encoding.BeforeClose(plan.Control is null ? plan : plan with { Notes = [.. notes] });
 
     public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times) => _sizer.Learn(plan, times);
 
@@ -48,6 +49,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     public override RoundRecord Describe(
         RoundRecord record, RoundPlan plan, RoundSetting setting, IReadOnlyList<UpdateNote> notes, CloseResult result)
     {
+        plan = UpdateWatch.Learn(plan, record, notes, result);
         UpdateNote[] own = [.. notes.Where((_, index) => plan.Has(record.Accepted[index].Key))];
 
         // Site metrics have no privacy noise, so they are omitted from the record of a round with differential privacy or

@@ -41,10 +41,14 @@ internal static partial class Outbound
         note.Score is { } score && metrics.Allows(score.By.IsMoreBetter() ? SiteMetrics.TestAccuracy : SiteMetrics.TestLoss)
             ? new SiteScore(score.By, score.Value) : null)
     {
-        Metrics = note.Metrics?.Where(metrics.Allows).OrNull(),
+        Metrics = note.Metrics?.Where(metric => metrics.Allows(metric) || IsMaskedSize(metric)).OrNull(),
+        Check = note.Check,
         InputTag = note.InputTag,
         HasMetricProblem = note.HasMetricProblem && metrics.Allows(SiteMetrics.NamedMetrics),
     };
+
+    /// <summary>Whether this is only the name of a size that the client has put under the masks, as the policy allowed.</summary>
+    private static bool IsMaskedSize(NamedMetric metric) => SizeMetrics.Includes(metric) && metric is { Total: 0, Count: 0 };
 
     private static Capabilities? Of(Capabilities? claims, long examples, MetricsPolicy metrics)
     {

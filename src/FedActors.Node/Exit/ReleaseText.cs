@@ -22,6 +22,8 @@ internal static class ReleaseText
         note.Score is { } score ? $", test {score.By.Name()} {score.Value}" : null,
         note.Metrics is { } metrics ? $", metrics {string.Join(", ", metrics.Select(metric => metric.Label))}" : null,
         note.InputTag is not null ? ", a tag that shows whether the same task gave the same update before" : null,
+        note.Check?.Size is { } size ? $", norm 2^{size}" : null,
+        note.Check is { IsFaulty: true } ? ", a notice that the trainer's update was faulty and was held back" : null,
         note.HasMetricProblem ? ", a notice that a metric could not be computed" : null);
 
     /// <summary>Converts named metrics to the values of a log entry.</summary>

@@ -21,6 +21,7 @@ internal sealed class SiteExit(
     private (string? Text, long At) _trouble;
     private (string Run, SiteDecision Decision)? _told;
     private (string Run, string Json)? _offered;
+    private volatile string? _describedRun;
 
     /// <summary>Creates the instance for a concurrent run. The new instance contacts the current leader first.</summary>
     public SiteExit ForLane(string run, ILogger runLog)
@@ -121,6 +122,7 @@ internal sealed class SiteExit(
             return SendAsync(new SiteDecision { HasOwnData = true }, AgreementJson.Default.SiteDecision, cancellation);
         }
 
+        _describedRun = part.Run;
         SiteTable? table = DescriptionOf(part, withSums);
         if (table is not null && part.Description is { Study: null } run)
         {
@@ -254,7 +256,29 @@ internal sealed class SiteExit(
                     part.Description is { Protection.IsMasked: false } ? scores.Counts?.Examples >= part.Rules.RowsMin : null,
                 HasFourthPowers = scores.Counts?.FourthPowers is not null,
         };
-        return SendAsync(report, AgreementJson.Default.JudgedModel, cancellation);
+        return SendAsync(hasScores ? AddChecks(report, part!, scores!) : report, AgreementJson.Default.JudgedModel, cancellation);
+    }
+
+    /// <summary>Adds the signs of a reversed label and of other units, as far as the policy allows.</summary>
+    private JudgedModel AddChecks(JudgedModel report, SiteRun part, SiteScores scores)
+    {
+        ModelMetrics? own = scores.Counts is { Classes: 2 } counts ? ModelMetrics.Of(counts) : null;
+        bool isReversed = StudyPolicy.PermissionsOf(part.Rules).HasFlag(SitePermissions.FiguresBySite)
+            && own?.RarestClassExamples >= part.Rules.RowsMin
+            && LabelCheck.IsReversed(LabelCheck.MeasureSkill(own), part.Description?.Sites?.Count ?? 0)
+            && Record(Release(part, "message", "reported to the seed node that the model is worse than guessing at this site"));
+        report = report with { IsReversed = isReversed };
+        if (_describedRun == part.Run || part.Data?.Rows is null || DescriptionOf(part, withSums: false) is not { } table)
+        {
+            return report;
+        }
+
+        JudgedModel described = report with { Magnitudes = table.ListMagnitudes() };
+        SiteLogEntry entry = Release(part, "columns", "names and orders of magnitude of the numeric columns") with
+        {
+            Values = JsonSerializer.SerializeToElement(described, AgreementJson.Default.JudgedModel),
+        };
+        return Record(entry) ? described : report;
     }
 
     /// <summary>Reports a model's performance on the site's test rows, as far as the policy allows.</summary>

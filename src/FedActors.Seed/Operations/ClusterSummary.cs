@@ -38,10 +38,8 @@ internal static class ClusterSummary
     {
         double? worst = centres.WorstFrom + (1.0 / ScoreDigits.Steps)
             ?? centres.Rows.Where(row => row.Round == centres.ExportedRound).Min(row => row.Accuracy);
-        return !(2 * worst < accuracy) ? null
-            : $"at one or more sites, the model is right for at most {Figures.Percent(worst)} of the test rows. Check that all "
-                + "sites mean the same by their columns. If a large site holds other classes than the rest, limit its weight "
-                + "with run.examples-max.";
+        return LabelCheck.DescribeWorstSite(accuracy, worst) is not { } warning ? null
+            : $"{warning} If a large site holds other classes than the rest, limit its weight with run.examples-max.";
     }
 
     /// <summary>

@@ -118,7 +118,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             if (summary.Summary is { } scored)
             {
                 Finding[] refused = [.. RefusedWords.Load(runs.Store, run).Select(verdict => verdict.Refusal!)];
-                summary = summary with { Summary = ModelSummary.AddFindings(scored, refused) };
+                Finding[] faults = SiteChecks.Load(runs.Store, run).CollectFindings(card.Schema, summary, NameOf);
+                summary = summary with { Summary = ModelSummary.AddFindings(scored, [.. refused, .. faults]) };
             }
 
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;

@@ -212,7 +212,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
                 + "column is still used as a feature");
         string? series = SiteTable.SeriesWarning(sites.Select(site => site.Table));
         SeriesWarnings.Save(run.Store, run.Name, series);
-        foreach (string note in draft.Notes.Concat(unknown).Append(series).OfType<string>())
+        var checks = SiteChecks.Collect(sites);
+        checks.Save(run.Store, run.Name);
+        IEnumerable<string> units = checks.FindOtherUnits(schema).Select(finding => finding.Describe());
+        foreach (string note in draft.Notes.Concat(unknown).Concat(units).Append(series).OfType<string>())
         {
             run.Log.Event(LogLevel.Warning, "columns", note);
         }

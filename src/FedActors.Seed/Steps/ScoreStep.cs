@@ -57,6 +57,7 @@ internal sealed class ScoreStep : IRunStep
         int quorum = run.Options.Run.UploadsMin;
         IReadOnlyDictionary<ClientId, JudgedModel> evaluated =
             await EvaluateAsync(run, sites, last.ClosedAt - last.StartedAt, cancellation);
+        SiteChecks.Add(run.Store, run.Name, [.. evaluated.Select(site => (run.Lane.NameOf(site.Key), site.Value))]);
         Dictionary<ClientId, JudgedModel> cohort = isMasked ? ScoreCohort.OfMaskedRun(evaluated, quorum)
             : ScoreCohort.OfUnmaskedRun(evaluated, run.Store.Reports.Of(run.Name), (last.Best?.Round ?? last.Round).Value);
         JudgedModel[] results = [.. cohort.Values];

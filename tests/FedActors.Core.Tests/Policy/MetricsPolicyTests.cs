@@ -37,6 +37,7 @@ public sealed class MetricsPolicyTests
         [nameof(UpdateNote.InputTag)] = SiteMetrics.None,
         [nameof(UpdateNote.Score)] = SiteMetrics.TestAccuracy,
         [nameof(UpdateNote.Region)] = SiteMetrics.All,
+        [nameof(UpdateNote.Check)] = SiteMetrics.All,
         [nameof(UpdateNote.Metrics)] = SiteMetrics.NamedMetrics,
         [nameof(UpdateNote.HasMetricProblem)] = SiteMetrics.NamedMetrics,
     };
@@ -61,7 +62,7 @@ public sealed class MetricsPolicyTests
         var report = new CentreReport(3, 0.5, 2.5, 0.75, 0.25) { Scores = new PackedScores(2, 0, "AQID"), Rows = 9 };
 
         NamedMetric[] named = [new("dice", MetricKind.Mean, 0.5, 1)];
-        (note, report) = (note with { Metrics = named, HasMetricProblem = true }, report with { Metrics = named });
+        (note, report) = (note with { Metrics = named, HasMetricProblem = true, Check = new() }, report with { Metrics = named });
         note = note with { InputTag = [1] };
 
         AssertDecided(OfNotes, note, policy => policy.Release(note, null));

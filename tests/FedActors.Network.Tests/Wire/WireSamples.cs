@@ -20,6 +20,8 @@ namespace FedActors.Network.Tests.Wire;
 /// <summary>One message of each kind, with every optional field set where there is one; golden files hold their text.</summary>
 internal static class WireSamples
 {
+    private static readonly UpdateBound Bound = new() { Usual = -3.5, Rows = 256, Shrinks = true, IsExcluded = true };
+
     public static readonly Sha256Digest Model = Sha256Digest.Of("model"u8);
 
     public static readonly Sha256Digest Body = Sha256Digest.Of("body"u8);
@@ -161,7 +163,8 @@ internal static class WireSamples
         ["train-task.paced"] = FromSeed(
             new ClientMessage.TrainTask(Key, Model, 7, new LocalTraining(), TimeSpan.FromSeconds(30)) { StepsExpected = 40 }),
         ["train-task.automatic"] = FromSeed(new ClientMessage.TrainTask(
-            Key, Model, 7, new LocalTraining { Automatic = new(true, true) { GradientStep = 0.1 } }, TimeSpan.FromSeconds(30))),
+            Key, Model, 7, new LocalTraining { Automatic = new(true, true) { GradientStep = 0.1, Bound = Bound } },
+            TimeSpan.FromSeconds(30))),
         ["train-task.protection"] = FromSeed(new ClientMessage.TrainTask(
             Key, Model, 7, new LocalTraining { Automatic = new(true, true) { Protection = new(3) { Classes = [2], Share = 0.5 } } },
             TimeSpan.FromSeconds(30))),
@@ -177,6 +180,7 @@ internal static class WireSamples
         ["update-ready.metrics"] = FromNode(new AggregatorMessage.UpdateReady(Key, new UpdateNote(Body, 6000, 600, null, null, null)
         {
             Metrics = [new NamedMetric("größe/mm", MetricKind.RootMean, 12.5, 50) { IsOfTraining = true }], HasMetricProblem = true,
+            Check = new UpdateCheck { Size = -2.25, IsUnbounded = true, IsFaulty = true },
         })),
         ["welcome.roles"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with
         {

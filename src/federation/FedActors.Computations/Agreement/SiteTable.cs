@@ -51,6 +51,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GrowsTrial { get; init; }
 
+    /// <summary>Whether the node knows the check for a reversed outcome. Nodes of earlier releases do not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ChecksOutcomes { get; init; }
+
     /// <summary>
     /// Whether the site has fewer rows than its disclosure threshold. Such a site discloses only its column names and whether
     /// each column is numeric.
@@ -107,6 +111,20 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         RowsPerPerson = cellMin > 1 && rows.People.Repeat ? rows.RowsPerPerson : null,
         SeriesColumn = rows.People.All >= cellMin ? rows.SeriesColumn : null,
     };
+
+    /// <summary>Returns the magnitudes that <see cref="UnitCheck"/> compares. A study has its label among the columns.</summary>
+    public ColumnMagnitude[] ListMagnitudes()
+    {
+        List<ColumnMagnitude> found = [.. Columns
+            .Where(each => each is { Kind: ColumnKind.Number, Words: null, IsBinary: false, IsPercent: false, PassedOver: null })
+            .Select(each => new ColumnMagnitude(each.Name, each.Magnitude, DataRequest.Names([Label], each.Name)))];
+        if (Classes is null && Label.Length > 0 && !Columns.Any(each => DataRequest.Names([Label], each.Name)))
+        {
+            found.Add(new(Label, Magnitude, IsLabel: true));
+        }
+
+        return IsSmall ? [] : [.. found];
+    }
 
     /// <summary>Returns the warning for tables of which one looks like a time series, or null.</summary>
     public static string? SeriesWarning(IEnumerable<SiteTable?> sites) =>

@@ -26,6 +26,7 @@ internal static class StudyDescription
         GivesSums = false,
         MissingWords = table.Options.MissingWords,
         SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
+        ChecksOutcomes = true,
         GrowsTrial = table.Options.Label is not null,
     };
 

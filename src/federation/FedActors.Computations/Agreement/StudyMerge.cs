@@ -6,9 +6,6 @@ namespace FedActors.Computations.Agreement;
 /// </summary>
 internal sealed class StudyMerge
 {
-    // Magnitudes are rounded powers of two, so this difference means a factor above 16.
-    private const int DoubtfulMagnitudes = 5;
-
     private readonly StudyPlan _plan;
     private readonly AnalysisNeeds _needs;
 
@@ -74,7 +71,11 @@ internal sealed class StudyMerge
         RequireUsed(columns, StudySettings.Reference, _plan.References?.Keys);
         RequireUsed(columns, StudySettings.Levels, _plan.Levels?.Keys);
         NoteMissingWords();
-        columns.ForEach(NoteUnits);
+        Finding[] units = UnitCheck.Find(
+            _sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns.Select(column => column.Name));
+
+        // Trees show their findings in the model's summary.
+        _notes.AddRange(_plan.TrainsTrees ? [] : units.Select(finding => finding.Describe().TrimEnd('.')));
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
@@ -101,6 +102,8 @@ internal sealed class StudyMerge
             CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0,
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
+            Findings = units is [] ? null : units,
+            ChecksOutcomes = !_plan.TrainsTrees && _sites.Length > 1 && _sites.All(each => each.Table.ChecksOutcomes),
             LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
         };
     }
@@ -176,18 +179,6 @@ internal sealed class StudyMerge
             Levels = StudyLevels.Of(_plan, name, merged, found, _notes),
             HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),
         };
-    }
-
-    private void NoteUnits(StudyColumn column)
-    {
-        (string Site, SiteColumn Column)[] measured = [.. Found(column.Name)
-            .Where(each => each.Column is { Kind: ColumnKind.Number, Words: null, IsBinary: false, IsPercent: false })
-            .OrderBy(each => each.Column.Magnitude)];
-        if (measured is [var low, .., var high] && high.Column.Magnitude - low.Column.Magnitude >= DoubtfulMagnitudes)
-        {
-            _notes.Add($"column \"{column.Name}\" has far smaller values at {low.Site} than at {high.Site}. If a site uses "
-                + "another unit, convert it there with data.derive");
-        }
     }
 
     private void NoteMissingWords()

@@ -49,6 +49,7 @@ internal sealed record UnscoredRun(
         Finding[] findings = Model is null ? [] : Log.CollectFindings(Run, site => Name(NameOf, site) ?? $"site {site}");
         findings = [.. Finding.PartialResult.Collect(End.Reason, End.CommittedRounds), .. findings, .. Differences];
         summary = summary with { Quality = ModelSummary.AddFindings(ModelSummary.Warned(summary.Quality, warning), findings) };
+        summary = Model is null ? summary : summary with { Quality = AddSiteChecks(summary.Quality, test!, sites) };
         return summary.Measured(test?.Metrics(Task.ClassNames), "test")
             .With(sites with
             {
@@ -58,6 +59,34 @@ internal sealed record UnscoredRun(
                     Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
             })
             .WithNotesOn(Task.Card, Model);
+    }
+
+    /// <summary>Adds the warnings about other units and reversed labels. A privacy budget does not pay for them.</summary>
+    private ModelSummary? AddSiteChecks(ModelSummary? quality, ModelScores test, CentresSummary sites)
+    {
+        if (Run is not { Privacy: null, Local.ExamplePrivacy: null })
+        {
+            return quality;
+        }
+
+        bool hasTwoClasses = (test.Counts?.Classes ?? Task.ClassNames?.Count) == 2;
+        bool hasRealSites = Task.Table?.Examples.Names is not null;
+        if (WithholdsSiteScores && (hasTwoClasses || hasRealSites))
+        {
+            sites = CentreSurvey.Take(Task, Participation, Model, contributions: null, Summary.Threads);
+        }
+
+        Finding[] reversed =
+            hasTwoClasses ? LabelCheck.Find(sites, site => Name(NameOf, site) ?? $"site {site}", reported: []) : [];
+        if (quality is not null && hasRealSites && reversed is [])
+        {
+            // Under masks, a cluster learns the worst accuracy only in steps.
+            double? worst = sites.Accuracy is { Worst: var exact }
+                ? Math.Ceiling(exact * ScoreDigits.Steps) / ScoreDigits.Steps : null;
+            quality = quality with { SiteWarning = LabelCheck.DescribeWorstSite(sites.Metrics?.Accuracy, worst) };
+        }
+
+        return ModelSummary.AddFindings(quality, [.. Task.DataFindings, .. reversed]);
     }
 
     private ModelSummary? QualityOf(ModelScores test, CentresSummary sites) => test switch

@@ -27,6 +27,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>A few lines that summarise the data that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
+    /// <summary>The findings on the sites' tables, for the run's summary.</summary>
+    public IReadOnlyList<Finding> DataFindings { get; init; } = [];
+
     /// <summary>
     /// The trainable part of the model. Null unless this process holds the whole model and trains only part of it.
     /// </summary>
@@ -158,6 +161,11 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     /// <summary>The groups of <see cref="Test"/> and of each <see cref="LocalTest"/>; null without groups.</summary>
     public (int[] Pooled, int[][] Local)? HeldOutGroups { get; init; }
+
+    /// <summary>Compares the units of real sites. The parts of an artificial partition cannot differ in them.</summary>
+    public Finding[] FindOtherUnits() => Schema is not { } schema || Names is not { Count: > 1 } ? [] : UnitCheck.Find(
+        Names.Zip(Train, (name, rows) => (name, UnitCheck.MeasureMagnitudes(schema, rows))),
+        schema.Columns.Select(each => each.Name));
 
     /// <summary>Returns the examples that a site has held out or, if there are none, its part of the pooled ones.</summary>
     public (ExampleSet Rows, int[]? Groups) OwnTestOf(int site)

@@ -94,6 +94,7 @@ internal static class FederatedTaskFactory
             Card = CardOf(options) with { Schema = examples.Schema },
             Picture = examples.Picture(),
             DataLines = [.. examples.Notes, .. ValidationSplit.NotesOn(options, examples)],
+            DataFindings = examples.FindOtherUnits(),
             Comparisons = options.SyntheticTraining ? null : new NetworkComparisons(options, examples),
             Table = options.Data.IsTable || (options.ReadsSiteData && examples.Train[0].Picture is null)
                 ? new TableExamples(spec, examples) : null,

@@ -82,6 +82,7 @@ internal static class ProcessTask
                     .. ValidationSplit.NotesOn(options, examples),
                 ],
                 Processes = processes,
+                DataFindings = examples?.FindOtherUnits() ?? [],
                 Comparisons = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,
                 Rest = rest,

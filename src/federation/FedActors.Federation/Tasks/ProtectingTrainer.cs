@@ -16,7 +16,7 @@ internal sealed class ProtectingTrainer(ITrainer inner, ExampleSet examples) : I
             return inner.Train(task, model, update, cancellation);
         }
 
-        float[] teacher = RecallTeacher(task, protection.Since, model);
+        float[] teacher = RecallTeacher(task, protection.Since, task.Received is { } received ? received.Span : model);
         int[] lacking = [.. Enumerable.Range(0, examples.ClassCount).Intersect(protection.Classes ?? [])
             .Where(label => !examples.Labels.Contains(label))];
         if (lacking.Length > 0)

@@ -7,5 +7,6 @@ internal static class TrainingFindings
     public static Finding[] Collect(RunOptions run, RoundRecord last, Func<int, string> nameOf) =>
     [
         .. CoverageFindings.CheckModel(run, last, nameOf),
+        .. UpdateWatch.FindFaults(last, nameOf),
     ];
 }

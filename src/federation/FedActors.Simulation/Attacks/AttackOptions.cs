@@ -7,6 +7,8 @@ internal sealed record AttackOptions
     public double Share { get; init; } = 0.2;
 
     public double? Strength { get; init; }
+
+    public int FromRound { get; init; } = 1;
 }
 
 /// <summary>The kinds of forged update that malicious sites send instead of their real update.</summary>

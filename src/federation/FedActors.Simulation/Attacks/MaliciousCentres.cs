@@ -34,6 +34,18 @@ internal sealed class MaliciousCentres
     /// <param name="plan">The open round's plan, from which the attackers learn the cohort; null if the round has ended.</param>
     public Func<CancellationToken, LocalUpdate> WorkOf(LocalCentre centre, TrainingTask asked, ModelVector model, RoundPlan? plan)
     {
+        if (asked.Round.Value < _options.FromRound)
+        {
+            return cancellation => LocalRound.Run(centre, asked, model, cancellation);
+        }
+
+        // Noise stands for a broken trainer, so it arises before the node checks the update.
+        if (_options.Kind == AttackKind.Gaussian && asked.Local.Automatic?.Bound is not null && Has(asked.Client))
+        {
+            var noisy = new NoisyTrainer(centre.Trainer, _options.Strength ?? NoiseStrength);
+            return cancellation => LocalRound.Run(centre with { Trainer = noisy }, asked, model, cancellation);
+        }
+
         if (_options.Kind is AttackKind.LabelFlip or AttackKind.ModelReplacement && Has(asked.Client))
         {
             ITrainer misled = _task.MisledTrainerOf!(asked.Client);

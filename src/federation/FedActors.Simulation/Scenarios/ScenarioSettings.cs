@@ -130,7 +130,7 @@ internal static class ScenarioSettings
         .Set("kind", OneOf<AttackKind>(), o => o.Kind, (o, v) => o with { Kind = v },
             "none\n"
             + "sign-flip          the negated update, times strength (10)\n"
-            + "gaussian           noise whose norm is strength times the update's (100)\n"
+            + "gaussian           noise whose norm is strength times the update's (100); in an automatic run, a broken trainer\n"
             + "alie               \"a little is enough\": the honest mean minus strength standard deviations (derived from the cohort size)\n"
             + "ipm                \"inner-product manipulation\": the honest mean times -strength (0.1)\n"
             + "label-flip         an update trained on wrong labels\n"
@@ -139,6 +139,8 @@ internal static class ScenarioSettings
             + "With alie, ipm and copycat, the attackers know the honest updates of their round.")
         .Set("share", Number(0, 1), o => o.Share, (o, v) => o with { Share = v }, "The fraction of all sites that are "
             + "attackers, chosen by the random seed. A sampled cohort may contain a larger fraction.")
+            .In(Attacked)
+        .Set("from-round", Whole(1), o => o.FromRound, (o, v) => o with { FromRound = v }, "The first round of the attack.")
             .In(Attacked)
         .Set("strength", Number(above: 0, max: 1e6).OrNull(1), o => o.Strength, (o, v) => o with { Strength = v },
             "The strength of the attack; null uses the default for the attack's kind, shown in parentheses above.")

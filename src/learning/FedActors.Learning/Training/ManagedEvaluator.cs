@@ -125,7 +125,11 @@ internal static class Evaluations
 
     /// <inheritdoc cref="InUnitsOf(ExampleSet, Evaluation)"/>
     public static TrainingOutcome InUnitsOf(ExampleSet examples, TrainingOutcome outcome) => examples.TargetDeviation != 1 && outcome is TrainingOutcome.Trained trained
-        ? trained with { TrainLoss = trained.TrainLoss * UnitOf(examples), GlobalModel = trained.GlobalModel is { } received ? InUnitsOf(examples, received) : null }
+        ? trained with
+        {
+            TrainLoss = trained.TrainLoss * UnitOf(examples), LossUnit = UnitOf(examples),
+            GlobalModel = trained.GlobalModel is { } received ? InUnitsOf(examples, received) : null,
+        }
         : outcome;
 
     private static double UnitOf(ExampleSet examples) => examples.TargetDeviation * examples.TargetDeviation;

@@ -183,6 +183,16 @@ internal static class RequestSummary
             yield return "which of the model's classes this site holds";
         }
 
+        if (run is { Method.Automatic: not null, Protection.IsMasked: true } && !isPrivate && Allows(SiteMetrics.TrainLoss))
+        {
+            yield return $"a notice if the trainer's update is faulty, and the size of each update{masked}";
+        }
+
+        if (run.Protection.IsMasked && !isPrivate && Allows(SiteMetrics.TestScores))
+        {
+            yield return "a notice if the model is worse than guessing here, if the policy allows this site's own scores";
+        }
+
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))
         {
             yield return "sums of the errors on the held-out rows and counts of those rows by predicted probability (masked if "

@@ -28,6 +28,13 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasFourthPowers { get; init; }
 
+    /// <summary>Whether a model of two classes is clearly worse than guessing on the site's test rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsReversed { get; init; }
+
+    /// <summary>The magnitudes of a table that the site has not described, because it joined later; otherwise null.</summary>
+    public ColumnMagnitude[]? Magnitudes { get; init; }
+
     /// <summary>Whether the node can contribute to the sum of the model's test scores.</summary>
     public bool HasScores => Classes > 0 || Outputs > 0;
 }

@@ -22,6 +22,9 @@ public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Cli
     /// <summary>Whether the step limit stands in for <see cref="Enough"/> on a simulated machine.</summary>
     internal bool IsCutShort { get; init; }
 
+    /// <summary>The round's global model, if the task only tests an update from another one; otherwise null.</summary>
+    internal ReadOnlyMemory<float>? Received { get; init; }
+
     /// <summary>The fewest people whose validation loss the site discloses; null for the default threshold.</summary>
     internal int? ValidationMin { get; init; }
 

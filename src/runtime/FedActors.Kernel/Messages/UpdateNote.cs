@@ -52,6 +52,9 @@ public sealed record UpdateNote(
     [MaxLength(OpenedSum.TagBytesMax)]
     public byte[]? InputTag { get; init; }
 
+    /// <summary>The answer to the task's <see cref="AutomaticTask.Bound"/>; null if there is none.</summary>
+    public UpdateCheck? Check { get; init; }
+
     /// <summary>Returns the reason why this update metadata is invalid, or null if it is valid.</summary>
     /// <param name="examplesMax">The number of examples that the site announced.</param>
     public string? Validate(long examplesMax)

@@ -25,6 +25,10 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Protection? Protection { get; init; }
 
+    /// <summary>If set, the site checks its update before it is sent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UpdateBound? Bound { get; init; }
+
     /// <summary>Large sites hold out a smaller share, so that validating costs no more than a round's training.</summary>
     internal static int FoldsFor(long rows) => Math.Max(Folds, (int)(Math.Sqrt(rows) / 15));
 }

@@ -33,6 +33,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>The sites that are excluded as faulty; null if there are none.</summary>
     public IReadOnlyList<int>? Excluded { get; init; }
 
+    /// <summary>The usual size of updates, and the sites that have exceeded it; null in a private run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UpdateHistory? Updates { get; init; }
+
     /// <summary>The validation losses that are being collected; null if there are none.</summary>
     public ValidationSum? Pending { get; init; }
 

@@ -18,6 +18,9 @@ public readonly record struct PlannedSlot(
     DeferredUpdate? Deferred = null,
     RoundNumber? LastCounted = null, RegionSize? Region = null)
 {
+    /// <inheritdoc cref="UpdateBound.IsExcluded"/>
+    internal bool IsExcluded { get; init; }
+
     /// <summary>
     /// Returns the reason why an update with the given metadata is invalid for this slot, or null if it is valid.
     /// </summary>

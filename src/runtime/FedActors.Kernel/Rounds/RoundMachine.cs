@@ -489,7 +489,9 @@ public sealed class RoundMachine
     /// </summary>
     internal void MakeModel()
     {
-        (Phase, Plan) = (RoundPhase.Closing, _setting.Rules.BeforeClose(Plan));
+        IEnumerable<UpdateNote> notes = Carried.Counted.Select(update => Carried.NoteOf(update.Key))
+            .Concat(Slots.Where(outcome => outcome == SlotOutcome.Counted).Select(slot => Slots.NoteOf(slot)!));
+        (Phase, Plan) = (RoundPhase.Closing, _setting.Rules.BeforeClose(Plan, notes));
         Emit(Plan.Ending?.Close(this) ?? new RoundEffect.Close(Plan));
     }
 

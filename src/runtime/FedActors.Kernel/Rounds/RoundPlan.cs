@@ -75,6 +75,9 @@ public sealed record RoundPlan
     /// <summary>How automatic compression rounds the model's change. It is chosen when the round closes.</summary>
     internal UpdateCompression? Download { get; init; }
 
+    /// <summary>The metadata of the updates in the sum. It is set when a round of automatic training closes.</summary>
+    internal IReadOnlyList<UpdateNote> Notes { get; init; } = [];
+
     /// <summary>Whether a further site would have been selected too.</summary>
     internal bool HasRoom { get; init; }
 
@@ -91,7 +94,12 @@ public sealed record RoundPlan
     public required LocalTraining Local { get; init; }
 
     /// <summary>Returns the training settings of the given slot.</summary>
-    public LocalTraining LocalOf(int slot) => Slots[slot].Local ?? Local;
+    public LocalTraining LocalOf(int slot)
+    {
+        LocalTraining local = Slots[slot].Local ?? Local;
+        return Slots[slot].IsExcluded && local.Automatic is { Bound: { } bound } asked
+            ? local with { Automatic = asked with { Bound = bound with { IsExcluded = true } } } : local;
+    }
 
     /// <summary>Returns the task key of the given slot.</summary>
     public TaskKey KeyOf(int slot) => new(Round, Attempt, slot);

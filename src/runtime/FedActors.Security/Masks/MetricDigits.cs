@@ -20,6 +20,9 @@ internal static class MetricDigits
     /// <summary>The number of elements in a slot: the digits of the total, followed by the digits of the count.</summary>
     public const int SlotLength = SecAggSetting.MetricSlotLength;
 
+    /// <summary>Begins the names of metrics that no user has asked for. They sort last, so they displace no others.</summary>
+    public const string OptionalPrefix = "~";
+
     // Ten 12-bit digits cover magnitudes from 2^-56 to 2^64. The sum of a digit over all sites fits in a float32 for up to
     // 4,096 sites, and in a 32-bit ring for any cohort.
     private const int Digits = SlotLength / 2, DigitBits = 12, FractionBits = 56;
@@ -63,6 +66,11 @@ internal static class MetricDigits
         foreach (var same in placed.GroupBy(each => each.Metric))
         {
             int[] places = [.. same.Select(each => each.Slot).Distinct()];
+            if (same.Key.Name.StartsWith(OptionalPrefix, StringComparison.Ordinal) && same.Count() < SitesMin)
+            {
+                continue;
+            }
+
             if (places.Any(shared.Contains))
             {
                 left = $"\"{same.Key.Name}\" cannot be summed with secure aggregation, because sites report different metrics. "

@@ -60,7 +60,8 @@ internal sealed record SecureSum(
             return plan;
         }
 
-        bool hasMetrics = plan.Local is { WantsMetrics: true } or { Automatic.Validates: true } && capabilitiesOf is not null;
+        bool hasMetrics = plan.Local is { WantsMetrics: true } or { Automatic.Validates: true } or { Automatic.Bound: not null }
+            && capabilitiesOf is not null;
         return plan with { Masked = hasMetrics ? WithMetrics(masked, plan, capabilitiesOf!) : masked };
     }
 

@@ -70,6 +70,7 @@ internal sealed record UpdateMasking(
         {
             Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(Metrics), HasMetricProblem = Update.Note.HasMetricProblem,
             InputTag = Tag,
+            Check = Update.Note.Check is { IsFaulty: true } ? new UpdateCheck { IsFaulty = true } : null,
         };
         return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = Metrics };
     }

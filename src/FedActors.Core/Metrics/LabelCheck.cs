@@ -1,0 +1,36 @@
+namespace FedActors.Core.Metrics;
+
+/// <summary>
+/// Finds sites at which a two-class label is probably reversed. The evidence is the model's skill: by how many standard errors
+/// it ranks a site's rows better than guessing. Unlike accuracy, that does not depend on how common a class is at the site.
+/// </summary>
+internal static class LabelCheck
+{
+    // A model that has learnt nothing is worse than guessing at every second site.
+    private const double PooledSkillMin = 1;
+
+    /// <summary>The Mann-Whitney statistic of an AUC; null if a figure is unknown or one class is missing.</summary>
+    public static double? MeasureSkill(double? auc, long? rows, long? ofOneClass) => ofOneClass > 0 && rows > ofOneClass
+        ? (auc - 0.5) * Math.Sqrt(12.0 * ofOneClass.Value * (rows.Value - ofOneClass.Value) / (rows.Value + 1)) : null;
+
+    public static double? MeasureSkill(ModelMetrics? metrics) =>
+        MeasureSkill(metrics?.Auc, metrics?.Examples, metrics?.RarestClassExamples);
+
+    /// <summary>The bound is 2.4 standard errors for four sites, and grows with the number of chances to err.</summary>
+    public static bool IsReversed(double? skill, int sites) => skill < -Math.Sqrt(2 * Math.Log(5.0 * Math.Max(4, sites)));
+
+    /// <param name="pooled">The skill on all sites' rows; null if it is unknown.</param>
+    public static Finding[] Find(IEnumerable<string> reversed, double? pooled) =>
+        pooled < PooledSkillMin ? [] : [.. reversed.Distinct().Select(site => new Finding.ReversedLabel(site))];
+
+    /// <param name="reported">The sites that have made the check themselves, and found their label reversed.</param>
+    public static Finding[] Find(CentresSummary sites, Func<int, string> nameOf, IEnumerable<string> reported) => Find(
+        sites.Rows.Where(row => IsReversed(MeasureSkill(row.Metrics), sites.Rows.Count)).Select(row => nameOf(row.Centre))
+            .Concat(reported),
+        MeasureSkill(sites.Metrics));
+
+    /// <summary>Warns if a site's accuracy is below half of the pooled one, as it is if several classes are swapped.</summary>
+    public static string? DescribeWorstSite(double? pooled, double? worst) => !(2 * worst < pooled) ? null
+        : $"at one or more sites, the model is right for at most {100 * worst:0.0} % of the rows. Check that all "
+            + "sites mean the same by their columns.";
+}

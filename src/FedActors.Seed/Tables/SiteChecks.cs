@@ -1,0 +1,53 @@
+using System.Text.Json.Serialization;
+
+namespace FedActors.Seed.Tables;
+
+/// <summary>What a training run's sites have said about their units and labels, kept for the run's summary.</summary>
+/// <param name="Reversed">The sites that have found the exported model to be worse than guessing.</param>
+internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitudes, string[] Reversed)
+{
+    private const string Kind = "site-checks";
+
+    public static SiteChecks Load(FederationStore store, string run) =>
+        store.HasDocuments && store.Documents.Find(Kind, run) is { } json
+            ? JsonSerializer.Deserialize(json, SiteChecksJson.Default.SiteChecks)! : new([], []);
+
+    public static SiteChecks Collect(IEnumerable<ReportedTable> sites) => new(
+        sites.Where(site => site.Table is not null).ToDictionary(site => site.Site, site => site.Table!.ListMagnitudes()), []);
+
+    /// <summary>Adds the sites' reports on the exported model.</summary>
+    public static void Add(FederationStore store, string run, (string Site, JudgedModel Report)[] reports)
+    {
+        SiteChecks known = Load(store, run);
+        foreach ((string site, JudgedModel report) in reports.Where(each => each.Report.Magnitudes is not null))
+        {
+            known.Magnitudes[site] = [.. report.Magnitudes!.OfType<ColumnMagnitude>()];
+        }
+
+        (known with { Reversed = [.. reports.Where(each => each.Report.IsReversed).Select(each => each.Site)] }).Save(store, run);
+    }
+
+    public void Save(FederationStore store, string run)
+    {
+        string? stored = store.Documents.Find(Kind, run);
+        string json = JsonSerializer.Serialize(this, SiteChecksJson.Default.SiteChecks);
+        if (json != stored)
+        {
+            store.Documents.TryReplace(Kind, run, stored, json);
+        }
+    }
+
+    public Finding[] FindOtherUnits(Schema? schema) =>
+        UnitCheck.Find(Magnitudes.Select(site => (site.Key, site.Value)), schema?.Columns.Select(column => column.Name) ?? []);
+
+    public Finding[] CollectFindings(Schema? schema, CentresSummary sites, Func<int, string> nameOf)
+    {
+        bool hasTwoClasses = (schema?.Label.Classes.Count ?? sites.Metrics?.Classes?.Count) == 2;
+        CentreRow[] final = [.. sites.Rows.Where(row => hasTwoClasses && row.Round == sites.ExportedRound)];
+        return [.. FindOtherUnits(schema), .. LabelCheck.Find(sites with { Rows = final }, nameOf, Reversed)];
+    }
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(SiteChecks))]
+internal sealed partial class SiteChecksJson : JsonSerializerContext;
