@@ -15,7 +15,7 @@ public sealed class GrowthClusterTests
     public void A_masked_model_grows_by_permission_without_a_quorum_and_stays_grown_after_restarts()
     {
         using var cluster = new Cluster(
-            Run + "model.kind = softmax, aggregation { encryption = secagg, dropout-rate = 0, corruption-rate = 0 }");
+            Run + "model.kind = softmax, aggregation { encryption = secagg-plus, dropout-rate = 0, corruption-rate = 0 }");
         string kit = cluster.Operator();
         Site seed = cluster.Seed();
         Site[] nodes = [Start(cluster, 0), Start(cluster, 1), Start(cluster, 2, Cluster.Paced)];
@@ -51,9 +51,9 @@ public sealed class GrowthClusterTests
         using var cluster = new Cluster(Run + "model.kind = logistic, data.schema = { label = defect, classes = [crack, dent] }");
         string kit = cluster.Operator();
         Site seed = cluster.Seed();
-        Site[] nodes = [Start(cluster, 0), Start(cluster, 1), Start(cluster, 2, Cluster.Paced)];
+        Array.ForEach([0, 1, 2], site => Start(cluster, site, Cluster.Paced));
         seed.UntilRound(2);
-        Stop(nodes[2]);
+        OperatorCommand.Run("pause", "--kit", kit);
         Start(cluster, 3);
 
         string advice = seed.Await("columns", line => $"{line}".Contains("--with", StringComparison.Ordinal)).Sentence;

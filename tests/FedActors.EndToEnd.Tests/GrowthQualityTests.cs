@@ -10,13 +10,14 @@ public sealed class GrowthQualityTests
 
     [Theory]
     [InlineData("class", "softmax", "none")]
-    [InlineData("category", "softmax", "secagg")]
-    [InlineData("class", "mlp", "secagg")]
+    [InlineData("category", "softmax", "secagg-plus")]
+    [InlineData("class", "mlp", "secagg-plus")]
     [InlineData("category", "mlp", "none")]
     public void Joining_halfway_costs_at_most_two_points(string word, string model, string encryption)
     {
         Assert.SkipUnless(Environment.GetEnvironmentVariable("FEDACTORS_FULL_SWEEPS") == "1", "FEDACTORS_FULL_SWEEPS is not 1.");
         string settings = $"model.kind = {model}, aggregation.encryption = {encryption}";
+        settings += encryption == "none" ? "" : ", aggregation { dropout-rate = 0, corruption-rate = 0 }";
         Func<Random, int, string> draw = word == "class" ? DrawWithClass : DrawWithCategory;
         (double early, int rounds, _) = Train(settings, draw, joinsAt: 0);
         (double late, int total, int grown) = Train(settings, draw, rounds / 2);
