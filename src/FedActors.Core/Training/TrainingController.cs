@@ -160,7 +160,7 @@ internal sealed class TrainingController
         }
         else if (hasLostSite && state.Best is { } best && _may.Protects)
         {
-            BestGuard guard = past.GuardBest(sum);
+            BestGuard guard = past.GuardBest(sum, isSettled: plan.Round.Value - sum.Rounds - best.Round.Value > PatienceMin);
             bool isFinal = best.Round.Value >= WorthKeepingFrom && _protection.WillForget(control, plan);
             next = next with { Guard = isFinal ? guard with { Bar = 0 } : guard };
         }

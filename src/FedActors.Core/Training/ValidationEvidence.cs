@@ -7,7 +7,7 @@ namespace FedActors.Core.Training;
 internal static class ValidationEvidence
 {
     // The gain that the remaining sites can reach at the absent ones' expense, for each share of the rows that is absent.
-    private const double MarginPerShare = 0.4;
+    private const double MarginPerShare = 0.4, SettledMarginPerShare = 1;
 
     public static ValidationHistory Begin(ValidationSum sum) =>
         new([.. sum.Sites.Take(Attendance.SitesMax)], [], sum.Loss, sum.Loss, sum.Loss, sum.Loss);
@@ -51,14 +51,16 @@ internal static class ValidationEvidence
         }
 
         /// <summary>Returns what a model must reach without some sites, to replace the best model that they validated.</summary>
-        public BestGuard GuardBest(ValidationSum sum)
+        /// <param name="isSettled">Whether all sites together had stopped beating it, which makes a later gain suspect.</param>
+        public BestGuard GuardBest(ValidationSum sum, bool isSettled)
         {
             BestGuard guard = past.Guard ?? new BestGuard(past.Sites, past.Best, Bar: past.Best);
             double absent = 1 - FindShare(sum.Sites, sum.Weight, past.Sites, past.Weight);
 
             // A model that has learnt little has little to lose.
             double atStake = Math.Clamp(past.First - past.Best, 0, past.Best);
-            return guard with { Bar = Estimate(past, sum, guard.Bar - (MarginPerShare * absent * atStake)) };
+            double margin = (isSettled ? SettledMarginPerShare : MarginPerShare) * absent * atStake;
+            return guard with { Bar = Estimate(past, sum, guard.Bar - margin) };
         }
     }
 
