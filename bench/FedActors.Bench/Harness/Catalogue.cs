@@ -1,6 +1,7 @@
 using FedActors.Bench.Actors;
 using FedActors.Bench.Aggregation;
 using FedActors.Bench.Analyses;
+using FedActors.Bench.Churn;
 using FedActors.Bench.Cluster;
 using FedActors.Bench.Compression;
 using FedActors.Bench.Configuration;
@@ -53,6 +54,7 @@ internal static class Catalogue
         new("quality-trees", "default boosted trees on fresh rows, compared with XGBoost", QualityBench.Trees),
         new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
         new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
+        new("churn", "accuracy on fresh rows if sites die, join late, work in shifts or send noise", ChurnBench.Run),
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },
         new("actors", "messages between actors of one process", ActorsBench.Throughput),

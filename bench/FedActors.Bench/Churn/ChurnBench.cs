@@ -1,0 +1,89 @@
+using FedActors.Bench.Harness;
+using FedActors.Data.Published;
+
+namespace FedActors.Bench.Churn;
+
+/// <summary>
+/// Measures the accuracy that automatic training loses if sites die, join, work in shifts or send noise. A cell is one model,
+/// one kind of sites, and masks or none. Its figure is the mean over the random seeds.
+/// </summary>
+internal static class ChurnBench
+{
+    private const string CellsVariable = "FEDACTORS_CHURN_CELLS";
+
+    private static readonly (string Name, string Settings)[] Models =
+    [
+        ("softmax", "kind = softmax"),
+        ("dense", "kind = mlp, hidden = [32]"),
+        ("cnn", "kind = cnn, layers = [\"conv 6 3x3\"]"),
+    ];
+
+    public static void Run(BenchReport report)
+    {
+        if (DatasetLocation.Find("fashion-mnist") is not { } folder)
+        {
+            report.Ours("churn", null, "", note: "skipped: there is no fashion-mnist under FEDACTORS_DATA");
+            return;
+        }
+
+        var sites = new ChurnSites(folder);
+        string chosen = Environment.GetEnvironmentVariable(CellsVariable) ?? (report.IsQuick ? "dense, skewed, plain" : "");
+        List<(string Cell, Gap Gap)> gaps = [];
+        List<bool> accusations = [];
+        foreach (var (cell, model, difference, isMasked, seed) in
+            from model in Models
+            from difference in Enum.GetValues<SiteDifference>()
+            from isMasked in (bool[])[false, true]
+            from seed in Enumerable.Range(1, report.IsQuick ? 1 : 3)
+            let cell = $"{model.Name}, {difference}, {(isMasked ? "masked" : "plain")}".ToLowerInvariant()
+            where chosen.Split(',', StringSplitOptions.TrimEntries).All(cell.Contains)
+            select (cell, model.Settings, difference, isMasked, seed))
+        {
+            using var trial = new ChurnTrial(model, isMasked, sites.Divide(difference, seed), seed);
+            Gap[] found = [.. Measure(trial, isMasked)];
+            report.Progress($"{cell}, seed {seed}: {trial.AllPresent:0.0} % in {trial.Rounds} rounds; points lost: "
+                + string.Join(' ', found.Select(gap => $"{gap.Points:0.0}")));
+            gaps.AddRange(found.Select(gap => (cell, gap)));
+            accusations.AddRange(trial.Accusations);
+        }
+
+        foreach (IGrouping<string, (string Cell, Gap Gap)> same in gaps.GroupBy(each => each.Gap.Event))
+        {
+            ReportEvent(report, same);
+        }
+
+        report.Ours("sound runs that accuse a site", 100.0 * accusations.Count(accuses => accuses) / accusations.Count, "%",
+            atMost: 1, note: $"{accusations.Count} runs");
+    }
+
+    private static IEnumerable<Gap> Measure(ChurnTrial trial, bool isMasked)
+    {
+        foreach (int percent in (int[])[2, 30, 70])
+        {
+            double share = percent / 100.0, reached = trial.Die(share, protects: true);
+            double better = Math.Max(trial.Stop(share), trial.Die(share, protects: false));
+            yield return new($"dies at {percent} %, below stopping or continuing unprotected", better - reached, WorstMax: 1);
+            yield return new($"dies at {percent} %, below all present", trial.AllPresent - reached, MedianMax: percent < 30 ? null : 3);
+        }
+
+        yield return new("joins at 50 %, below all present", trial.AllPresent - trial.JoinHalfway(), WorstMax: 2);
+        yield return new("sends noise, below the run without it", trial.LeaveOutNoisySite() - trial.SendNoise(), WorstMax: 2);
+        if (!isMasked)
+        {
+            yield return new("short shifts, below all present", trial.AllPresent - trial.WorkInShifts(areLong: false), MedianMax: 5);
+            yield return new("long shifts, below all present", trial.AllPresent - trial.WorkInShifts(areLong: true), MedianMax: 5);
+        }
+    }
+
+    private static void ReportEvent(BenchReport report, IGrouping<string, (string Cell, Gap Gap)> same)
+    {
+        (double Points, string Name)[] cells =
+            [.. same.GroupBy(each => each.Cell, (name, seeds) => (seeds.Average(each => each.Gap.Points), name)).Order()];
+        double median = (cells[(cells.Length - 1) / 2].Points + cells[cells.Length / 2].Points) / 2;
+        Gap targets = same.First().Gap;
+        report.Ours($"{same.Key}: median cell", median, "points", atMost: targets.MedianMax, note: $"{cells.Length} cells");
+        report.Ours($"{same.Key}: worst cell", cells[^1].Points, "points", atMost: targets.WorstMax, note: cells[^1].Name);
+    }
+
+    private sealed record Gap(string Event, double Points, double? WorstMax = null, double? MedianMax = null);
+}
