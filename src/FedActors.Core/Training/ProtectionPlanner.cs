@@ -6,6 +6,9 @@ internal sealed class ProtectionPlanner(AutomaticTraining may, Attendance attend
 {
     private const int HandoversMax = 6;
 
+    // A site can deliver and disconnect before its round closes, and its list goes with it.
+    private ILookup<int, int>? _classesOfAsked;
+
     /// <param name="before">The last record's decisions.</param>
     /// <param name="control">The same with this round's newcomers.</param>
     public TrainingControl Plan(TrainingControl before, TrainingControl control, RoundPlan plan)
@@ -15,6 +18,8 @@ internal sealed class ProtectionPlanner(AutomaticTraining may, Attendance attend
             return control with { Protection = null, CoastsBelow = null };
         }
 
+        _classesOfAsked = plan.Slots.SelectMany(slot => ListClasses([slot.Client.Value]), (slot, label) => (slot.Client, label))
+            .ToLookup(each => each.Client.Value, each => each.label);
         control = DropClassesOfExcluded(control);
         int[] present = attendance.ListPresent(control, plan);
         if (attendance.IsHandover(before, plan))
@@ -33,7 +38,8 @@ internal sealed class ProtectionPlanner(AutomaticTraining may, Attendance attend
     public TrainingControl Record(TrainingControl control, RoundRecord record)
     {
         IReadOnlyList<int> excluded = control.Excluded ?? [], known = control.Classes ?? [];
-        int[] taught = [.. ListClasses(record.Accepted.Select(update => update.Client.Value).Except(excluded))];
+        int[] counted = [.. record.Accepted.Select(update => update.Client.Value).Except(excluded)];
+        int[] taught = [.. ListClasses(counted), .. counted.SelectMany(site => _classesOfAsked?[site] ?? [])];
         int[] classes = [.. known.Union(taught).Order()];
         return control with
         {

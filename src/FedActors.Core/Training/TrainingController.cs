@@ -2,7 +2,7 @@ namespace FedActors.Core.Training;
 
 /// <summary>
 /// The decisions of automatic training: from the last record and a round's sums to the next <see cref="AutomaticPhase"/>, the
-/// best model and the end. It keeps no state. Decision records 41 and 49 give the reasons for the constants.
+/// best model and the end. Only records link the rounds. Decision records 41 and 49 give the reasons for the constants.
 /// </summary>
 internal sealed class TrainingController
 {

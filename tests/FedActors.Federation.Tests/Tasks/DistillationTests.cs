@@ -31,13 +31,14 @@ public sealed class DistillationTests
         };
         var task = new TrainingTask(1, new(5), new(0), local) { Memory = new VolatileMemory() };
         float[] teacher = new float[site.Shape.Dimension], student = [.. teacher], update = [.. teacher];
-        teacher[^1] = (float)Math.Log(2 * predicted / (1 - predicted));
+        int biases = site.Shape.Tensors.Single(tensor => tensor.Length == 3).Offset;
+        teacher[biases + 2] = (float)Math.Log(2 * predicted / (1 - predicted));
         ITrainer trainer = site.TrainerOf(new(0));
 
         trainer.Train(task, teacher, update, TestContext.Current.CancellationToken);
         trainer.Train(task with { Round = new(6) }, student, update, TestContext.Current.CancellationToken);
 
         double[] targets = [0.75 * (1 - target), 0.25 * (1 - target), target];
-        Assert.All(targets.Zip(update[^3..]), each => Assert.Equal(each.First - (1.0 / 3), each.Second, 1e-5));
+        Assert.All(targets.Zip(update[biases..]), each => Assert.Equal(each.First - (1.0 / 3), each.Second, 1e-5));
     }
 }

@@ -22,7 +22,7 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
         },
     };
 
-    public Func<int, int[]?> ClassesAt { get; init; } = _ => null;
+    public Func<int, int[]?> ClassesAt { get; set; } = _ => null;
 
     public int[]? Excluded { get; set; }
 
@@ -66,11 +66,12 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
             Slots = [.. sites.Concat(silent).Select(site => new PlannedSlot(new(site), new(1), 100))],
             StartedAt = default, Deadline = default, Scale = default!,
         };
-        Plan = CreateController().Plan(asked, Last?.Control is { } control ? control with { Excluded = Excluded } : null);
+        TrainingController controller = CreateController();
+        Plan = controller.Plan(asked, Last?.Control is { } control ? control with { Excluded = Excluded } : null);
         int[] reporting = [.. sites.Except(Excluded ?? [])];
         ValidationSum Add(params int[] some) => new(some, some.Sum(site => 100 * lossAt(site, round)), 100 * some.Length, 0);
         ValidationSum[] parts = isMasked ? [Add(reporting)] : [.. reporting.Select(site => Add(site))];
-        record = CreateController().Decide(record, Plan, Last?.Best, parts, new CloseResult(record.NextModel, default, 0, null));
+        record = controller.Decide(record, Plan, Last?.Best, parts, new CloseResult(record.NextModel, default, 0, null));
         Last = RoundRecordJson.Read(record.ToJson(), "test");
     }
 }

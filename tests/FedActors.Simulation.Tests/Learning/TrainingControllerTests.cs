@@ -80,6 +80,17 @@ public sealed class TrainingControllerTests
     }
 
     [Fact]
+    public void A_site_that_disconnects_before_its_first_round_closes_is_protected()
+    {
+        var run = new ScriptedTraining();
+        run.ClassesAt = site => site == 3 && run.Plan is not null ? null : OwnClassAtLastSite(site);
+
+        run.Play(1, All, Overfitting).Play(1, Three, Overfitting);
+
+        Assert.Equal([2], run.Plan!.Local.Automatic!.Protection!.Classes!);
+    }
+
+    [Fact]
     public void A_site_that_is_excluded_as_faulty_is_not_protected()
     {
         ScriptedTraining run = new ScriptedTraining { ClassesAt = OwnClassAtLastSite }.Play(20, All, Overfitting);
