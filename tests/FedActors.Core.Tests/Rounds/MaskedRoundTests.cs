@@ -111,7 +111,8 @@ public sealed class MaskedRoundTests
         }
 
         Assert.Null(run.Machine.Round);
-        Assert.Equal(fails, run.Machine.End is { Reason: RunEndReason.UnmaskingsSpent } end && end.Detail.Contains("--set seed="));
+        Assert.Equal(
+            fails, run.Machine.End is { Reason: RunEndReason.UnmaskingsSpent } end && end.Detail.Contains("--set seed=NUMBER"));
     }
 
     [Fact]

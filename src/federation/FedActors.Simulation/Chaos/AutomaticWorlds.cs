@@ -16,6 +16,12 @@ internal static class AutomaticWorlds
         FaultKind.CentreCut, FaultKind.SessionsCut,
     ];
 
+    // With the default lease, most simulated events would be renewals.
+    private static readonly LeadershipOptions Lease = new()
+    {
+        TimeToLive = TimeSpan.FromSeconds(10), RenewInterval = TimeSpan.FromSeconds(3), DemoteAfter = TimeSpan.FromSeconds(7.5),
+    };
+
     public static ChaosWorld Draw(ulong seed)
     {
         var random = new SeededRandom(seed, 0, 52, RandomPurpose.World);
@@ -29,12 +35,14 @@ internal static class AutomaticWorlds
         FederatedTask task = FederatedTaskFactory.FromExamples(options, new SiteSets(sets, none));
 
         TimeSpan DrawTime(double from, double until) => TimeSpan.FromSeconds(from + random.NextInt((int)(until - from)));
-        long? upload = random.NextBool(0.4) ? sizeof(float) * task.InitialModel.Dimension / (1 + random.NextInt(5)) : null;
+        int words = task.InitialModel.Dimension + (isMasked ? SecAggSetting.MetricSlotsMax * SecAggSetting.MetricSlotLength : 0);
+        long? upload = random.NextBool(0.4) ? sizeof(float) * words / (1 + random.NextInt(4)) : null;
         var cluster = new ClusterOptions
         {
             Run = options.Run,
             Client = options.Clients,
             Seeds = 2,
+            Leadership = Lease,
             ShuffleTies = true,
             Agreements = ChaosWorld.Reused,
             Devices = new DeviceOptions
@@ -68,11 +76,11 @@ internal static class AutomaticWorlds
     {
         if (data.Holder is null)
         {
-            // The first layer is just large enough for narrow masks.
-            return "kind = mlp, hidden = [48]";
+            // The first layer is just large enough for narrow masks. Without weight decay, a lost best model stays lost.
+            return "model { kind = mlp, hidden = [48] }, training.weight-decay = 0";
         }
 
-        return random.NextBool(0.5) ? "kind = softmax" : "kind = mlp, hidden = [12]";
+        return random.NextBool(0.5) ? "model.kind = softmax" : "model { kind = mlp, hidden = [12] }";
     }
 
     private static FederationOptions ReadOptions(UnlikeSites data, string model, bool isMasked, int present) =>
@@ -81,7 +89,7 @@ internal static class AutomaticWorlds
             name = chaos, seed = {{data.Seed}}, threads = 1
             run { cohort = all, deadline = auto, wait-max = auto, members-min = {{present}}, uploads-min = {{Quorum}} }
             data { source = blobs, centres = {{data.Sites}} }
-            model { {{model}} }
+            {{model}}
             training.automatic = true
             {{(isMasked ? "aggregation { encryption = secagg-plus, dropout-rate = 0 }" : "")}}
             """,

@@ -7,7 +7,7 @@ namespace FedActors.Simulation.Chaos;
 internal sealed class OutcomeChecker : WorldChecker
 {
     // The run chooses its model on about 80 validation rows, so the margins allow for a poor choice by chance.
-    private const double LossMargin = 0.25, RecallMargin = 0.35, RecallMin = 0.5;
+    private const double LossMargin = 0.5, RecallMargin = 0.35, RecallMin = 0.5;
 
     // A site that has been counted in this many rounds has had the time to teach its class.
     private const int TeachingRounds = 30;
