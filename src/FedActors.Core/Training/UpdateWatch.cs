@@ -29,6 +29,12 @@ internal static class UpdateWatch
             Shrinks = options.HidesUpdates || options.Rule is not null,
         };
         int[] excluded = [.. (control.Updates?.Suspects ?? []).Where(site => site.IsExcluded).Select(site => site.Site)];
+        if (options.HidesUpdates && plan.Slots.Count(slot => !excluded.Contains(slot.Client.Value)) < MetricDigits.SitesMin)
+        {
+            // The other sites' validation losses would be left in too small a sum.
+            excluded = [];
+        }
+
         plan = plan with
         {
             Control = control with { Excluded = excluded.Length > 0 ? excluded : null },

@@ -40,6 +40,18 @@ public sealed class FaultySiteTests : IDisposable
     }
 
     [Fact]
+    public void Three_masked_sites_still_validate_if_one_is_faulty()
+    {
+        WriteClasses("alike", classes: 4);
+
+        RunSummary run =
+            Play(Network, Masks, Noise, $"fleet.sites=[{{ name = s{(Odd + 1) % 4}, joins = 100h }}]", "run.members-min=3");
+
+        Assert.Equal("no-improvement", run.EndReason);
+        Assert.Single(FindAccusations(run));
+    }
+
+    [Fact]
     public void A_new_leader_holds_back_the_same_updates()
     {
         WriteClasses("alike", classes: 4);
