@@ -19,6 +19,7 @@ public sealed class DemoPartsTests : IDisposable
 
     [Theory]
     [InlineData(8, 9, 3, "reads 90.0 % of the test images; expected more than 95.0 %")]
+    [InlineData(8, 5, 3, "has forgotten the digit 5, which only west has")]
     [InlineData(8, 10, 9, "north alone already reads 90.0 %")]
     [InlineData(10, 10, 3, "has not learnt its digits from island")]
     public void The_demo_fails_if_its_figures_do_not_support_the_story(int beforeJoin, int federation, int alone, string expected)
@@ -26,6 +27,10 @@ public sealed class DemoPartsTests : IDisposable
         Assert.Null(Result(8, 10, 3).Validate());
         Assert.Contains(expected, Result(beforeJoin, federation, alone).Validate(), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_site_that_drops_out_alone_has_its_digit() =>
+        Assert.Equal([DemoSite.Dropout], DemoSite.All.Where(site => site.Digits.Contains(DemoSite.DropoutDigit)));
 
     [Fact]
     public void The_demo_fails_if_its_closing_prediction_is_wrong()

@@ -5,7 +5,7 @@ namespace FedActors.Cli.Demo;
 internal sealed record DemoResult(
     DemoScores BeforeJoin, DemoScores Federation, IReadOnlyList<(DemoSite Site, DemoScores Scores)> Alone)
 {
-    private const double AccuracyMin = 0.95, LeadMin = 0.2;
+    private const double AccuracyMin = 0.95, LeadMin = 0.2, RecallMin = 0.8;
 
     /// <summary>The digit of the closing prediction, which only the late site has.</summary>
     public static int ShownDigit => DemoSite.Newcomer.Digits[0];
@@ -26,6 +26,11 @@ internal sealed record DemoResult(
     /// <summary>Returns why the figures do not support the story, or null if they do.</summary>
     public string? Validate()
     {
+        if (Federation.On([DemoSite.DropoutDigit]).Accuracy is not >= RecallMin)
+        {
+            return $"the model has forgotten the digit {DemoSite.DropoutDigit}, which only {DemoSite.Dropout.Name} has";
+        }
+
         double? accuracy = Federation.Overall.Accuracy;
         (DemoSite best, DemoScores alone) = Alone.MaxBy(site => site.Scores.Overall.Accuracy);
         IReadOnlyList<int> late = DemoSite.Newcomer.Digits;

@@ -9,7 +9,7 @@ namespace FedActors.Cli.Demo;
 /// </summary>
 internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFolder folder, DemoDisplay display)
 {
-    private const int RoundsBeforeJoin = 8, RoundsAfterJoin = 14, RoundsAfterDropout = 4, RoundsAfterRestart = 7;
+    private const int RoundsBeforeJoin = 8, RoundsAfterJoin = 20, RoundsAfterDropout = 4, RoundsAfterRestart = 7;
 
     private readonly List<DemoEvent> _events = [];
     private readonly List<DemoSite> _present = [.. All.Except([Newcomer])];
@@ -34,9 +34,12 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
 
         // The nodes would now train their own models too, and compete for the processor.
         _present.ForEach(site => cluster.Kill(site.Name));
+        DemoScores federation = models.ScoreFederation();
+        Record("scored", null, $"Accuracy is {Figures.Percent(federation.Overall.Accuracy)} on all digits, and "
+            + $"{Figures.Percent(federation.On([DropoutDigit]).Accuracy)} on {Dropout.Name}'s {DropoutDigit}.");
         Record("ended", null, "The run ends. For comparison, each site now trains alone.");
         (DemoSite, DemoScores)[] alone = [.. All.Select(site => (site, models.ScoreAlone(site, stop)))];
-        return new DemoResult(beforeJoin, models.ScoreFederation(), alone)
+        return new DemoResult(beforeJoin, federation, alone)
         {
             Events = _events, Rounds = cluster.Round, RoundsAfterRestart = cluster.Round - resumedAfter,
             EndDetail = endDetail, ModelDigest = model.Digest,
@@ -84,7 +87,8 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
         cluster.Kill(Dropout.Name);
         _present.Remove(Dropout);
         cluster.Await($"the run to miss {Dropout.Name}", seed => seed.StatusAsync(), status => status.Members <= _present.Count);
-        Record("dropped-out", Dropout.Name, $"{Dropout.Name} drops out (kill -9). The rounds continue without it.");
+        Record("dropped-out", Dropout.Name,
+            $"{Dropout.Name} drops out (kill -9), with the only images of {DropoutDigit}. The rounds continue.");
         Train(RoundsAfterDropout, $"rounds without {Dropout.Name}");
     }
 

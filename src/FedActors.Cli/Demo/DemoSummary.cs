@@ -61,6 +61,7 @@ internal sealed class DemoSummary(DemoResult result, DemoFolder folder, double s
                 Run().And("runId", DemoFederation.Run).And("roundsAfterRestart", result.RoundsAfterRestart)))
             .And("reportFile", folder.ReportFile)
             .And("accuracyBeforeJoin", result.BeforeJoin.Overall.Accuracy)
+            .And("accuracyOnDropoutDigit", result.Federation.On([DemoSite.DropoutDigit]).Accuracy)
             .And("story", JsonAnswer.List(result.Events, each => new JsonObject()
                 .And("event", each.Name).And("site", each.Site).And("round", each.Round).And("seconds", each.Seconds)))
             .And("alone", JsonAnswer.List(result.Alone, own => new JsonObject()
