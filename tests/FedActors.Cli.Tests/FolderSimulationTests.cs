@@ -26,7 +26,8 @@ public sealed class FolderSimulationTests : IDisposable
     public void Each_site_trains_on_its_own_file_with_its_own_data_settings()
     {
         Assert.Contains("simulate study", Run($"{Init} --label died --set data.test-share=0").Output);
-        File.AppendAllText(_directory["study/kits/east/node.conf"], "data.where = \"age < 50\"\nnode.policy.approval = manual\n");
+        File.AppendAllText(_directory["study/kits/east/node.conf"],
+            "data.where = \"age < 50\"\nnode.policy.approval = manual\n");
 
         CliOutcome run = Run("simulate study --rounds 3 --json");
 

@@ -38,6 +38,16 @@ public sealed class RunSubmissionTests
     }
 
     [Fact]
+    public void An_earlier_seed_gets_the_run_without_shifts()
+    {
+        var unknown = new Problem(400, Reasons.BadSettings, "run.shift-min: found an unknown setting", Retryable: false);
+        RunSubmission.Send(Run("run { cohort = all, shift-min = 2 }"), text =>
+            text.Contains("shift-min", StringComparison.Ordinal) ? throw new ProblemException(unknown) : EarlierSeed(text));
+
+        Assert.Equal("all", (string?)JsonNode.Parse(_accepted!)!["run"]!["cohort"]);
+    }
+
+    [Fact]
     public void An_earlier_seed_gets_the_run_signed_again_without_its_code()
     {
         FederationOptions plain = Run("model { kind = python, script = train.py }, signed-request = again");

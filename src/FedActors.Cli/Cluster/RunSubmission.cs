@@ -54,6 +54,10 @@ internal static partial class RunSubmission
                 {
                     ErrorLine.Warn(["the seed node runs an earlier release, so models and updates are not compressed."]);
                 }
+                else if (path == "run.shift-min")
+                {
+                    ErrorLine.Warn(["the seed node runs an earlier release, so the sites must be online together."]);
+                }
                 else if (!Dispensable.Contains(path) && !JsonNode.DeepEquals(At(settings, names), At(defaults, names)))
                 {
                     throw new MalformedInputException(

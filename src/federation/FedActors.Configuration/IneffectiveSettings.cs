@@ -23,7 +23,8 @@ internal static class IneffectiveSettings
     /// </summary>
     /// <param name="more">The settings that the caller reads in addition to the run's settings.</param>
     /// <exception cref="HoconException">A setting with a strict scope is used outside that scope.</exception>
-    public static IneffectiveSetting[] In(SettingPlace place, ConfigSection root, FederationOptions options, SettingFile? more = null)
+    public static IneffectiveSetting[] In(
+        SettingPlace place, ConfigSection root, FederationOptions options, SettingFile? more = null)
     {
         // A simulated folder's run file is also that of a seed node.
         var use = new SettingUse(options.ReadsSiteData ? place | SettingPlace.Seed : place, options, root);

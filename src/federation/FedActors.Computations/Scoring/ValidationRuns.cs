@@ -29,7 +29,8 @@ internal static partial class ValidationRuns
         string name = $"{main.Name}.{step}-{tag}";
 
         // Clear StartedBy, because otherwise the sub-run would be queued like a run that an operator started.
-        return main with { Name = name, Validation = null, Run = main.Run with { RunId = name, StartedBy = null, ShiftMin = null } };
+        RunOptions rounds = main.Run with { RunId = name, StartedBy = null, ShiftMin = null };
+        return main with { Name = name, Validation = null, Run = rounds };
     }
 
     [GeneratedRegex("^(.+)\\.(?:fold-([1-9][0-9]?)|held-out)-([0-9a-f]{8})$")]
