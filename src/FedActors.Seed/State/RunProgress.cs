@@ -237,7 +237,8 @@ internal sealed class RunProgress
                     (_phase, _needed) = ("waiting", null);
                     _notice = new RunNotice.NextShift(turns.Members, turns.Needed, _run.UploadsMin);
                     break;
-                case RunEvent.SlotReopened when _notice is RunNotice.SitesMissing:
+                case RunEvent.SlotReopened reopened when _notice is RunNotice.SitesMissing:
+                    _working[reopened.Client] = reopened.Key;
                     (_phase, _notice) = ("collecting", null);
                     break;
                 case RunEvent.WaitingForMembers waiting: (_phase, _needed, _notice) = ("waiting", waiting.Needed, Missing(waiting.Members, waiting.Needed)); break;
@@ -286,7 +287,10 @@ internal sealed class RunProgress
             : !known.IsMember || _silent.Contains(client) ? "suspected"
             : _working.ContainsKey(client) ? "working"
             : LackOf(client) is { } lack ? $"not selected: {lack}"
-            : "idle");
+            : StateWithoutTask);
+
+    /// <summary>While an analysis waits for other sites, a node is shown alike before and after the cohort is fixed.</summary>
+    private string StateWithoutTask => _notice is RunNotice.SitesMissing ? "connected" : "idle";
 
     /// <summary>
     /// Returns the run state that is published to cluster members, or null if this seed node is not the leader.
