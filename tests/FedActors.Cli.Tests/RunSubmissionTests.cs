@@ -75,8 +75,8 @@ public sealed class RunSubmissionTests
     public void An_earlier_seed_gets_the_run_without_the_automatic_bound()
     {
         var refusal = new Problem(400, Reasons.BadSettings, "run.wait-max: found the text \"auto\"", Retryable: false);
-        RunSubmission.Send(Run("run.wait-max = auto"), settings =>
-            settings.Contains("wait-max", StringComparison.Ordinal) ? throw new ProblemException(refusal) : EarlierSeed(settings));
+        RunSubmission.Send(Run("run.wait-max = auto"), settings => settings.Contains("wait-max", StringComparison.Ordinal)
+            ? throw new ProblemException(refusal) : EarlierSeed(settings));
 
         Assert.NotNull(_accepted);
     }

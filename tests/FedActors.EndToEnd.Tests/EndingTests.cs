@@ -42,6 +42,24 @@ public sealed class EndingTests : IDisposable
         Assert.Contains("begins without the sites that are offline: node-3.", errors);
     }
 
+    [Fact]
+    public void Masked_training_outlasts_a_site_and_its_leader_and_is_scored()
+    {
+        Site seed = _cluster.Seed();
+        Site[] nodes = [.. Enumerable.Range(0, 4)
+            .Select(site => _cluster.Node(site, Cluster.Paced, "node.policy.cell-min-scope=all-sites"))];
+        _cluster.Ask("start", "--label", "died", "--masks", "--set", "name=masked", "--set", "run.rounds=40");
+        seed.UntilRound(2);
+        Stop(nodes[3]);
+        Stop(seed);
+        seed = _cluster.Seed();
+
+        _cluster.Await("masked", "finished");
+        Assert.DoesNotContain("no pooled test score", Execute("results", "--run", "masked", "--wait").Output);
+        Assert.True(seed.HasSaid("round"));
+        Assert.Equal(3, _cluster.Ask("sites", "--run", "masked").GetProperty("metricsCentres").GetInt32());
+    }
+
     [Theory]
     [InlineData("node-0, node-1, node-2, node-3", -1, null)]
     [InlineData("node-0, node-1, node-2, node-3", 3, "node-3 did not consent")]

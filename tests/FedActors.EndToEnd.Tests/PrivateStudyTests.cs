@@ -83,6 +83,7 @@ public sealed class PrivateStudyTests : IDisposable
         _banks.Run("next", $"{Table}, person-privacy.epsilon = 0.3");
 
         Assert.All(All, site => Assert.Equal(["trees", "next"], Runs(site, "runs")));
+        Assert.InRange(_banks.Ask("results", "--run", "trees").GetProperty("partial").GetProperty("trees").GetInt32(), 1, 1999);
     }
 
     [Fact]

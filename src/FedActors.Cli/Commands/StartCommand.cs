@@ -109,7 +109,8 @@ internal static class StartCommand
             TextWriter output = parsed.WantsJson ? Console.Error : Console.Out;
             if (place.Round != ended.Committed)
             {
-                output.WriteLine($"The model of round {place.Round} was the best, so it was scored and is saved.");
+                string scored = ended.Partial is null ? "was scored and " : "";
+                output.WriteLine($"The model of round {place.Round} was the best, so it {scored}is saved.");
             }
 
             output.WriteLine(Screen.Printable($"Written: {model}"));

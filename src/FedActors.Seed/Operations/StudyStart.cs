@@ -43,9 +43,9 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
             : left.Length == 0 ? "no site would be left."
             : led is { HasEnded: false, HasRounds: true }
                 && led.SitesWith(site => site.RefusesChangedSites).Intersect(left).ToArray() is [_, ..] refusing
-                ? $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would reveal "
-                    + $"the contribution of {string.Join(" and ", without)}. Each of them must add \"changed-sites\" to "
-                    + "node.policy.permissions and restart its node."
+                ? $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums "
+                    + $"would reveal the contribution of {string.Join(" and ", without)}. Each of them must add "
+                    + "\"changed-sites\" to node.policy.permissions and restart its node."
                     + (run.Study.TrainsTrees ? RunAdvice.For(
                         run.Name, " `fedactors model export --to model.safetensors` saves the trees grown so far.") : "") : null;
         if (error is not null)

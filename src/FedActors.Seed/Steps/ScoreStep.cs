@@ -46,8 +46,8 @@ internal sealed class ScoreStep : IRunStep
         // script metrics.
         ClientId[] connected = [.. run.Lane.Connected];
         bool isMasked = run.Options.Run.Encryption is not null;
-        ClientId[] sites =
-            [.. connected.Where(site => (isMasked && last.Metrics.TestedSites is not null) || run.Lane.Tables.IsAsking(site))];
+        bool asksAll = (isMasked && last.Metrics.TestedSites is not null) || HasInheritedTables(run);
+        ClientId[] sites = [.. connected.Where(site => asksAll || run.Lane.Tables.IsAsking(site))];
         if (isMasked ? connected.Length > 0 && sites.Length == 0 : sites.Length < SecAggSetting.CohortMin)
         {
             return;
@@ -75,6 +75,10 @@ internal sealed class ScoreStep : IRunStep
             LogUnknown(run, problem);
         }
     }
+
+    /// <summary>Whether an earlier leader agreed on the schema. Nodes that have trained since have not polled this one.</summary>
+    private static bool HasInheritedTables(RunScope run) => run.Columns is { Schema: not null }
+        && run.Store.ReadEntries(run.Name, 1, 1)[0].Open(run.Store.Name).Epoch != run.Term.Epoch;
 
     /// <param name="sites">
     /// The nodes that were in the run when it ended; empty if this seed node became the leader afterwards.

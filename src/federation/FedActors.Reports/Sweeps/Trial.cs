@@ -39,7 +39,8 @@ internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, do
             _ => metrics is null ? null : judged.In(metrics),
         };
         return new TrialResult(trial, rounds, accuracy, loss, judged,
-            value is { } number && double.IsFinite(number) && !RunSummary.IsIncomplete(endReason) ? number : null, seconds, endReason)
+            value is { } number && double.IsFinite(number) && !RunSummary.IsIncomplete(endReason) ? number : null,
+            seconds, endReason)
         {
             Examples = judged is ModelMeasure.Accuracy or ModelMeasure.Loss ? null : metrics?.Examples,
         };
