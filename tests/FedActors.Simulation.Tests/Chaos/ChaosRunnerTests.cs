@@ -53,7 +53,7 @@ public sealed class ChaosRunnerTests
         var lines = new List<string>();
         ChaosVerdict verdict = ChaosRun.Of(ChaosWorld.Draw(seed), lines.Add);
         Assert.Equal((null, ends), (verdict.Violation, verdict.FaultCounts["RunSpent"]));
-        Assert.Contains(lines, line => line.Contains("this centre has revealed shares"));
+        Assert.Equal(ends == 1, lines.Exists(line => line.Contains("this centre has revealed shares")));
     }
 
     [Fact]
