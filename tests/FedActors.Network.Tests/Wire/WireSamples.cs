@@ -3,6 +3,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Compression;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
+using FedActors.Core.Payloads;
 using FedActors.Core.Policy;
 using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
