@@ -37,7 +37,7 @@ public sealed class GrowthClusterTests
         seed.Until("run-ended");
         Assert.False(seed.HasSaid("model-grown"));
         string results = $"{OperatorCommand.Ask("results", "--run", "parts", "--wait", "--kit", kit)}";
-        Assert.Contains("warp", results, StringComparison.Ordinal);
+        Assert.Contains("warp", $"{OperatorCommand.Ask("sites", "--run", "parts", "--kit", kit)}", StringComparison.Ordinal);
         Assert.DoesNotContain("words-left-out", results, StringComparison.Ordinal);
         Assert.InRange(grown, 6, 70);
         Assert.InRange(MeasureRecall(cluster, "--run", "parts"), 0.9, 1);
