@@ -37,7 +37,11 @@ public sealed class GrowthClusterTests
         seed.Until("run-ended");
         Assert.False(seed.HasSaid("model-grown"));
         string results = $"{OperatorCommand.Ask("results", "--run", "parts", "--wait", "--kit", kit)}";
-        Assert.Contains("warp", $"{OperatorCommand.Ask("sites", "--run", "parts", "--kit", kit)}", StringComparison.Ordinal);
+
+        // A sixth of the three sites' test rows have the new class.
+        SaidLine score = seed.Await("model", line => line.TryGetProperty("examples", out _));
+        Assert.Equal(180, score.Int("examples"));
+        Assert.InRange(score.Json.GetProperty("accuracy").GetDouble(), 0.95, 1);
         Assert.DoesNotContain("words-left-out", results, StringComparison.Ordinal);
         Assert.InRange(grown, 6, 70);
         Assert.InRange(MeasureRecall(cluster, "--run", "parts"), 0.9, 1);
