@@ -42,7 +42,7 @@ public sealed partial class ExitTests
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
             "CellMin ChecksOutcomes Classes Columns GivesSums GrowsTrial IsSmall Label Lacks Magnitude MissingWords Parts "
-            + "Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn",
+            + "Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",

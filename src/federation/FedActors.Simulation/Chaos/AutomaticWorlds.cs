@@ -29,7 +29,8 @@ internal static class AutomaticWorlds
         int sites = dies && joins ? Quorum + 2 : Quorum + 1;
         int[] roles = random.Sample(sites, 3);
         (int dying, int late, int slow) = (roles[0], roles[1], roles[2]);
-        var data = new UnlikeSites(seed, sites, random.NextBool(0.3) ? null : roles[random.NextBool(0.6) ? 0 : 1]);
+        int DrawHolder() => random.NextBool(0.6) ? dying : late;
+        var data = new UnlikeSites(seed, sites, random.NextBool(0.3) ? null : DrawHolder());
         FederationOptions options = ReadOptions(data, DrawModel(data, random), isMasked, joins ? sites - 1 : sites);
         ExampleSet[] sets = data.DrawTrainingSets(), none = [.. sets.Select(set => set.Subset([]))];
         FederatedTask task = FederatedTaskFactory.FromExamples(options, new SiteSets(sets, none));
