@@ -63,15 +63,17 @@ internal static class ChurnBench
             double share = percent / 100.0, reached = trial.Die(share, protects: true);
             double better = Math.Max(trial.Stop(share), trial.Die(share, protects: false));
             yield return new($"dies at {percent} %, below stopping or continuing unprotected", better - reached, WorstMax: 1);
-            yield return new($"dies at {percent} %, below all present", trial.AllPresent - reached, MedianMax: percent < 30 ? null : 3);
+            yield return new(
+                $"dies at {percent} %, below all present", trial.AllPresent - reached, MedianMax: percent < 30 ? null : 3);
         }
 
         yield return new("joins at 50 %, below all present", trial.AllPresent - trial.JoinHalfway(), WorstMax: 2);
         yield return new("sends noise, below the run without it", trial.LeaveOutNoisySite() - trial.SendNoise(), WorstMax: 2);
         if (!isMasked)
         {
-            yield return new("short shifts, below all present", trial.AllPresent - trial.WorkInShifts(areLong: false), MedianMax: 5);
-            yield return new("long shifts, below all present", trial.AllPresent - trial.WorkInShifts(areLong: true), MedianMax: 5);
+            (double inShort, double inLong) = (trial.WorkInShifts(areLong: false), trial.WorkInShifts(areLong: true));
+            yield return new("short shifts, below all present", trial.AllPresent - inShort, MedianMax: 5);
+            yield return new("long shifts, below all present", trial.AllPresent - inLong, MedianMax: 5);
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
 {
     private const double Epsilon = 1e-6, NormalisedMax = 4, GainMin = 0.5, GainMax = 3;
 
+    // No update corrects the momentum of a coasting step, and the sites take the next model as their teacher.
+    private const double CoastingRate = 1.0 / 16;
+
     public override string Name => "automatic";
 
     public override IReadOnlyList<(string Name, float Initial)> ServerVectors { get; } =
@@ -74,7 +77,7 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
         // The average gives most weight to the last quarter of the rounds.
         double recency = Math.Max(0.02, 4.0 / (round.Number + 4)), forgetting = Math.Max(round.Forgetting, 1.0 / round.Number);
         double direct = 1 - round.Averaging, delayed = round.Averaging * recency, least = round.Gain / (direct + delayed);
-        (double factor, double perWork) = (slice.Round.RateFactor, 1 / round.Work);
+        (double factor, double perWork) = (slice.Round.RateFactor * (round.Coasts ? CoastingRate : 1), 1 / round.Work);
         decay = Math.Min(0.1, decay * round.Work);
         for (int i = 0; i < next.Length; i++)
         {
@@ -102,7 +105,7 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
         ModelShape Shape, int Number, double Work, double Averaging, double Forgetting, Func<int, double> RateOf, double Gain,
         double Decay)
     {
-        /// <summary>Whether the step ignores the updates, and follows only the momentum.</summary>
+        /// <summary>Whether the step ignores the updates, and slowly follows the momentum.</summary>
         public bool Coasts { get; init; }
     }
 }

@@ -114,7 +114,8 @@ internal sealed class TrainingAggregation : IAggregation
             if (strategy is AveragedAdam adam)
             {
                 gain = AveragedAdam.NextGain(control.Gain, sum, own, model.Shape);
-                strategy = adam.With(chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = sum.Count < control.CoastsBelow });
+                bool coasts = sum.Count < control.CoastsBelow;
+                strategy = adam.With(chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = coasts });
             }
         }
 

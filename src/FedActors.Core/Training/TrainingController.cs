@@ -249,7 +249,8 @@ internal sealed class TrainingController
 
     /// <summary>A linear model ends at the optimum of the present sites' rows, unless that would forget the others.</summary>
     private bool MayFitAllRows(TrainingControl control) =>
-        _may is { IsLinear: true, ChoosesOptimizer: true } && control.History!.Guard is null && control.Protection?.Classes is null;
+        _may is { IsLinear: true, ChoosesOptimizer: true }
+        && control.History!.Guard is null && control.Protection?.Classes is null;
 
     /// <summary>
     /// If a site leaves while a converged model is fitted to all rows, no loss can show the harm. The last model with that site

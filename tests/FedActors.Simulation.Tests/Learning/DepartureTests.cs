@@ -48,6 +48,17 @@ public sealed class DepartureTests : IDisposable
         Assert.Equal(["s3"], run.Quality!.Findings!.OfType<Finding.SitesDeparted>().Single().Sites);
     }
 
+    [Fact]
+    public void The_round_of_the_death_hardly_moves_the_model_that_becomes_the_teacher()
+    {
+        double death = Play(Network).Log.Rows[6].StartedSeconds + 0.002;
+
+        var rows = Play(Network, $"fleet.sites=[{{ name = s3, outages = [\"{death:0.000}s..\"] }}]").Log.Rows;
+
+        Assert.Equal((5, 4), (rows[6].Asked, rows[6].Counted));
+        Assert.True(rows[6].UpdateNorm < 0.1 * rows[5].UpdateNorm);
+    }
+
     [Theory]
     [InlineData(Linear)]
     [InlineData(Network)]

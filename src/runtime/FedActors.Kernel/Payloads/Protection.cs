@@ -8,8 +8,11 @@ public sealed record Protection([property: Range(1, int.MaxValue)] int Since)
 {
     internal const double ShareMin = 0.25;
 
+    // As many as a site can list.
+    private const int ClassesMax = 4096;
+
     /// <summary>The classes that only absent sites hold. The site trains towards the teacher's probabilities for them.</summary>
-    [MaxLength(Capabilities.ClassesMax)]
+    [MaxLength(ClassesMax)]
     public IReadOnlyList<int>? Classes { get; init; }
 
     /// <summary>
