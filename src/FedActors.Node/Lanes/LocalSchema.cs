@@ -124,10 +124,11 @@ internal static class LocalSchema
             .Where(name => table.Profile.Find(name) is null).Take(NamedMax).Select(name => $"\"{name}\"")];
         string subject = part.Data?.Pictures is null ? "its file does" : "its images do";
         string reason = part.WordRefusal?.TrimEnd('.') ?? "the site's log has the reason";
+        string advised = part.WordRefusal is null ? own : $"{own.TrimEnd('.')}. If the value is correct: {part.WordRefusal}";
         return error is DataRequestException ? RunRefusal.OfData(error, part.Rules)
             : part.Rules.Metrics.Allows(SiteMetrics.Columns) && missing.Length > 0
             ? new(DeclineCause.NoColumn, $"its file has no column {string.Join(", ", missing)}", own)
-            : new(DeclineCause.Misfit, $"{subject} not fit the run; {reason}", own);
+            : new(DeclineCause.Misfit, $"{subject} not fit the run; {reason}", advised);
     }
 
     private static void RequireApprovedModel(RunBrief brief, SiteRun part)

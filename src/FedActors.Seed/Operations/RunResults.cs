@@ -211,7 +211,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         summary?.WithNote(run.IsEvaluation || last is not { Metrics.Loss: null, Control: null or { History: null } } ? null
             : "The rounds disclosed no losses, so overfitting and an early end could not be checked."),
         TrainingWarning.Of(
-            run, last, (from, count) => runs.Journal().Read(last.RunId, from, count).Select(record => record.Metrics), summary));
+            run, last, (from, count) => runs.Journal().Read(last.RunId, from, count).Select(record => record.Metrics), summary,
+            isPartial: runs.RecordOf(last.RunId)?.End?.Reason.IsCutShort() == true));
 
     private JudgedModels JudgedModelsOf(RunProgress led) => new(Centres, log, OthersMax)
     {

@@ -3,8 +3,8 @@ namespace FedActors.Seed.State;
 /// <summary>Advice and validation for continuing a run with fewer sites than it began with.</summary>
 internal static class FewerSites
 {
-    private const string StartAnew = "export the model, stop the run, and start a new run with model.from set to the exported "
-        + "file";
+    private const string StartAnew = "export the model, stop the run if it is active, and start a new run with model.from set "
+        + "to the exported file and without that requirement";
 
     /// <summary>
     /// Returns a clause that explains how to continue with the given number of sites, or null if nothing needs to change or

@@ -84,12 +84,14 @@ public sealed class AutomaticPartsTests
     [InlineData(20, 1.0, null)]
     [InlineData(20, 1.3, "lower training.learning-rate")]
     [InlineData(2, 0.5, null)]
-    public void The_losses_of_a_manual_run_show_what_would_help(int rounds, double factor, string? expected)
+    [InlineData(20, 0.9, null, true)]
+    public void The_losses_of_a_manual_run_show_what_would_help(
+        int rounds, double factor, string? expected, bool isPartial = false)
     {
         string? said = TrainingWarning.Of(
             RunSettings.Defaults, Contracts.Records.Make(rounds, new Epoch(1), null),
             (from, count) => Enumerable.Range(from, count).Select(round => new RoundMetrics(Math.Pow(factor, round))),
-                test: null);
+                test: null, isPartial);
 
         Assert.Equal(expected is null, said is null);
         Assert.Contains(expected ?? "", said ?? "");

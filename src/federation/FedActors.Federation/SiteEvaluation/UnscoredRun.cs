@@ -45,7 +45,7 @@ internal sealed record UnscoredRun(
             CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
         RunSummary summary = Model is null || QualityOf(test!, sites) is not { } quality ? Summary
             : Summary with { Quality = quality with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
-        string? warning = Model is null ? null : Log.WarningFor(Run, summary.Quality);
+        string? warning = Model is null ? null : Log.WarningFor(Run, summary.Quality, End.IsPartial);
         Finding[] findings = Model is null ? [] : Log.CollectFindings(Run, site => Name(NameOf, site) ?? $"site {site}");
         findings = [.. Finding.PartialResult.Collect(End.Reason, End.CommittedRounds), .. findings, .. Differences];
         summary = summary with { Quality = ModelSummary.AddFindings(ModelSummary.Warned(summary.Quality, warning), findings) };

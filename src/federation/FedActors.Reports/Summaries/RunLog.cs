@@ -194,8 +194,8 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     }
 
     /// <inheritdoc cref="TrainingWarning.Of"/>
-    public string? WarningFor(RunOptions run, ModelSummary? test) =>
-        _last is null ? null : TrainingWarning.Of(run, _last, (from, count) => _metrics.Skip(from - 1).Take(count), test);
+    public string? WarningFor(RunOptions run, ModelSummary? test, bool isPartial) => _last is null ? null
+        : TrainingWarning.Of(run, _last, (from, count) => _metrics.Skip(from - 1).Take(count), test, isPartial);
 
     /// <inheritdoc cref="TrainingFindings.Collect"/>
     public Finding[] CollectFindings(RunOptions run, Func<int, string> nameOf) =>

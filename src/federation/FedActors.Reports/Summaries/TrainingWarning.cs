@@ -15,7 +15,10 @@ internal static class TrainingWarning
     /// <summary>Returns the warning, or null if nothing is wrong or the run has disclosed no losses.</summary>
     /// <param name="read">Returns the metrics of some rounds, given the first round and their number.</param>
     /// <param name="test">The exported model's scores; null if there are none.</param>
-    public static string? Of(RunOptions run, RoundRecord last, Func<int, int, IEnumerable<RoundMetrics>> read, ModelSummary? test)
+    /// <param name="isPartial">Whether the run was cut short, which more rounds would not have prevented.</param>
+    public static string? Of(
+        RunOptions run, RoundRecord last, Func<int, int, IEnumerable<RoundMetrics>> read, ModelSummary? test,
+        bool isPartial = false)
     {
         // Compare means, because the loss of a single round depends on which sites were selected.
         int rounds = last.Round.Value, quarter = Math.Max(1, rounds / 4), window = Math.Min(quarter, WindowMax);
@@ -24,7 +27,8 @@ internal static class TrainingWarning
         double?[] Means(Func<RoundMetrics, double?> loss) => [.. windows.Select(each => each.Average(loss))];
 
         RunEndReason? end = run.CreateRules().EndAfter(last)?.Reason;
-        bool mayBeEarly = rounds >= FallRoundsMin && end is not (RunEndReason.NoImprovement or RunEndReason.TargetReached);
+        bool mayBeEarly = !isPartial && rounds >= FallRoundsMin
+            && end is not (RunEndReason.NoImprovement or RunEndReason.TargetReached);
         bool keepsEarlier = last.Best?.Round.Value < rounds - quarter;
         if (last.Control is { AnnealsAfter: null, History: { } history })
         {
