@@ -24,6 +24,9 @@ public sealed class SettingScopeTests : IDisposable
         "run.examples-max", "run.adaptive-deadline.", "run.task-sizing.", "run.fedbuff.hinge.", "run.fedasync.hinge.", "clients.retr", "selection.oort.",
         "aggregation.krum.", "aggregation.dropout-rate", "aggregation.corruption-rate", "cluster.seeds", "faults.journal.", "faults.aggregator-restart",
 
+        // These need a site that stays away or brings a class. ShiftTests and GrowthTests show them.
+        "run.wait-max", "data.open-classes",
+
         // A node keeps these for the code that a run brings.
         "trainer.",
 

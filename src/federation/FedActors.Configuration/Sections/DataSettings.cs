@@ -134,7 +134,7 @@ internal static class DataSettings
         .Set("open-classes", Flag, o => o.HasOpenClasses,
             "Whether a site that joins an automatic training may add classes to those that data.schema lists. Without such a "
             + "list, it always may.")
-            .OmittedIfUsual().In(WithSchema)
+            .OmittedIfUsual().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Simulate))
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
             "Written to the store by seed nodes: the schema that the sites agreed on.")
             .CountsNever().In(WithSchema)
