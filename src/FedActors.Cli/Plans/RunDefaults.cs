@@ -70,8 +70,13 @@ internal static class RunDefaults
             int majority = Math.Min(Math.Min(sites - 1, (sites / 2) + 1), stated.Int("run.members-min", sites));
             yield return "run.cohort=all";
             yield return $"run.uploads-min={Math.Min(sites, Math.Max(least, majority))}";
-            int statedMin = Math.Max(stated.Int("run.uploads-min", 1), stated.Int("run.members-min", 1));
-            yield return $"run.shift-min={Math.Max(least, statedMin)}";
+
+            // A user who has asked for fewer sites does not want the run to wait for the others' turn.
+            int members = stated.Int("run.members-min", 1);
+            if (!stated.HasValue("run.members-min") || members >= sites)
+            {
+                yield return $"run.shift-min={Math.Max(least, Math.Max(members, stated.Int("run.uploads-min", 1)))}";
+            }
         }
         else if (!((string[])["run.cohort", "run.members-min", "run.uploads-min"]).Any(stated.HasValue))
         {
