@@ -18,7 +18,8 @@ internal sealed class UpdateGuard(
     // Changes of the training loss, as shares of it.
     private const double ClearFall = 0.2, ClearRise = 0.05;
 
-    private const double CosineMin = 0.5;
+    // The least agreement with an update from another random seed, without and with a clear fall of the loss.
+    private const double CosineMin = 0.5, CosineAfterFallMin = 0.1;
 
     private static readonly float[] Fractions = [1, 1f / 32, 1f / 1024];
 
@@ -36,12 +37,23 @@ internal sealed class UpdateGuard(
             return false;
         }
 
-        double usual = Math.Pow(2, size), norm = MeasureNorm(update);
+        double usual = Math.Pow(2, size), norm = MeasureNorm(update), limit = usual * ChooseRatio(bound, trained.Examples);
 
         // The usual size is that of clipped updates.
         double clipped = Math.Min(norm, Math.Min(centre.ClipNorm ?? norm, task.Local.ClipNorm ?? norm));
-        if (!double.IsFinite(norm) || clipped <= usual * ChooseRatio(bound, trained.Examples) || IsSound(update, norm, trained))
+        if (!double.IsFinite(norm) || clipped <= limit)
         {
+            return false;
+        }
+
+        if (IsSound(update, norm, trained))
+        {
+            // A trainer that fails in every round will pass once by chance, and one such update can spoil the run.
+            if (bound.IsExcluded)
+            {
+                TensorPrimitives.Multiply(update, (float)(limit / norm), update);
+            }
+
             return false;
         }
 
@@ -104,28 +116,22 @@ internal sealed class UpdateGuard(
             loss - Probe(Move(update, fraction), task.RunSeed, trained)?.Loss >= SlopeShareMin * fraction * predictedFall);
     }
 
-    /// <summary>Whether the update clearly lowers the loss, or else does no harm and recurs with another random seed.</summary>
+    /// <summary>Whether the update does no harm and recurs with another random seed.</summary>
     private bool IsProgress(float[] update, double norm, TrainingOutcome.Trained trained)
     {
-        if (Probe(Move(update, 1), task.RunSeed, trained) is not var (_, after))
+        if (Probe(Move(update, 1), task.RunSeed, trained) is not var (_, after)
+            || Probe(model, task.RunSeed ^ 1, trained) is not var (repeated, repeatedLoss))
         {
             return false;
         }
 
         double loss = trained.TrainLoss ?? 0, rise = after - trained.TrainLoss ?? 0;
-        if (rise < -ClearFall * Math.Abs(loss))
-        {
-            return true;
-        }
-
-        if (Probe(model, task.RunSeed ^ 1, trained) is not var (repeated, repeatedLoss))
-        {
-            return false;
-        }
-
         double chance = 3 * Math.Abs(repeatedLoss - loss ?? 0);
         bool doesHarm = rise > (ClearRise * Math.Abs(loss)) + chance;
-        return !doesHarm && Dot(update, repeated) > CosineMin * norm * MeasureNorm(repeated);
+
+        // Noise too can lower the loss, if the model is confidently wrong about the site's own class.
+        double cosineMin = rise < -ClearFall * Math.Abs(loss) ? CosineAfterFallMin : CosineMin;
+        return !doesHarm && Dot(update, repeated) > cosineMin * norm * MeasureNorm(repeated);
     }
 
     /// <summary>Trains once more without changing the site's saved state. Returns null if the trainer fails.</summary>

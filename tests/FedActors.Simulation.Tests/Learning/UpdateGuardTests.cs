@@ -38,6 +38,24 @@ public sealed class UpdateGuardTests
         Train(new Bowl(factor, 0, TellsLoss: true), gradientStep, new() { Usual = Usual, Shrinks = true }).Note.Check);
 
     [Fact]
+    public void Noise_that_happens_to_lower_the_loss_is_held_back()
+    {
+        for (ulong seed = 0; seed < 100; seed++)
+        {
+            Assert.True(Train(new Hilltop(), gradientStep: null, new() { Usual = Usual }, seed).Note.Check!.IsFaulty);
+        }
+    }
+
+    [Fact]
+    public void A_large_update_of_an_excluded_site_is_limited_even_if_it_passes()
+    {
+        UpdateCheck check = Train(new Bowl(1, 0, TellsLoss: true), null, new() { Usual = Usual, IsExcluded = true }).Note.Check!;
+
+        Assert.False(check.IsFaulty);
+        Assert.InRange(check.Size!.Value, Usual, Usual + 2);
+    }
+
+    [Fact]
     public void An_update_of_the_usual_size_costs_no_further_training()
     {
         var trainer = new Bowl(1, 0, TellsLoss: true);
@@ -59,12 +77,30 @@ public sealed class UpdateGuardTests
     }
 
     private static LocalUpdate.Ready Train(
-        Bowl trainer, double? gradientStep, UpdateBound? bound, ulong seed = 1, ExamplePrivacy? privacy = null)
+        ITrainer trainer, double? gradientStep, UpdateBound? bound, ulong seed = 1, ExamplePrivacy? privacy = null)
     {
         var asked = new AutomaticTask(false, false) { GradientStep = gradientStep, Bound = bound };
         var task = new TrainingTask(seed, new(2), new(0), new() { Automatic = asked, ExamplePrivacy = privacy });
-        return (LocalUpdate.Ready)LocalRound.Run(
-            new(trainer), task, new ModelVector(ModelShape.Flat(64)), CancellationToken.None);
+        var model = new ModelVector(ModelShape.Flat(trainer is Hilltop ? 2000 : 64));
+        return (LocalUpdate.Ready)LocalRound.Run(new(trainer), task, model, CancellationToken.None);
+    }
+
+    /// <summary>Sends noise from the worst model, so that every step lowers the loss.</summary>
+    private sealed class Hilltop : ITrainer
+    {
+        public long Examples => 100;
+
+        public TrainingOutcome Train(
+            TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+        {
+            var random = new SeededRandom(task.RunSeed, 0, 0, RandomPurpose.Faults);
+            foreach (ref float value in update)
+            {
+                value = (float)random.NextGaussian();
+            }
+
+            return new TrainingOutcome.Trained(Examples, 1, model.ContainsAnyExcept(0) ? 1 : 10, null);
+        }
     }
 
     private sealed record Bowl(double Factor, double Noise, bool TellsLoss) : ITrainer

@@ -18,7 +18,7 @@ public sealed record UpdateBound
     [DefaultValue(false)]
     public bool Shrinks { get; init; }
 
-    /// <summary>Whether the site is excluded. It then tests smaller updates too, and sends no validation loss.</summary>
+    /// <summary>Whether the site is excluded. It then limits its updates tightly, and sends no validation loss.</summary>
     [DefaultValue(false)]
     public bool IsExcluded { get; init; }
 }
