@@ -25,4 +25,21 @@ public sealed class ShiftQuorumTests
 
         Assert.Equal(quorum, run.Machine.Round?.Plan.UploadsMin);
     }
+
+    [Fact]
+    public void A_member_that_cannot_train_is_owed_no_turn()
+    {
+        RunDriver run = new RunDriver(new RunOptions
+        {
+            RunId = "shifts", Seed = 1, RoundsMax = 8, CohortSize = 4, MembersMin = 4, UploadsMin = 3, SelectsAll = true,
+            ShiftMin = 1,
+        }).Start().Hello(3, examples: 0).Joins(0, 1, 2);
+
+        while (run.Machine.Round is not null)
+        {
+            run.Completes();
+        }
+
+        Assert.Equal((RunEndReason.RoundsDone, 8), (run.Machine.End?.Reason, run.Machine.Committed.Value));
+    }
 }

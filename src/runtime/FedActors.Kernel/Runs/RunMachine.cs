@@ -288,6 +288,7 @@ public sealed class RunMachine
 
     private void StopOrStartRound(Instant now)
     {
+        Turns.ExcuseUnableMembers();
         if (_stopReason is var (reason, detail))
         {
             Stop(reason, detail);

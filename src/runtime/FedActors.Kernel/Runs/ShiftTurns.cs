@@ -7,6 +7,9 @@ namespace FedActors.Core.Runs;
 internal sealed class ShiftTurns(RunMachine run)
 {
     private readonly SortedSet<ClientId> _served = [];
+
+    // Members without rows, or without the hardware for the tasks. They cannot take a turn.
+    private readonly HashSet<ClientId> _excused = [];
     private bool _isHistoryLost;
 
     /// <inheritdoc cref="RunInput.Steer.TurnsMax"/>
@@ -15,7 +18,14 @@ internal sealed class ShiftTurns(RunMachine run)
     public IReadOnlyCollection<ClientId> Served => _served;
 
     /// <summary>The number of sites that should have a turn.</summary>
-    public int Expected => CountExpected(run.Options, _served.Count, TurnsMax);
+    public int Expected
+    {
+        get
+        {
+            int excused = _excused.Count(site => !_served.Contains(site));
+            return Math.Max(_served.Count, CountExpected(run.Options, _served.Count + excused, TurnsMax) - excused);
+        }
+    }
 
     /// <summary>Whether the run has begun, and has rounds left for a site that is owed a turn.</summary>
     public bool AreOwed =>
@@ -30,6 +40,14 @@ internal sealed class ShiftTurns(RunMachine run)
     /// <summary>Whether a run may still owe a turn after this record, so that only its aggregator can end it.</summary>
     public static bool MayBeOwed(RoundOptions options, RoundRecord? last) => options.SmallestShift is not null
         && last?.Control?.Seen.Count is > 0 and var served && served < CountExpected(options, served, turnsMax: null);
+
+    public void ExcuseUnableMembers()
+    {
+        if (run.Options.SmallestShift is not null)
+        {
+            _excused.UnionWith(run.Roster.ListUnable());
+        }
+    }
 
     public void Enter(RoundRecord committed)
     {
