@@ -54,14 +54,18 @@ internal sealed class TrainingController
     {
         int round = plan.Round.Value;
         TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
-        var state = new State(_protection.Record(control, record), best, record.Metrics);
+
+        // A model that was widened since its validation knows none of the new words. It only stands in until the next loss.
+        BestModel? standIn = best?.Round.Value == record.Added?[^1].Round ? best : null;
+        var state = new State(_protection.Record(control, record), standIn is null ? best : null, record.Metrics);
         state = control.PhaseIn(round) == AutomaticPhase.Annealing
             ? state with { Best = KeepModelOfAllSites(state, plan) }
             : Validate(state, plan, parts, result.Dimension);
 
+        BestModel? validated = state.Control.AnnealsAfter is null ? state.Best ?? standIn : state.Best;
         return record with
         {
-            Control = AwaitSlowSites(state.Control, round), Metrics = state.Metrics, Best = ChooseExport(record, state.Best),
+            Control = AwaitSlowSites(state.Control, round), Metrics = state.Metrics, Best = ChooseExport(record, validated),
         };
     }
 
@@ -172,8 +176,8 @@ internal sealed class TrainingController
     {
         (int round, ValidationHistory history) = (plan.Round.Value, state.Control.History!);
 
-        // Neither the initial model nor one that has hardly seen a class may stay the best.
-        bool isVacant = round <= 2 || state.Best is null || round - state.Control.NewClassAt <= AutomaticPhases.CatchUpRounds;
+        // The initial model may not stay the best.
+        bool isVacant = round <= 2 || state.Best is not { } best || HasHardlySeenClass(best, state.Control, round);
 #if FEDACTORS_PLANTED_BUG
         isVacant |= PlantedBugs.Selected == PlantedBug.BestModelLost && state.Control.HasRecentJoin(round);
 #endif
@@ -187,6 +191,14 @@ internal sealed class TrainingController
             Control = state.Control with { History = history with { Best = loss, Guard = null } },
             Best = round == 1 ? null : NameStartingModel(plan, loss),
         };
+    }
+
+    /// <summary>A dropout interrupts validation, so the best model can be much younger than the round suggests.</summary>
+    private static bool HasHardlySeenClass(BestModel best, TrainingControl control, int round)
+    {
+        bool wouldForgetAnother = control.History!.Guard is { Bar: 0 };
+        int judgedIn = wouldForgetAnother ? round : best.Round.Value + 2;
+        return judgedIn - control.NewClassAt <= AutomaticPhases.CatchUpRounds;
     }
 
     /// <summary>Moves to Improving, Settling or Annealing, according to the course of the loss.</summary>

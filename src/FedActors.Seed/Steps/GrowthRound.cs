@@ -28,17 +28,23 @@ internal static class GrowthRound
         ModelVector Load(IModelStore store, Sha256Digest digest) => store.Find(digest) ?? throw new MalformedInputException(
             $"run {run.Name}", $"round {last.Round} is committed, but its blob {digest.Short} is not in the store.");
 
-        // The decisions of automatic training carry over. The best model and the ring's scales have the narrow shape.
+        Sha256Digest Widen(Sha256Digest model) => OpenModels(wide).Put(widening.WidenModel(Load(OpenModels(narrow), model)));
+
+        // If the run is cut short before the sites validate again, it delivers the best model, and not the last one.
+        BestModel? best = last.Best is { } kept && before.Run.Goal is null
+            ? kept with { Round = last.Round.Next, Model = Widen(kept.Model) } : null;
+
+        // The decisions of automatic training carry over. The ring's scales have the narrow shape.
         RoundRecord record = last with
         {
             Round = last.Round.Next, Attempt = 1, Epoch = epoch, Previous = last.Hash, Model = last.NextModel,
-            NextModel = OpenModels(wide).Put(widening.WidenModel(Load(OpenModels(narrow), last.NextModel))),
+            NextModel = Widen(last.NextModel),
             ServerVectors = last.ServerVectors is not { } vectors ? null
                 : OpenVectors(wide).Put(widening.WidenServerVectors(Load(OpenVectors(narrow), vectors), wide.Strategy)),
             Added = [.. last.Added ?? [], .. added],
             Awaited = [.. awaited.Union(last.Awaited ?? []).Order()],
             Cohort = [], Accepted = [], Stragglers = [], Dropouts = [], Refused = [], Sized = [], SumDigest = default,
-            Best = null, Encoding = null, ReceiptsRoot = null, Metrics = new RoundMetrics(),
+            Best = best, Encoding = null, ReceiptsRoot = null, Metrics = new RoundMetrics(),
             StartedAt = began, ClosedAt = seed.Clock(),
         };
         return run.Store.OpenJournal(seed.Self).Append(record) == CommitOutcome.Committed ? record : null;

@@ -50,6 +50,14 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
         return this;
     }
 
+    /// <summary>Commits a round that adds a category, and widens the best model.</summary>
+    public ScriptedTraining Grow()
+    {
+        var round = new RoundNumber(Round + 1);
+        Last = Last! with { Round = round, Added = [new("laser", round.Value, "line")], Best = Last.Best! with { Round = round } };
+        return this;
+    }
+
     private TrainingController CreateController() =>
         new(_options, _ => true, site => new Capabilities(1, 0, []) { Classes = ClassesAt(site.Value) });
 
@@ -57,6 +65,7 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
     {
         RoundRecord record = Contracts.Records.Make(round, new Epoch(1), Last) with
         {
+            Added = Last?.Added,
             Accepted = [.. sites.Select((site, slot) =>
                 new AcceptedUpdate(new(new(round), 1, slot), new(site), new(1), 100, 100, default))],
         };

@@ -67,6 +67,26 @@ public sealed class TrainingControllerTests
     }
 
     [Fact]
+    public void After_a_growth_the_widened_best_model_stands_in_until_the_sites_validate_again()
+    {
+        ScriptedTraining run = new ScriptedTraining().Play(40, All, Overfitting).Grow();
+
+        Assert.Equal(41, run.Play(4, Three, Overfitting).BestRound);
+        Assert.Equal(45, run.Play(1, All, Overfitting).BestRound);
+    }
+
+    [Fact]
+    public void A_death_soon_after_a_join_does_not_keep_a_model_that_has_hardly_seen_the_new_class()
+    {
+        var run = new ScriptedTraining { ClassesAt = site => site < 3 ? [0, 1] : [0, site] };
+        run.Play(20, All, Overfitting).Play(8, [.. All, 4], (_, _) => 0.5);
+
+        run.Play(999, [.. Three, 4], (_, _) => 0.5);
+
+        Assert.InRange(run.BestRound!.Value, 21 + AutomaticPhases.CatchUpRounds - 1, 999);
+    }
+
+    [Fact]
     public void The_server_coasts_once_and_the_sites_then_distil_a_class_until_its_holder_is_back()
     {
         ScriptedTraining run = new ScriptedTraining { ClassesAt = OwnClassAtLastSite }.Play(10, All, Overfitting);
