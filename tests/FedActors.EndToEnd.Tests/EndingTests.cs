@@ -30,7 +30,7 @@ public sealed class EndingTests : IDisposable
         Assert.Matches("(?s)(?=.*this is a partial result).*[Aa]ccuracy", Execute("results", "--run", "long").Output);
         Assert.Contains("expired (partial)", Execute("runs").Output);
         Assert.Contains("partial result", Execute(Text(expired, "next").Split('`')[1].Split(' ')[1..]).Errors);
-        Assert.True(File.Exists(_cluster.PathOf("model.safetensors")));
+        Assert.Contains("partial: wait-expired", OperatorCommand.Run("model", "show", _cluster.PathOf("model.safetensors")));
 
         _cluster.Follow(expired, "resume");
         AwaitRound("long", expired.GetProperty("committed").GetInt32() + 1);

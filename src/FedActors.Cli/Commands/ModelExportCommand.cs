@@ -54,7 +54,7 @@ internal static class ModelExportCommand
             string chosen = parsed.GetValue(format) ?? Path.GetExtension(file).TrimStart('.').ToLowerInvariant();
             if (ModelSource.IsNamed(parsed) && ModelSource.OpenTrees(parsed) is { } trees)
             {
-                Export(trees, "", file, chosen, parsed.WantsJson);
+                Export(trees, facts: null, file, chosen, parsed.WantsJson);
                 return;
             }
 
@@ -82,7 +82,7 @@ internal static class ModelExportCommand
             {
                 TrainedModel model = ModelSource.Open(parsed);
                 Write(model, file, isOnnx);
-                Say(parsed.WantsJson, new ModelPlace(model.Card.RunId ?? "", model.Card.Round ?? 0, $"{model.Digest}", ""), file, isOnnx);
+                Say(parsed.WantsJson, PlaceOf(model.Card, model.Digest), file, isOnnx);
                 return;
             }
 
@@ -123,7 +123,7 @@ internal static class ModelExportCommand
         Say(wantsJson, new ModelPlace(wantsJson ? model.Card.RunId ?? "" : "", 0, digest, ""), file, isOnnx);
     }
 
-    private static void Export(TreeModelFile trees, string run, string file, string format, bool wantsJson)
+    private static void Export(TreeModelFile trees, StudyFacts? facts, string file, string format, bool wantsJson)
     {
         EnsembleText.WarnIfPartial(trees);
         bool isXGBoost = format is XGBoost or "json";
@@ -144,7 +144,8 @@ internal static class ModelExportCommand
                 + $"export renames {names}"));
         }
 
-        Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,
+        var place = new ModelPlace(wantsJson ? facts?.Run ?? "" : "", 0, $"{trees.Digest}", "") { Partial = facts?.Partial };
+        Say(wantsJson, place, file, format == Onnx,
             isXGBoost ? $"{module} reads tables for this model; see the Python example in docs/TREES.md" : null);
     }
 
@@ -169,7 +170,7 @@ internal static class ModelExportCommand
             connection.Ask(client => client.ResultSoFarAsync(run, StoredStudyJson.Default.StoredStudy));
         if (TreeModelFile.Of(result) is { } trees)
         {
-            Export(trees, facts.Run, file, format, parsed.WantsJson);
+            Export(trees, facts, file, format, parsed.WantsJson);
             return;
         }
 
@@ -190,7 +191,7 @@ internal static class ModelExportCommand
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
         ModelPlace place = Fetch(connection, connection.RunOf(parsed), round, file, needsTrees);
-        ErrorLine.Warn(place.Partial is { } cause ? [$"the model of run {place.RunId} is a partial result ({cause})."] : []);
+        PartialResultException.WarnIfPartial(place.RunId, place.Partial);
         return place;
     }
 
@@ -240,10 +241,13 @@ internal static class ModelExportCommand
         }
     }
 
-    private static ModelPlace PlaceOf(WeightsFile model)
+    private static ModelPlace PlaceOf(WeightsFile model) =>
+        PlaceOf(ModelCard.Read(model.Notes, model.Path), new TensorFile(model.Stored.Tensors).Digest());
+
+    private static ModelPlace PlaceOf(ModelCard card, Sha256Digest digest)
     {
-        ModelCard card = ModelCard.Read(model.Notes, model.Path);
-        return new ModelPlace(card.RunId ?? "", card.Round ?? 0, $"{new TensorFile(model.Stored.Tensors).Digest()}", "");
+        PartialResultException.WarnIfPartial(card.RunId, card.Partial);
+        return new ModelPlace(card.RunId ?? "", card.Round ?? 0, $"{digest}", "") { Partial = card.Partial };
     }
 
     private static void Write(TrainedModel model, string file, bool isOnnx) =>

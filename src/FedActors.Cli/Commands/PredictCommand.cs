@@ -37,6 +37,7 @@ internal static class PredictCommand
                 CutOff = parsed.GetValue(cutOff),
             };
             (string path, ModelCard card) = ModelSource.Look(parsed);
+            PartialResultException.WarnIfPartial(card.RunId, card.Partial);
             double[] times = TimesOf(parsed.GetValue(at)!, () => ModelSource.OpenFitted(parsed));
             TreeModelFile? trees = ModelSource.OpenTrees(parsed);
             if (trees is null && parsed.GetValue(explain))

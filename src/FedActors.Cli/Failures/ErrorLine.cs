@@ -95,6 +95,10 @@ internal sealed class RunEndedException(RunStatus run) : Exception($"run {run.Ru
 /// <summary>Thrown after a command has printed and saved a partial result, so that no script takes it for complete.</summary>
 internal sealed class PartialResultException(string message) : Exception(message)
 {
+    /// <inheritdoc cref="ThrowIfPartial"/>
+    public static void WarnIfPartial(string? run, string? cause) =>
+        ErrorLine.Warn(cause is null ? [] : [$"the model of run {run} is a partial result ({cause})."]);
+
     /// <param name="cause">Why the run's result is partial; null if it is not.</param>
     public static void ThrowIfPartial(string run, string? cause)
     {

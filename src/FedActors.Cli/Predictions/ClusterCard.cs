@@ -6,7 +6,7 @@ internal static class ClusterCard
     /// <summary>Fetches the card. If no schema is available, prints the reason on standard error.</summary>
     public static async Task<ModelCard> OfAsync(SeedClient client, ModelPlace place)
     {
-        var known = new ModelCard { RunId = place.RunId, Round = place.Round };
+        var known = new ModelCard { RunId = place.RunId, Round = place.Round, Partial = place.Partial };
         try
         {
             using JsonDocument told = await client.SchemaAsync(place.RunId, AdminJson.Default.JsonDocument);

@@ -35,6 +35,11 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         CentresSummary? centres = end.Committed > 0 && !isMeasured ? Judged(run, end.Committed, stop) : null;
         TrialResult result = TrialResult.Of(
             trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean, end.Loss, centres?.Metrics, by, seconds, end.Committed < rounds ? end.Detail ?? end.Phase : "rounds-done");
+        if (end.Partial is not null)
+        {
+            // A trial that was cut short is not comparable with the others.
+            return result with { Value = null };
+        }
 
         // With run.best-by, a run's result is its best model instead of its last.
         return result with { Value = kept?.Value ?? result.Value };

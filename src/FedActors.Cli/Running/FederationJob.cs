@@ -71,8 +71,8 @@ internal static class FederationJob
         ContributionMeter? contributions = wantsContributions ? ContributionMeter.For(options, task, stored.Models.Find) : null;
         RunEnd end = InProcessFederation.Run(options, task, stored, stored.Models, log, stop, contributions);
         (Sha256Digest left, int round) = log.Best is { } best ? (best.Model, best.Round.Value) : (end.Model, end.CommittedRounds);
-        directory.PublishModel(stored, left, task.Card with { Round = round }, task.Rest);
         RunSummary summary = log.Summarise(options.Name, options.Run, end, events: 0, options.ThreadCount);
+        directory.PublishModel(stored, left, task.Card with { Round = round, Partial = summary.Partial }, task.Rest);
         return new UnscoredRun(
             options.Run, task, log, end, summary, stop.IsCancellationRequested ? null : stored.Models.Find(left))
         {

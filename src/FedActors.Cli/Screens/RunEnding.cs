@@ -95,7 +95,7 @@ internal static class RunEnding
         }
 
         StudyText.Lines(summary.Quality).ToList().ForEach(Say);
-        if (summary.EndReason is "failed" or "stopped" or "stepped-down" || summary.Outcome == RunOutcome.Expired)
+        if (summary.Outcome != RunOutcome.Finished)
         {
             return;
         }

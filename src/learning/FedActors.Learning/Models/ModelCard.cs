@@ -7,7 +7,7 @@ namespace FedActors.Learning.Models;
 /// </summary>
 internal sealed record ModelCard
 {
-    private const string CodeNote = "code";
+    private const string CodeNote = "code", PartialNote = "partial";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
 
     public string? RunId { get; init; }
@@ -16,6 +16,9 @@ internal sealed record ModelCard
 
     /// <summary>The digest of the code that trained the model; null if the run named none.</summary>
     public string? Code { get; init; }
+
+    /// <summary>Why the run was cut short: wait-expired or unmaskings-spent. Null if the model is no partial result.</summary>
+    public string? Partial { get; init; }
 
     /// <summary>The model's architecture; null if the file does not record it.</summary>
     public ModelArchitecture? Architecture { get; init; }
@@ -32,6 +35,7 @@ internal sealed record ModelCard
             (RunNote, RunId),
             (RoundNote, Round?.ToString()),
             (CodeNote, Code),
+            (PartialNote, Partial),
             (ArchitectureNote, Architecture?.ToJson()),
             (SchemaNote, Schema is null ? null : SchemaJson.Write(Schema)),
         ];
@@ -45,6 +49,7 @@ internal sealed record ModelCard
     {
         RunId = notes.GetValueOrDefault(RunNote),
         Code = notes.GetValueOrDefault(CodeNote),
+        Partial = notes.GetValueOrDefault(PartialNote),
         Round = int.TryParse(notes.GetValueOrDefault(RoundNote), out int round) ? round : null,
         Architecture = notes.TryGetValue(ArchitectureNote, out string? architecture) ? ModelArchitecture.Read(architecture, source) : null,
         Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,
