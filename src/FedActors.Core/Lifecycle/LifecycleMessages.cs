@@ -65,6 +65,9 @@ internal sealed record SiteNeed(IReadOnlyList<string> Ready)
     /// <summary>Sites whose decision the step waits for, although it can continue if they decline.</summary>
     public IReadOnlyList<string> Awaited { get; init; } = [];
 
+    /// <summary>The sites that have answered the open query. The step does not wait for them, even if they are offline.</summary>
+    public IReadOnlyList<string> Answered { get; init; } = [];
+
     public int SitesMin { get; init; }
 
     /// <summary>Whether the ready sites have had their turn, so that only the others can let the step proceed.</summary>

@@ -59,6 +59,11 @@ internal sealed class RunSites(RunPlan plan)
             [.. left.Where(site => VerdictOf(site)?.Decision == Acceptance.Waiting && Roster.Connected.Contains(site))];
         bool lacksReadySites = AreEnough || Need is { AwaitsShift: true };
         string[] missing = [.. lacksReadySites ? left.Except(Ready) : left.Where(site => !IsAvailable(site))];
+        if (missing.Except(Need?.Answered ?? []).ToArray() is [_, ..] unanswered)
+        {
+            missing = unanswered;
+        }
+
         (WaitReason reason, IEnumerable<string> parties) = Need?.Obstacle switch
         {
             WaitReason.Operator => (WaitReason.Operator, []),

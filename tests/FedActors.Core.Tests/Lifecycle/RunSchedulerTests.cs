@@ -120,6 +120,17 @@ public sealed class RunSchedulerTests
     }
 
     [Fact]
+    public void A_query_does_not_wait_for_a_site_that_has_answered_and_gone_offline()
+    {
+        Submit("run", Training with { HasRounds = true });
+        Connect("a");
+        Take(new LifecycleInput.Stalled("run", new SiteNeed(["a"]) { Required = ["a", "b", "c"], Answered = ["a", "b"] }));
+        Pass(3);
+
+        Assert.Equal(new LifecycleState.Waiting(WaitReason.Sites, ["c"]), Stored("run").State);
+    }
+
+    [Fact]
     public void The_latest_consent_of_each_site_outlasts_a_failover()
     {
         Submit("run", Training);
