@@ -233,6 +233,8 @@ internal sealed class LifecycleHost : IRunKeeper
 
     private bool Delete(RunRecord record, string by)
     {
+        SiteChecks.Delete(Store, record.Name);
+        RefusedWords.Delete(Store, record.Name);
         _term.Archive(record = record with { IsDeleted = true });
         _seed.State.Find(record.Name)?.Record = record;
         _log.Event(LogLevel.Information, "run-deleted", $"{by} has deleted the models and results of run {record.Name}",

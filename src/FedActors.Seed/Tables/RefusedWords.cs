@@ -9,6 +9,8 @@ internal static class RefusedWords
         store.HasDocuments && store.Documents.Find(Kind, run) is { } json
             ? JsonSerializer.Deserialize(json, AgreementJson.Default.GrowthVerdictArray)! : [];
 
+    public static void Delete(FederationStore store, string run) => store.Documents.Delete(Kind, run);
+
     public static void Save(FederationStore store, string run, GrowthVerdict[] refused) => store.Documents.TryReplace(
         Kind, run, store.Documents.Find(Kind, run), JsonSerializer.Serialize(refused, AgreementJson.Default.GrowthVerdictArray));
 }

@@ -12,6 +12,8 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
         store.HasDocuments && store.Documents.Find(Kind, run) is { } json
             ? JsonSerializer.Deserialize(json, SiteChecksJson.Default.SiteChecks)! : new([], []);
 
+    public static void Delete(FederationStore store, string run) => store.Documents.Delete(Kind, run);
+
     public static SiteChecks Collect(IEnumerable<ReportedTable> sites) => new(
         sites.Where(site => site.Table is not null).ToDictionary(site => site.Site, site => site.Table!.ListMagnitudes()), []);
 
