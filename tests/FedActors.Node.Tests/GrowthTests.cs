@@ -66,6 +66,7 @@ public sealed class GrowthTests : IDisposable
     [Theory]
     [InlineData("press,crak", "", "Is the class \"crak\" a misspelling of \"crack\"?")]
     [InlineData("pres,warp", "", "Is the category \"pres\" of \"line\" a misspelling of \"press\"?")]
+    [InlineData("press,crak", Masked, "the site maps them with data.csv.spellings")]
     [InlineData("press,warp", Masked, "`node.policy.permissions = [new-categories]`")]
     [InlineData(
         "south,warp", "model.kind = logistic", "two classes. To train again with that site: `fedactors resume --run parts")]

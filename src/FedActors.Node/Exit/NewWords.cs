@@ -33,7 +33,7 @@ internal static class NewWords
 
         if (run.Protection.IsMasked && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories))
         {
-            return new WordOffer([]) { LacksPermission = true };
+            return new WordOffer([]) { LacksPermission = true, SeemsMisspelt = found.SeemsMisspelt };
         }
 
         return found with
@@ -86,8 +86,10 @@ internal static class NewWords
             join own in table.Columns on Wording.Key(known.Name) equals Wording.Key(own.Name)
             from word in FindNew(known, own.Name, own.Words, known.Name)
             select word;
-        return new WordOffer([.. classes, .. categories])
+        NewWord[] words = [.. classes, .. categories];
+        return new WordOffer(words)
         {
+            SeemsMisspelt = words.Any(word => WordOffer.FindOtherSpelling(schema, word) is not null),
             ReplacesClasses = classes.Length == table.Classes?.Count && classes.Length == schema.Label.Classes.Count,
         };
     }

@@ -172,8 +172,8 @@ internal sealed class ModelGrowth(RunScope run) : INewcomers
 
         GrowthVerdict verdict = new GrowthRules(options, schema, _last).Decide(site, offer);
         _refused.Remove(site, out GrowthVerdict? earlier);
-        bool isNews =
-            verdict.Explain() != earlier?.Explain() || !(verdict.ForRestart ?? []).SequenceEqual(earlier?.ForRestart ?? []);
+        bool isNews = (verdict.Refusal, verdict.Question) != (earlier?.Refusal, earlier?.Question)
+            || !(verdict.ForRestart ?? []).SequenceEqual(earlier?.ForRestart ?? []);
         _hasUnsavedRefusals |= isNews;
         if (verdict.Explain() is { } refusal)
         {

@@ -11,6 +11,11 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
     // With fewer rounds, a model cannot learn a class.
     private const int RoundsLeftMin = 10;
 
+    private const string OtherSpellings = "they may be other spellings of known ones";
+
+    private string SpellingAdvice =>
+        $"If so, the site maps them with {Section}.spellings; if not, it lists all its values in {Declaration}";
+
     private string Section => schema.Picture is null ? "data.csv" : "data.pictures";
 
     private string Declaration => schema.Picture is null ? "data.csv.categories" : "data.pictures.classes";
@@ -43,6 +48,12 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
                 $"The site must list its classes in {Declaration}, which discloses them. {AdviseRestart(run, site)}");
         }
 
+        // A site that only has to correct a spelling should not be asked for a permission.
+        if (offer is { LacksPermission: true, SeemsMisspelt: true })
+        {
+            return Refuse(OtherSpellings, SpellingAdvice);
+        }
+
         // A new run needs the words in advance only if its file lists the others.
         if (offer.LacksPermission && (obstacle is null || run.Data.Schema is not null))
         {
@@ -64,9 +75,7 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
 
         if (words.Select(word => QuestionSpelling(word, offer)).FirstOrDefault(doubt => doubt is not null) is { } question)
         {
-            string advice =
-                $"If so, the site maps them with {Section}.spellings; if not, it lists all its values in {Declaration}";
-            return Refuse("they may be other spellings of known ones", advice) with { Question = question };
+            return Refuse(OtherSpellings, SpellingAdvice) with { Question = question };
         }
 
         if (words.Length + (last?.Added?.Count ?? 0) > WordsMax)
@@ -121,20 +130,19 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
             return null;
         }
 
-        IReadOnlyList<string> known = FindColumn(word)!.Categories;
-        if (known.FirstOrDefault(other => Wording.IsMisspelt(word.Word, other)) is { } near)
+        if (WordOffer.FindOtherSpelling(schema, word) is { } near)
         {
             return $"Is {word} a misspelling of \"{near}\"?";
         }
 
-        return offer.ReplacesClasses && word.Column is null ? $"Is {word} another name for one of {Cells.List(known)}?" : null;
+        return offer.ReplacesClasses && word.Column is null
+            ? $"Is {word} another name for one of {Cells.List(FindColumn(word)!.Categories)}?" : null;
     }
 
     private bool IsWellFormed(NewWord? word) => word is { Word.Length: <= WordLengthMax } && !string.IsNullOrWhiteSpace(word.Word)
         && !word.Word.Any(char.IsControl) && FindColumn(word) is { HasCategories: true };
 
-    private SchemaColumn? FindColumn(NewWord word) =>
-        word.Column is null ? schema.Label.AsColumn() : schema.Columns.FirstOrDefault(column => column.Name == word.Column);
+    private SchemaColumn? FindColumn(NewWord word) => WordOffer.FindColumn(schema, word);
 }
 
 /// <param name="Accepted">The words to add now.</param>

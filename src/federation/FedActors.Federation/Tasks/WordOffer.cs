@@ -7,6 +7,9 @@ internal sealed record WordOffer(IReadOnlyList<NewWord> NewWords)
     /// <summary>Whether the site withholds its words, because the run is masked and the site has not permitted growth.</summary>
     public bool LacksPermission { get; init; }
 
+    /// <summary>Whether one of the words, which the site may withhold, is probably a misspelling of a known one.</summary>
+    public bool SeemsMisspelt { get; init; }
+
     /// <summary>Whether the site withholds a class, because sites do not describe their tables in this run.</summary>
     public bool HasUndeclaredClass { get; init; }
 
@@ -18,6 +21,13 @@ internal sealed record WordOffer(IReadOnlyList<NewWord> NewWords)
 
     [JsonIgnore]
     public bool IsEmpty => this is { NewWords: [], LacksPermission: false, HasUndeclaredClass: false };
+
+    public static SchemaColumn? FindColumn(Schema schema, NewWord word) =>
+        word.Column is null ? schema.Label.AsColumn() : schema.Columns.FirstOrDefault(column => column.Name == word.Column);
+
+    /// <summary>Returns the known word of which an undeclared word is probably a misspelling, or null.</summary>
+    public static string? FindOtherSpelling(Schema schema, NewWord word) => word.IsDeclared ? null
+        : FindColumn(schema, word)!.Categories.FirstOrDefault(known => Wording.IsMisspelt(word.Word, known));
 
     /// <summary>Whether the schema reads a word as one of the column's categories, or as a missing value.</summary>
     public static bool IsKnown(SchemaColumn column, Schema schema, string word)
