@@ -52,6 +52,18 @@ public sealed class FolderSimulationTests : IDisposable
         Assert.Contains("run.wait-max for south", absent.Errors);
     }
 
+    [Fact]
+    public void A_rehearsal_says_if_the_masked_cluster_would_refuse_a_late_sites_class()
+    {
+        File.WriteAllLines(_directory["west.csv"], File.ReadLines(_directory["north.csv"])
+            .Select((line, row) => row % 3 == 1 ? $"{line[..line.LastIndexOf(',')]},moved" : line));
+        Run($"{Init} west=west.csv --label died --model softmax --masks --distinct-classes");
+
+        CliOutcome run = Run("simulate study --rounds 12 --set run.members-min=3 --set fleet.sites=[{name=west,joins=1s}]");
+
+        Assert.Contains("new-categories", run.Output + run.Errors);
+    }
+
     [Theory]
     [InlineData("--set fleet.sites=[{name=nort}]", "Did you mean north?")]
     [InlineData("--set data.centres=9", "determine the number of sites")]

@@ -9,7 +9,8 @@ internal static class LateWords
     public static IEnumerable<Finding> Find(Scenario scenario)
     {
         (FederationOptions run, FederatedTask task) = (scenario.Options, scenario.Federated);
-        if (task.Card.Schema is not { } whole || !(run.Data.IsTable || run.Data.Source == DataSource.Pictures))
+        bool hasWords = run.Data.IsTable || run.Data.Source == DataSource.Pictures || run.ReadsSiteData;
+        if (task.Card.Schema is not { } whole || !hasWords)
         {
             yield break;
         }
