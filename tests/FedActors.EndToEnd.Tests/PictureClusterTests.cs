@@ -40,6 +40,33 @@ public sealed class PictureClusterTests
     }
 
     [Fact]
+    public void A_network_grows_by_the_image_folder_of_a_late_site()
+    {
+        RequireTrainers();
+        using var cluster = new Cluster("""
+            name = animals, model.kind = cnn, training.automatic = true, data.source = declared
+            run { rounds = 40, cohort = all, uploads-min = 2, members-min = 2, deadline = 120 s }
+            """);
+        string directory = Path.GetDirectoryName(cluster.RunFile)!, kit = cluster.Operator(), model = $"{cluster.RunFile}.model";
+        Site seed = cluster.Seed();
+        cluster.Node(0, [.. Data(directory, 0, "cat", "dog"), Cluster.Paced]);
+        cluster.Node(1, Data(directory, 1, "cat", "dog"));
+        seed.UntilRound(3);
+        OperatorCommand.Run("pause", "--kit", kit);
+        cluster.Node(2, Data(directory, 2, "bird", "cat"));
+        seed.Await("model-grown");
+        OperatorCommand.Run("resume", "--kit", kit);
+        seed.Until("run-ended");
+
+        Data(directory, 9, "bird");
+        OperatorCommand.Run("model", "export", "--run", "animals", "--to", model, "--kit", kit);
+        OperatorCommand.Run("predict", "--model", model, "--data", Path.Combine(directory, "pictures-9"), "--to", $"{model}.csv");
+        string[] answers = File.ReadAllLines($"{model}.csv");
+        int column = Array.IndexOf(answers[0].Split(','), "prediction");
+        Assert.Equal(Enumerable.Repeat("bird", Pictures), answers[1..].Select(line => line.Split(',')[column]));
+    }
+
+    [Fact]
     public void Sites_whose_pictures_have_other_sizes_hear_what_to_set()
     {
         using var cluster = new Cluster(Run.Replace("= 3, members-min = 3", "= 2, members-min = 2", StringComparison.Ordinal).Replace("uploads-min = 3", "uploads-min = 2", StringComparison.Ordinal));

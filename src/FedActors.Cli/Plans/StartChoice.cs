@@ -82,8 +82,14 @@ internal static class StartChoice
             IReadOnlyList<string> all = cluster.Ask(client => client.StatusAsync()).OfflineSites ?? [];
             string[] offline = [.. all.Intersect(listed ?? all)];
             int online = run.MembersMin - offline.Length;
-            if (offline is [] || online < Math.Max(run.UploadsMin, Steering.MaskedMin(run)))
+            if (offline is [])
             {
+                return run.MembersMin;
+            }
+
+            if (online < Math.Max(run.UploadsMin, Steering.MaskedMin(run)))
+            {
+                Console.Error.WriteLine(Screen.Printable($"The run waits for sites that are offline: {Cells.List(offline)}."));
                 return run.MembersMin;
             }
 

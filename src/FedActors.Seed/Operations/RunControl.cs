@@ -78,15 +78,36 @@ internal sealed class RunControl(
                 SetWish(run, RunWish.Stop, by, out _);
             }
 
-            return started is { Sites.Count: < SecAggSetting.CohortMin and var left }
-                && runs.OptionsOf(run)!.ForStudyOf(left + without.Count).Run.Encryption is not null
-                ? started with { Warnings = ["too few sites are left for secure aggregation (masks), so the seed node sees each site's sums."] }
-                : started;
+            return WarnOfRestart(run, record, started?.Sites, without).ToArray() is [_, ..] warnings
+                ? started! with { Warnings = warnings } : started;
         }
         catch (MalformedInputException error)
         {
             problem = Problems.BadSettings(error.Message);
             return null;
+        }
+    }
+
+    /// <param name="left">The sites of the new run; null if they are not listed.</param>
+    private IEnumerable<string> WarnOfRestart(
+        string run, RunRecord? record, IReadOnlyList<string>? left, IReadOnlyList<string> without)
+    {
+        if (left is null || runs.OptionsOf(run)!.ForStudyOf(left.Count + without.Count).Run.Encryption is null)
+        {
+            yield break;
+        }
+
+        if (left.Count < SecAggSetting.CohortMin)
+        {
+            yield return "too few sites are left for secure aggregation (masks), so the seed node sees each site's sums.";
+        }
+
+        // The sites state their permissions only to an active run, and may have changed them since.
+        if (record is { End: not null } && runs.Journal().Last(run) is not null
+            && left.Except(record.Consenting ?? []).ToArray() is [_, ..] lacking)
+        {
+            yield return $"{string.Join(", ", lacking)} had not granted \"changed-sites\" in node.policy.permissions when run "
+                + $"{run} ended. The new run fails unless each of them has granted it since, or approves the change.";
         }
     }
 

@@ -123,7 +123,7 @@ internal static partial class RunAdvice
             _ => "ends the run now, without a result",
         };
         return status.Sites is { } sites && RunNotice.CanRestart(absent.Count, sites.Count, run)
-            ? $"If a remaining site would refuse the restart, {RunNotice.FormatWithout(absent)} {effect}"
+            ? $"If a remaining site lacks that permission, {RunNotice.FormatWithout(absent)} instead {effect}"
             : $"{RunNotice.FormatWithout(absent)} {effect}";
     }
 

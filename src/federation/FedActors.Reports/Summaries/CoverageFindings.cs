@@ -48,6 +48,9 @@ internal static class CoverageFindings
 
         IEnumerable<int> unscored = scores.Metrics?.Classes?.Where(each => each.Examples == 0).Select(each => each.Class)
             ?? last.Control?.Protection?.Classes ?? [];
+
+        // Beside an absent site's name, a class shows its holder. Only a site that has listed its classes allows that.
+        unscored = sites.Length == 0 ? unscored : unscored.Intersect(last.Control?.Classes ?? []);
         string[] labels = [.. unscored.Select(label => classes?.ElementAtOrDefault(label) ?? $"{label}")];
         return sites.Length + labels.Length == 0 ? [] : [new Finding.ScoreIncomplete(sites, labels)];
     }
