@@ -31,6 +31,9 @@ internal sealed class TunnelProxy : IAsyncDisposable
     /// <summary>The required USER:PASSWORD, or null to allow everyone.</summary>
     public string? Credentials { get; init; }
 
+    /// <summary>The authentication schemes that the proxy names before Basic, but never accepts.</summary>
+    public string[] OtherSchemes { get; init; } = [];
+
     /// <summary>The status code to return instead of opening a tunnel, or null.</summary>
     public int? Refusal { get; init; }
 
@@ -91,6 +94,7 @@ internal sealed class TunnelProxy : IAsyncDisposable
                     string demand = status == 407 ? "Proxy-Authenticate: Basic realm=\"tests\"\r\nContent-Length: 0\r\n" : status == 200 ? "" : "Content-Length: 0\r\n";
                     if (status != 200)
                     {
+                        demand = string.Concat(OtherSchemes.Select(scheme => $"Proxy-Authenticate: {scheme}\r\n")) + demand;
                         await near.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {status} No\r\n{demand}\r\n"), _stopping.Token);
                         continue;
                     }

@@ -56,6 +56,40 @@ public sealed class SeedProxyTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("anna:secret", "Negotiate")]
+    [InlineData("anna:secret", "Negotiate", "NTLM", "Digest realm=\"tests\", nonce=\"1\"")]
+    [InlineData(@"CORP\anna:secret")]
+    [InlineData("anna@clinic:p@ss/w#rd?")]
+    public async Task A_login_works_as_it_is_typed_with_whichever_scheme_the_proxy_accepts(string login, params string[] schemes)
+    {
+        StubSeed seed = await _bench.SeedAsync("seed.example.org");
+        await using var proxy = new TunnelProxy(seed.Port) { Credentials = login, OtherSchemes = schemes };
+        string address = proxy.Address.Replace("//", $"//{login}@", StringComparison.Ordinal);
+        _bench.Proxy = SeedProxy.Of(SeedProxy.Environment, name => name == "HTTPS_PROXY" ? address : null);
+
+        _bench.Link(Seed);
+
+        await _bench.NextAsync<LinkEvent.Connected>();
+        Assert.NotEmpty(proxy.Targets);
+    }
+
+    [Theory]
+    [InlineData("http://anna:secret@proxy:port")]
+    [InlineData("http://anna:secret@proxy/proxy.pac")]
+    [InlineData("anna:secret@")]
+    public async Task An_invalid_variable_is_reported_instead_of_dialling_directly(string variable)
+    {
+        _bench.Proxy = SeedProxy.Of(SeedProxy.Environment, name => name == "HTTPS_PROXY" ? variable : null);
+
+        _bench.Link(Seed);
+
+        string reason = (await _bench.NextAsync<LinkEvent.Failed>()).Reason;
+        Assert.StartsWith("the proxy in HTTPS_PROXY or ALL_PROXY is not a valid address", reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", reason, StringComparison.Ordinal);
+        Assert.False(_bench.Proxy!.IsInvalidFor(new Uri("https://localhost:7443")));
+    }
+
+    [Theory]
     [InlineData(407, "requires a valid user name and password (407)")]
     [InlineData(401, "requires a valid user name and password (401)")]
     [InlineData(403, "denies access to seed.example.org:7443 (403)")]
@@ -91,6 +125,7 @@ public sealed class SeedProxyTests : IAsyncDisposable
     [InlineData("https_proxy=proxy:3128", "seed.example.org:7443", "http://proxy:3128/")]
     [InlineData("ALL_PROXY=http://anna:secret@all:80", "10.0.0.5:7443", "http://all/")]
     [InlineData("https_proxy=http://small;HTTPS_PROXY=http://large;all_proxy=http://all", "seed.example.org:7443", "http://small:1080/")]
+    [InlineData("ALL_PROXY=socks5h://proxy", "seed.example.org:7443", "socks5://proxy:1080/")]
     [InlineData("HTTP_PROXY=http://proxy", "seed.example.org:7443", null)]
     [InlineData("HTTPS_PROXY=http://proxy", "localhost:7443", null)]
     [InlineData("HTTPS_PROXY=http://proxy", "127.0.0.1:7443", null)]

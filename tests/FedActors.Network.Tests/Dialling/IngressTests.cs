@@ -37,6 +37,17 @@ public sealed class IngressTests : IAsyncDisposable
     public void An_address_has_one_form(string written, string? canonical) =>
         Assert.Equal(canonical, SeedUri.Parse(written) is { } seed ? SeedUri.Of(seed.At("/v1/runs?a=b")).Text() : null);
 
+    [Fact]
+    public async Task A_load_balancer_without_a_certificate_learns_only_that_the_seed_node_is_alive()
+    {
+        await using SeedFixture seed = await SeedFixture.Start(new(), acceptsTunnels: true);
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        string address = $"http://127.0.0.1:{seed.Address.Port}";
+
+        Assert.Equal("", await http.GetStringAsync($"{address}/livez", Token));
+        Assert.False((await http.GetAsync($"{address}/healthz", Token)).IsSuccessStatusCode);
+    }
+
     [Theory]
     [InlineData("nginx")]
     [InlineData("haproxy")]

@@ -53,6 +53,11 @@ internal static class DialFaults
         };
     }
 
+    /// <remarks>The variable's value is not quoted, because it may hold a password.</remarks>
+    public static DialFault ProxyInvalid { get; } = new(DialStage.Proxy,
+        "the proxy in HTTPS_PROXY or ALL_PROXY is not a valid address",
+        "Write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT. To connect without a proxy, remove the variable.");
+
     public static DialFault ProxyUnusable(Uri proxy, string cause) => new(DialStage.Proxy, $"the proxy {proxy.Text()} {cause}",
         "Ask the network's administrator for the right address. It comes from the setting 'proxy' or from HTTPS_PROXY.");
 

@@ -10,6 +10,36 @@ internal static class ProxyTunnel
     public static async Task<Stream> OpenAsync(
         Uri proxy, ICredentials? credentials, Uri seed, Func<Task<Stream>> connect, CancellationToken cancellation)
     {
+        var login = new ProxyLogin(credentials);
+        while (true)
+        {
+            (Stream? tunnel, Exception? error) = await AskAsync(proxy, login, seed, connect, cancellation);
+            if (tunnel is not null)
+            {
+                return tunnel;
+            }
+
+            if (DialFailure.Find<DialException>(error) is { } unreachable)
+            {
+                throw unreachable;
+            }
+
+            // A scheme that this machine cannot use fails without a status.
+            HttpStatusCode? status = (error as HttpRequestException)?.StatusCode;
+            if (status is null or HttpStatusCode.ProxyAuthenticationRequired && login.TryNextScheme())
+            {
+                continue;
+            }
+
+            throw new DialException(status is { } refusal
+                ? DialFaults.ProxyRefused(proxy, seed, (int)refusal)
+                : DialFaults.ProxyUnusable(proxy, $"opened no tunnel ({DialFaults.Plain($"{error?.GetBaseException().Message}")})"));
+        }
+    }
+
+    private static async Task<(Stream? Tunnel, Exception? Error)> AskAsync(
+        Uri proxy, ICredentials credentials, Uri seed, Func<Task<Stream>> connect, CancellationToken cancellation)
+    {
         Stream? toProxy = null, tunnel = null;
         using var opened = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var http = new HttpMessageInvoker(new SocketsHttpHandler
@@ -38,14 +68,11 @@ internal static class ProxyTunnel
         await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (tunnel is not null)
         {
-            return tunnel;
+            return (tunnel, null);
         }
 
         toProxy?.Dispose();
         cancellation.ThrowIfCancellationRequested();
-        Exception? error = sending.Exception?.InnerException;
-        throw DialFailure.Find<DialException>(error) ?? new DialException(error is HttpRequestException { StatusCode: { } status }
-            ? DialFaults.ProxyRefused(proxy, seed, (int)status)
-            : DialFaults.ProxyUnusable(proxy, $"opened no tunnel ({DialFaults.Plain($"{error?.GetBaseException().Message}")})"));
+        return (null, sending.Exception?.InnerException);
     }
 }

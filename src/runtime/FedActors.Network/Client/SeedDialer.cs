@@ -49,6 +49,11 @@ internal sealed record SeedDialer(IPeerCredentials Credentials, SeedProxy? Proxy
     /// <summary>Opens the way to the seed node's port, without mutual TLS.</summary>
     public async Task<Stream> OpenAsync(Uri seed, DialTrace trace)
     {
+        if (Proxy?.IsInvalidFor(seed) == true)
+        {
+            throw new DialException(DialFaults.ProxyInvalid);
+        }
+
         Stream line =
             await (Proxy?.GetProxy(seed) is { } proxy ? ThroughProxyAsync(proxy, seed, trace) : TcpAsync(seed, false, trace));
         try
@@ -98,11 +103,6 @@ internal sealed record SeedDialer(IPeerCredentials Credentials, SeedProxy? Proxy
     private async Task<Stream> ThroughProxyAsync(Uri proxy, Uri seed, DialTrace trace)
     {
         trace.Pass(DialStage.Name, $"the proxy looks up {seed.Host}");
-        if (proxy.Port < 0)
-        {
-            throw new DialException(DialFaults.ProxyUnusable(proxy, "has no port"));
-        }
-
         Stream tunnel = await ProxyTunnel.OpenAsync(proxy, Proxy!.Credentials, seed, async () =>
         {
             Stream toProxy = await TcpAsync(proxy, isProxy: true, trace);

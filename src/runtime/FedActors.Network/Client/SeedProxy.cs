@@ -15,15 +15,12 @@ internal sealed class SeedProxy
     public const string None = "none";
     private const int PortDefault = 1080;
 
-    private readonly Uri _address;
+    // Null if the environment variable is not an address.
+    private readonly Uri? _address;
     private readonly IReadOnlyList<string>? _except;
 
-    private SeedProxy(Uri address, IReadOnlyList<string>? except)
-    {
-        (_address, _except) = (new UriBuilder(address) { UserName = "", Password = "" }.Uri, except);
-        string[] names = address.UserInfo.Split(':', 2);
-        Credentials = names[0].Length > 0 ? new NetworkCredential(Uri.UnescapeDataString(names[0]), Uri.UnescapeDataString(names.Length > 1 ? names[1] : "")) : null;
-    }
+    private SeedProxy(Uri? address, string login, IReadOnlyList<string>? except) =>
+        (_address, Credentials, _except) = (address, ParseLogin(login), except);
 
     public ICredentials? Credentials { get; }
 
@@ -39,37 +36,75 @@ internal sealed class SeedProxy
     /// </remarks>
     public static SeedProxy? Of(string setting, Func<string, string?> variable)
     {
-        if (setting != Environment)
+        if (setting == None)
         {
-            return setting == None ? null : new SeedProxy(new Uri(setting), null);
+            return null;
         }
 
-        string? written = Either("https_proxy") ?? Either("all_proxy");
-        return Parse(written) is { } address ? new SeedProxy(address, (Either("no_proxy") ?? "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)) : null;
+        if (setting != Environment)
+        {
+            (string stated, string user) = SplitLogin(setting);
+            return new SeedProxy(new Uri(stated), user, except: null);
+        }
+
+        if ((Either("https_proxy") ?? Either("all_proxy")) is not { } written)
+        {
+            return null;
+        }
+
+        (string address, string login) = SplitLogin(written.Trim());
+        string[] except = (Either("no_proxy") ?? "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+        return new SeedProxy(ParseAddress(address), login, except);
 
         string? Either(string name) => variable(name) is { Length: > 0 } small ? small : variable(name.ToUpperInvariant()) is { Length: > 0 } large ? large : null;
     }
 
     /// <summary>
-    /// Parses a proxy address from the environment, or returns null if it is invalid. The scheme is optional, and the port
-    /// defaults to 1080.
+    /// Returns the proxy's address without credentials, or null if the connection to the seed node bypasses the proxy or the
+    /// address is invalid.
     /// </summary>
-    public static Uri? Parse(string? written)
+    public Uri? GetProxy(Uri destination) => IsBypassed(destination) ? null : _address;
+
+    /// <summary>Whether the connection is meant to use the proxy, but the environment gives no valid address for it.</summary>
+    public bool IsInvalidFor(Uri destination) => _address is null && !IsBypassed(destination);
+
+    /// <summary>Takes USER:PASSWORD out of an address, because people write characters there that a URI must not have.</summary>
+    private static (string Address, string Login) SplitLogin(string written)
     {
-        if (!Uri.TryCreate(written?.Contains("://", StringComparison.Ordinal) == false ? $"http://{written}" : written, UriKind.Absolute, out Uri? address)
-            || address.Host.Length == 0 || address.PathAndQuery != "/")
+        int scheme = written.IndexOf("://", StringComparison.Ordinal), at = written.LastIndexOf('@');
+        int start = scheme < 0 ? 0 : scheme + "://".Length;
+        return at < start ? (written, "") : (written[..start] + written[(at + 1)..], written[start..at]);
+    }
+
+    private static NetworkCredential? ParseLogin(string login)
+    {
+        string[] parts = [.. login.Split(':', 2).Select(part => Uri.UnescapeDataString(part))];
+        string password = parts.ElementAtOrDefault(1) ?? "";
+        return parts[0].Split('\\', 2) switch
+        {
+            [""] => null,
+            [[_, ..] domain, var user] => new NetworkCredential(user, password, domain),
+            _ => new NetworkCredential(parts[0], password),
+        };
+    }
+
+    /// <summary>Returns null if the address is invalid. The scheme is optional, and the port defaults to 1080.</summary>
+    private static Uri? ParseAddress(string written)
+    {
+        string whole = written.Contains("://", StringComparison.Ordinal) ? written : $"http://{written}";
+        if (!Uri.TryCreate(whole, UriKind.Absolute, out Uri? address) || address.Host.Length == 0 || address.PathAndQuery != "/")
         {
             return null;
         }
 
-        bool hasPort = !address.IsDefaultPort || written!.TrimEnd('/').EndsWith($":{address.Port}", StringComparison.Ordinal);
-        return hasPort || address.Scheme != Uri.UriSchemeHttp ? address : new UriBuilder(address) { Port = PortDefault }.Uri;
+        bool hasPort = !address.IsDefaultPort || written.TrimEnd('/').EndsWith($":{address.Port}", StringComparison.Ordinal);
+        return new UriBuilder(address)
+        {
+            // .NET's SOCKS client always lets the proxy look up the name, which is what the letter h asks for.
+            Scheme = address.Scheme == "socks5h" ? "socks5" : address.Scheme,
+            Port = hasPort || address.Scheme == Uri.UriSchemeHttps ? address.Port : PortDefault,
+        }.Uri;
     }
-
-    /// <summary>
-    /// Returns the proxy's address without credentials, or null if the connection to the seed node bypasses the proxy.
-    /// </summary>
-    public Uri? GetProxy(Uri destination) => IsBypassed(destination) ? null : _address;
 
     private bool IsBypassed(Uri host) => _except is not null && (host.IsLoopback || _except.Any(entry => Covers(entry, host)));
 

@@ -38,7 +38,19 @@ internal sealed class TunnelEndpoint(ServerLimits limits, RefusalLog refusals, T
     }
 
     /// <summary>Branches off before all routes, so that plain HTTP reaches none of them.</summary>
-    public void Map(IApplicationBuilder app) => app.MapWhen(IsForTunnel, branch =>
+    public void Map(IApplicationBuilder app) =>
+        app.MapWhen(IsLivenessCheck, branch => branch.Run(AnswerLiveness)).MapWhen(IsForTunnel, MapTunnel);
+
+    private static bool IsLivenessCheck(HttpContext context) => context.Request is { Method: "GET" or "HEAD", Path.Value: "/livez" };
+
+    /// <summary>A load balancer has no certificate, so it learns only that the process serves.</summary>
+    private static Task AnswerLiveness(HttpContext context)
+    {
+        context.Connection.RequestClose();
+        return Task.CompletedTask;
+    }
+
+    private void MapTunnel(IApplicationBuilder branch)
     {
         branch.Use((HttpContext context, RequestDelegate next) =>
         {
@@ -53,7 +65,7 @@ internal sealed class TunnelEndpoint(ServerLimits limits, RefusalLog refusals, T
         // These pings need no answer. They keep the ingress from closing a pooled connection.
         branch.UseWebSockets(new WebSocketOptions { KeepAliveInterval = limits.PingInterval });
         branch.Run(ProblemAnswers.Handler(Accept));
-    });
+    }
 
     private static bool IsForTunnel(HttpContext context) => context.Features.Get<TunnelAllowance>() is null
         && (context.Features.Get<ITlsConnectionFeature>() is null
