@@ -1,1 +1,2 @@
+FedActors.Daemon.RedirectedOutput.UseUtf8();
 return (int)NodeProgram.Run(args);

@@ -12,6 +12,18 @@ public sealed class OverrideTests
         Assert.Equal("""{"a":{"b":[1,"x y"],"c":2}}""", root.ToCanonicalJson());
     }
 
+    [Theory]
+    [InlineData(@"C:\Python312\python.exe", @"C:\Python312\python.exe")]
+    [InlineData(@"C:\Program Files (x86)\tools\new.exe", @"C:\Program Files (x86)\tools\new.exe")]
+    [InlineData("C:/Python312/python.exe", "C:/Python312/python.exe")]
+    [InlineData(@"""C:\Python312\python.exe""", @"C:\Python312\python.exe")]
+    [InlineData(@"\\server\share\a.csv", @"\\server\share\a.csv")]
+    [InlineData(@".venv\Scripts\python.exe", @".venv\Scripts\python.exe")]
+    [InlineData(@"""C:\\a\\b""", @"C:\a\b")]
+    [InlineData(@"x # \y", "x")]
+    public void Override_takes_a_Windows_path_literally_unless_it_is_valid_HOCON(string written, string expected) =>
+        Assert.Equal(expected, System.Text.Json.Nodes.JsonNode.Parse(With("", $"a={written}").ToCanonicalJson())!["a"]!.ToString());
+
     [Fact]
     public void Override_may_refer_and_append_to_the_configuration()
     {

@@ -81,6 +81,9 @@ internal static class Options
     public static Option<string[]> SettingChanges(string description)
     {
         Option<string[]> option = Several("--set", "path=value", description);
+
+        // Commands also write these settings into files.
+        option.CustomParser = result => [.. result.Tokens.Select(token => HoconDocument.QuoteWindowsPath(token.Value))];
         option.Validators.Add(result =>
         {
             foreach (Token token in result.Tokens.Where(token => token.Value.IndexOf('=') < 1))

@@ -68,6 +68,35 @@ internal static class HoconDocument
         return isOneValue ? $"{path}={text}" : $"{path}={new HoconScalar(HoconKind.String, text, default).ToJson()}";
     }
 
+    /// <summary>
+    /// Quotes the value of an override if it is a Windows path as a shell passes it. An override that is valid HOCON is returned
+    /// unchanged.
+    /// </summary>
+    internal static string QuoteWindowsPath(string assignment)
+    {
+        if (assignment.Split('=', 2) is not [var path, var written])
+        {
+            return assignment;
+        }
+
+        string value = written.Trim() is ['"', .. var inner, '"'] ? inner : written.Trim();
+        bool hasDrive = value is [var letter, ':', '\\' or '/', ..] && char.IsAsciiLetter(letter);
+        if (!(hasDrive || value.Contains('\\')) || value.Contains('"') || value is ['[' or '{', ..] || value.Contains("${"))
+        {
+            return assignment;
+        }
+
+        try
+        {
+            ParseSyntax(assignment, path, new HoconParseOptions());
+            return assignment;
+        }
+        catch (HoconException)
+        {
+            return $"{path}={new HoconScalar(HoconKind.String, value, default).ToJson()}";
+        }
+    }
+
     internal static Node ParseSyntax(string text, string sourceName, HoconParseOptions options)
     {
         if (text.Length > SourceFiles.FileBytesMax)
@@ -78,7 +107,7 @@ internal static class HoconDocument
 
     internal static ObjectNode ParseOverride(string assignment, HoconParseOptions options)
     {
-        var source = new Source($"--set {assignment}", assignment, options.BaseDirectory, HasLines: false);
+        var source = new Source($"--set {assignment}", QuoteWindowsPath(assignment), options.BaseDirectory, HasLines: false);
         return Parser.RequireObject(new Parser(source, new SourceFiles(options), KeyPath.Root).ParseDocument(), "");
     }
 
