@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site budget</c>: shows what each data set has spent of its privacy budget.</summary>
+/// <summary><c>fedactors site budget</c>: shows what each data set has spent of its privacy budgets.</summary>
 internal static class BudgetCommand
 {
     public static Command Build() => new DocumentedCommand(
@@ -10,12 +10,13 @@ internal static class BudgetCommand
         "fedactors site budget --kit kits/anna").AtSite((_, parsed) =>
     {
         NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(SiteCommand.FileOf(parsed), parsed.Settings));
-        (string Name, PrivateLedger Ledger)[] sets =
+        (string Name, PrivateLedger Ledger, ClientLevel Client)[] sets =
         [
             .. from name in node.DataSets.Select(set => (string?)set.Name).Prepend(null)
                let own = node.WithDataSet(name)
                where own is not null
-               select (name ?? DataSetRules.DefaultName, new PrivateLedger(own.State, ExampleLedger.In(own.State), own.Rules)),
+               select (name ?? DataSetRules.DefaultName, new PrivateLedger(own.State, ExampleLedger.In(own.State), own.Rules),
+                   ClientLevel.Read(own)),
         ];
         JsonAnswer.Print(
             parsed,
@@ -25,8 +26,12 @@ internal static class BudgetCommand
                 ["budget"] = JsonSerializer.SerializeToNode(set.Ledger.Total, PrivateJson.Default.BudgetBalance!),
                 ["countOffer"] = JsonSerializer.SerializeToNode(set.Ledger.Offer, PrivateJson.Default.BudgetBalance!),
                 ["runs"] = JsonAnswer.List(set.Ledger.Runs, JsonOf), ["reserved"] = JsonAnswer.List(set.Ledger.Reserved, JsonOf),
+                ["clientLevel"] = new JsonObject
+                {
+                    ["spent"] = set.Client.Spent, ["delta"] = set.Client.Delta, ["epsilonMax"] = set.Client.EpsilonMax,
+                },
             })),
-            sets.SelectMany(set => Lines(set.Name, set.Ledger)).Select(SafeText.Visible));
+            sets.SelectMany(set => Lines(set.Name, set.Ledger).Concat(set.Client.Describe())).Select(SafeText.Visible));
     });
 
     private static JsonNode? JsonOf(PaidRun run) => JsonSerializer.SerializeToNode(run, PrivateJson.Default.PaidRun);
@@ -49,4 +54,25 @@ internal static class BudgetCommand
             }),
         ]),
     ];
+
+    /// <summary>The ledger of client-level privacy. It protects the site as a whole, so its epsilon is not added to the other.</summary>
+    private sealed record ClientLevel(double Spent, double Delta, double? EpsilonMax)
+    {
+        public static ClientLevel Read(NodeOptions node)
+        {
+            SitePolicy policy = node.Rules.Policy ?? new();
+            return new(FileSiteMemory.ReadSpent(node.State).Epsilon(policy.TotalDelta), policy.TotalDelta, policy.TotalEpsilonMax);
+        }
+
+        public string[] Describe() => this switch
+        {
+            { EpsilonMax: { } max } => [$"Client-level privacy: epsilon {Spent:0.##} of {max} spent at delta {Delta:0.##e0}."],
+            { Spent: > 0 } =>
+            [
+                $"Client-level privacy, which is counted apart: epsilon {Spent:0.##} spent at delta {Delta:0.##e0}. To limit it, "
+                + "set node.policy.privacy.total-epsilon-max.",
+            ],
+            _ => [],
+        };
+    }
 }

@@ -19,6 +19,9 @@ internal static class FileSiteMemory
         };
     }
 
+    /// <summary>Returns what client-level privacy has cost so far, without changing the directory.</summary>
+    public static SpentPrivacy ReadSpent(string directory) => Load(Path.Combine(directory, FileName))?.Spent ?? default;
+
     private static SiteState? Load(string path)
     {
         if (!File.Exists(path))
