@@ -20,6 +20,13 @@ public sealed class FedActorsOptions
     /// </summary>
     public IList<string> Settings { get; } = [];
 
+    /// <summary>
+    /// Whether the host keeps running if the member fails or is revoked. The health check <c>fedactors</c> then reports the
+    /// reason. By default, the host stops, with the exit code of a standalone process. A missing kit, invalid settings and
+    /// <c>exit-when-run-ends</c> stop the host in either case.
+    /// </summary>
+    public bool KeepsHostRunning { get; set; }
+
     internal Action<AkkaConfigurationBuilder, IServiceProvider>? Akka { get; private set; }
 
     internal List<IAnalysisMethod> Methods { get; } = [];

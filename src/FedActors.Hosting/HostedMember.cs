@@ -57,6 +57,11 @@ internal sealed class HostedMember(
     {
         var log = new ProgramLog(logs);
         HostExit exit = _terms is null ? Refuse(log) : TakePart(_terms, log);
+        if (options.KeepsHostRunning && _terms is not null && exit != HostExit.Done)
+        {
+            StopsHost = false;
+            return;
+        }
 
         // Use the exit code that a standalone process would have.
         Environment.ExitCode = exit == HostExit.Done ? Environment.ExitCode : (int)exit;

@@ -71,6 +71,8 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return AgainAsync(name, configure);
     }
 
+    public void Revoke(string name) => _federation.Revoke(name);
+
     /// <summary>Starts a node whose host has additional services.</summary>
     public Task<IHost> NodeWithAsync(string name, int number, Action<IServiceCollection> add)
     {

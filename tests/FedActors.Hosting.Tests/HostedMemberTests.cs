@@ -4,6 +4,7 @@ using Akka.Hosting;
 using FedActors.Cluster.Membership;
 using FedActors.Cluster.Messages;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace FedActors.Hosting.Tests;
@@ -44,6 +45,30 @@ public sealed class HostedMemberTests
         await MembersAsync(atSeed, 3);
         Assert.Equal("again", (await atSeed.Ask<Word>(new PassOn(address, "again"), Patience, Cancellation)).Text);
         Assert.Equal("trial", (await (await ActorAsync<AggregatorProxy>(anna)).Ask<RunState>(new GetRunState(), Patience, Cancellation)).Run);
+    }
+
+    [Fact]
+    public async Task A_revoked_node_turns_unhealthy_and_leaves_its_host_running_if_asked_to()
+    {
+        await using var federation = new Federation();
+        await federation.SeedAsync(_ => { });
+        IHost anna = await federation.NodeAsync("anna", 0, node => node.KeepsHostRunning = true);
+        var health = anna.Services.GetRequiredService<HealthCheckService>();
+        using var patience = new CancellationTokenSource(Patience);
+        async Task AwaitHealthAsync(HealthStatus status)
+        {
+            while ((await health.CheckHealthAsync(patience.Token)).Status != status)
+            {
+                await Task.Delay(50, patience.Token);
+            }
+        }
+
+        await AwaitHealthAsync(HealthStatus.Healthy);
+        federation.Revoke("anna");
+        await AwaitHealthAsync(HealthStatus.Unhealthy);
+
+        CancellationToken stopping = anna.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        Assert.False(stopping.WaitHandle.WaitOne(TimeSpan.FromSeconds(1)));
     }
 
     [Fact]

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Hosting;
 namespace FedActors.Network.Hosting;
 
 /// <summary>
-/// A hosted service that runs on its own thread. Stopping the host stops the service, and the host stops when the service ends.
+/// A hosted service that runs on its own thread. Stopping the host stops the service, and the service's end usually stops the
+/// host.
 /// </summary>
 internal abstract class MemberService(IHostApplicationLifetime host) : IHostedService
 {
@@ -21,6 +22,9 @@ internal abstract class MemberService(IHostApplicationLifetime host) : IHostedSe
         return _ended.WaitAsync(cancellationToken);
     }
 
+    /// <summary>Whether the host stops too, once <see cref="Run"/> has returned.</summary>
+    protected bool StopsHost { get; set; } = true;
+
     protected abstract void Run();
 
     /// <summary>Requests a stop. It may also be called after the service has ended.</summary>
@@ -29,6 +33,9 @@ internal abstract class MemberService(IHostApplicationLifetime host) : IHostedSe
     private void Work()
     {
         Run();
-        host.StopApplication();
+        if (StopsHost)
+        {
+            host.StopApplication();
+        }
     }
 }
