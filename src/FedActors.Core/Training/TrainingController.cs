@@ -172,7 +172,7 @@ internal sealed class TrainingController
         return state with { Control = control with { History = next } };
     }
 
-    private static State ElectBest(State state, RoundPlan plan, double loss)
+    private State ElectBest(State state, RoundPlan plan, double loss)
     {
         (int round, ValidationHistory history) = (plan.Round.Value, state.Control.History!);
 
@@ -183,14 +183,27 @@ internal sealed class TrainingController
 #endif
         if (!isVacant && !history.IsBeatenBy(loss))
         {
-            return state with { Control = state.Control with { History = history with { Best = Math.Min(history.Best, loss) } } };
+            return state with { Control = state.Control with { History = KeepBest(state.Control, loss, round) } };
         }
 
         return state with
         {
-            Control = state.Control with { History = history with { Best = loss, Guard = null } },
+            Control = state.Control with { History = history with { Best = loss, Guard = null, Margin = null } },
             Best = round == 1 ? null : NameStartingModel(plan, loss),
         };
+    }
+
+    private ValidationHistory KeepBest(TrainingControl control, double loss, int round)
+    {
+        ValidationHistory history = control.History!;
+        if (history.Guard is not null)
+        {
+            return history with { Best = Math.Min(history.Best, loss) };
+        }
+
+        // In the first rounds and after a join, the loss swings although the network does not overfit.
+        bool hasOverfitted = loss > Overfit * history.Best && round > PatienceMin && !control.HasRecentJoin(round);
+        return hasOverfitted && !_may.IsLinear ? history with { Margin = ValidationEvidence.EstimateChance(control.Rows) } : history;
     }
 
     /// <summary>A dropout interrupts validation, so the best model can be much younger than the round suggests.</summary>

@@ -9,6 +9,14 @@ internal static class ValidationEvidence
     // The gain that the remaining sites can reach at the absent ones' expense, for each share of the rows that is absent.
     private const double MarginPerShare = 0.4, SettledMarginPerShare = 1;
 
+    // About the standard deviation of the difference between two networks' losses on one row, as a share of the loss.
+    private const double ChancePerRow = 0.4, ChanceMax = 0.05;
+
+    /// <summary>Returns the share by which one of many overfitted models can beat a better one on the validation rows.</summary>
+    /// <param name="rows">The training rows of all sites.</param>
+    public static double EstimateChance(long rows) =>
+        Math.Min(ChanceMax, ChancePerRow / Math.Sqrt((double)rows / AutomaticTask.Folds));
+
     public static ValidationHistory Begin(ValidationSum sum) =>
         new([.. sum.Sites.Take(Attendance.SitesMax)], [], sum.Loss, sum.Loss, sum.Loss, sum.Loss);
 
@@ -21,7 +29,8 @@ internal static class ValidationEvidence
             || (Math.Min(sum.Sites.Count, past.Sites.Count) >= ValidationPool.ManySites && !past.HasNewSite(sum));
 
         /// <summary>Whether a model with this loss, on the same sites, replaces the best one.</summary>
-        public bool IsBeatenBy(double loss) => past.Guard is { } guard ? loss < guard.Bar : loss <= past.Best;
+        public bool IsBeatenBy(double loss) =>
+            past.Guard is { } guard ? loss < guard.Bar : loss <= past.Best * (1 - (past.Margin ?? 0));
 
         /// <summary>Expresses the earlier losses as losses on the sites of a new sum.</summary>
         public ValidationHistory Translate(ValidationSum sum)
@@ -32,6 +41,7 @@ internal static class ValidationEvidence
                 Absent = [.. past.Sites.Union(past.Absent).Except(sum.Sites).Order().Take(Attendance.SitesMax)],
                 Last = sum.Loss,
                 Weight = sum.Weight,
+                Margin = null,
                 Best = Estimate(past, sum, past.Best),
                 Mark = Estimate(past, sum, past.Mark),
             };

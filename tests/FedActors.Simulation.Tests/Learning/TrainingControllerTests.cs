@@ -19,6 +19,19 @@ public sealed class TrainingControllerTests
         Assert.Equal((AutomaticPhase.Done, 65, 19), (run.Phase, run.Round, run.BestRound));
     }
 
+    [Theory]
+    [InlineData(0.52, 0.495, false)]
+    [InlineData(0.6, 0.495, true)]
+    [InlineData(0.6, 0.46, false)]
+    public void After_overfitting_a_gain_that_could_be_chance_does_not_replace_the_best_model(double peak, double loss, bool keeps)
+    {
+        ScriptedTraining run = new ScriptedTraining().Play(20, All, Overfitting).Play(5, All, (_, _) => peak);
+
+        run.Play(1, All, (_, _) => loss);
+
+        Assert.Equal(keeps ? 19 : 25, run.BestRound);
+    }
+
     [Fact]
     public void Stated_rounds_export_a_validated_model_even_while_the_loss_falls() =>
         Assert.Equal(9, new ScriptedTraining(rounds: 10).Play(10, All, Overfitting).BestRound);
