@@ -33,6 +33,7 @@ public sealed class OtherPlatformTests : IDisposable
             "init", "--to", "study", "a=a.csv", "b=b.csv", "--label", "died", "--set", @"trainer.python=C:\temp\new\python.exe");
 
         Assert.True(init.Code == 0, init.Errors);
-        Assert.Contains(@"C:\\temp\\new\\python.exe", File.ReadAllText(_directory["study/kits/a/node.conf"]), StringComparison.Ordinal);
+        string written = File.ReadAllText(_directory["study/kits/a/node.conf"]);
+        Assert.Contains(@"C:\\temp\\new\\python.exe", written, StringComparison.Ordinal);
     }
 }

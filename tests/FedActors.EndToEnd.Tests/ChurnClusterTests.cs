@@ -67,7 +67,7 @@ public sealed class ChurnClusterTests : IDisposable
         string advice = seed.Await("columns", line => $"{line}".Contains("--with", StringComparison.Ordinal)).Sentence;
         _cluster.Ask(advice.Split('`')[1].Split(' ')[1..]);
 
-        Until("the new run's sites", () => Text(_cluster.Status("trees-2"), "sites").Contains("node-4", StringComparison.Ordinal));
+        Until("the new site", () => Text(_cluster.Status("trees-2"), "sites").Contains("node-4", StringComparison.Ordinal));
         _cluster.Await("trees", "stopped");
     }
 
@@ -79,12 +79,14 @@ public sealed class ChurnClusterTests : IDisposable
         Start(2);
         Site leaving = Start(3);
         _cluster.Start("trees", "data.label = defect, model { kind = trees, trees.count = 2000 }, run.wait-max = 2 s");
-        Until("a stored tree", () => _cluster.Try("model", "export", "--to", _cluster.PathOf("trees.safetensors")).Code == 0);
+        string[] export = ["model", "export", "--to", _cluster.PathOf("trees.safetensors")];
+        Until("a stored tree", () => _cluster.Try(export).Code == 0);
         Stop(leaving);
         _cluster.Await("trees", "expired");
 
-        Assert.Equal("wait-expired", Text(_cluster.Ask("model", "export", "--to", _cluster.PathOf("trees.safetensors")), "partial"));
-        Assert.Contains("warning: node-2 had not granted", _cluster.Try("resume", "--run", "trees", "--without", "node-3").Errors);
+        Assert.Equal("wait-expired", Text(_cluster.Ask(export), "partial"));
+        Assert.Contains("warning: node-2 had not granted",
+            _cluster.Try("resume", "--run", "trees", "--without", "node-3").Errors);
     }
 
     private string ReadSummary()

@@ -9,7 +9,8 @@ public sealed class SiteBudgetTests
     public void A_site_sees_what_client_level_privacy_has_cost_it()
     {
         using var cluster = new Cluster("""
-            name = first, model.kind = softmax, data { source = blobs, centres = 2 }, run { rounds = 5, cohort = 2, members-min = 2 }
+            name = first, model.kind = softmax, data { source = blobs, centres = 2 }
+            run { rounds = 5, cohort = 2, members-min = 2 }
             privacy { mechanism = central, noise-multiplier = 1, epsilon = 100, accountant = rdp, population = all }
             """);
         Site seed = cluster.Seed();

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using FedActors.Hocon.Syntax;
 using FedActors.Hocon.Values;
 
@@ -22,7 +23,7 @@ public sealed class OverrideTests
     [InlineData(@"""C:\\a\\b""", @"C:\a\b")]
     [InlineData(@"x # \y", "x")]
     public void Override_takes_a_Windows_path_literally_unless_it_is_valid_HOCON(string written, string expected) =>
-        Assert.Equal(expected, System.Text.Json.Nodes.JsonNode.Parse(With("", $"a={written}").ToCanonicalJson())!["a"]!.ToString());
+        Assert.Equal(expected, JsonNode.Parse(With("", $"a={written}").ToCanonicalJson())!["a"]!.ToString());
 
     [Fact]
     public void Override_may_refer_and_append_to_the_configuration()

@@ -55,13 +55,14 @@ internal static class BudgetCommand
         ]),
     ];
 
-    /// <summary>The ledger of client-level privacy. It protects the site as a whole, so its epsilon is not added to the other.</summary>
+    /// <summary>Client-level privacy protects the site as a whole, so its epsilon is not added to the other.</summary>
     private sealed record ClientLevel(double Spent, double Delta, double? EpsilonMax)
     {
         public static ClientLevel Read(NodeOptions node)
         {
             SitePolicy policy = node.Rules.Policy ?? new();
-            return new(FileSiteMemory.ReadSpent(node.State).Epsilon(policy.TotalDelta), policy.TotalDelta, policy.TotalEpsilonMax);
+            double spent = FileSiteMemory.ReadSpent(node.State).Epsilon(policy.TotalDelta);
+            return new(spent, policy.TotalDelta, policy.TotalEpsilonMax);
         }
 
         public string[] Describe() => this switch

@@ -203,7 +203,8 @@ internal sealed class TrainingController
 
         // In the first rounds and after a join, the loss swings although the network does not overfit.
         bool hasOverfitted = loss > Overfit * history.Best && round > PatienceMin && !control.HasRecentJoin(round);
-        return hasOverfitted && !_may.IsLinear ? history with { Margin = ValidationEvidence.EstimateChance(control.Rows) } : history;
+        return hasOverfitted && !_may.IsLinear
+            ? history with { Margin = ValidationEvidence.EstimateChance(control.Rows) } : history;
     }
 
     /// <summary>A dropout interrupts validation, so the best model can be much younger than the round suggests.</summary>

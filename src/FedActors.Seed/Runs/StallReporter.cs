@@ -73,11 +73,13 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                     IReadOnlyList<string> names = cohort?.Names ?? [];
                     string[] answered = cohort is { IsMasked: false } && waiting.Missing is { } missing
                         ? [.. names.Except(missing.Select(lane.NameOf))] : [];
+                    var need = new SiteNeed([])
+                    {
+                        Required = isMain ? names : [], Awaited = isMain ? [] : names, Answered = answered,
+                    };
                     _ofAggregator = () =>
                         members.Except([.. unfit, .. empty, .. overdue]).Select(lane.NameOf).ToArray() is var ready
-                        && ready.Length < waiting.Needed
-                        ? new SiteNeed(ready) { Required = isMain ? names : [], Awaited = isMain ? [] : names, Answered = answered }
-                        : null;
+                        && ready.Length < waiting.Needed ? need with { Ready = ready } : null;
                     Refresh();
                     break;
                 case RunEvent.SlotEnded { Outcome: SlotOutcome.Counted } slot when failing.Remove(slot.Client):
@@ -121,8 +123,8 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
     private void Tell(SiteNeed? need)
     {
         if (need is not null && !(_told is { } told && (told.SitesMin, told.Obstacle) == (need.SitesMin, need.Obstacle)
-            && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited) && told.Required.SequenceEqual(need.Required)
-            && told.Answered.SequenceEqual(need.Answered)))
+            && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited)
+            && told.Required.SequenceEqual(need.Required) && told.Answered.SequenceEqual(need.Answered)))
         {
             (_told, _isUnderWay, _hasCommitted) = (need, false, false);
             tell(new LifecycleInput.Stalled(run, need));

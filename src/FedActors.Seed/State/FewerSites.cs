@@ -26,7 +26,8 @@ internal static class FewerSites
     {
         RunOptions run = change.ApplyTo(earlier.ApplyTo(begun));
         string? tooFew = change is not { MembersMin: >= 1 and int sites, UploadsMin: null or >= 1 } ? null
-            : Obstacle(run, sites) is { } obstacle ? $"The run cannot continue with {Figures.Count(sites, "site")}: {obstacle}. Instead, {AdviseNewRun(sites)}."
+            : Obstacle(run, sites) is { } obstacle
+                ? $"The run cannot continue with {Figures.Count(sites, "site")}: {obstacle}. Instead, {AdviseNewRun(sites)}."
             : sites < run.UploadsMin ? $"A round would still need {run.UploadsMin} updates (run.uploads-min). To allow models "
                 + $"built from the updates of only {Figures.Count(sites, "site")}, add --uploads-min {sites}."
             : null;

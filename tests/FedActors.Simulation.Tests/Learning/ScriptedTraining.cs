@@ -54,7 +54,10 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
     public ScriptedTraining Grow()
     {
         var round = new RoundNumber(Round + 1);
-        Last = Last! with { Round = round, Added = [new("laser", round.Value, "line")], Best = Last.Best! with { Round = round } };
+        Last = Last! with
+        {
+            Round = round, Added = [new("laser", round.Value, "line")], Best = Last.Best! with { Round = round },
+        };
         return this;
     }
 

@@ -23,7 +23,7 @@ public sealed class TrainingControllerTests
     [InlineData(0.52, 0.495, false)]
     [InlineData(0.6, 0.495, true)]
     [InlineData(0.6, 0.46, false)]
-    public void After_overfitting_a_gain_that_could_be_chance_does_not_replace_the_best_model(double peak, double loss, bool keeps)
+    public void After_overfitting_a_chance_gain_does_not_replace_the_best_model(double peak, double loss, bool keeps)
     {
         ScriptedTraining run = new ScriptedTraining().Play(20, All, Overfitting).Play(5, All, (_, _) => peak);
 

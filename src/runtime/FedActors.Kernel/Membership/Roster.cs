@@ -86,7 +86,8 @@ public sealed class Roster
 
     /// <summary>Returns the members that have no examples or are unfit for the tasks.</summary>
     internal IEnumerable<ClientId> ListUnable() => Enumerable.Range(0, _entries.Length)
-        .Where(id => _entries[id] is { IsMember: true } and ({ IsUnfit: true } or { Examples: 0 })).Select(id => new ClientId(id));
+        .Where(id => _entries[id] is { IsMember: true } and ({ IsUnfit: true } or { Examples: 0 }))
+        .Select(id => new ClientId(id));
 
     public Incarnation IncarnationOf(ClientId client) =>
         (uint)client.Value < (uint)_entries.Length ? _entries[client.Value].Incarnation : default;

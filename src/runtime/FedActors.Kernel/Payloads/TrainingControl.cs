@@ -105,7 +105,7 @@ internal sealed record ValidationHistory(
     /// <summary>The rows behind the last loss; null in the records of earlier releases.</summary>
     public double? Weight { get; init; }
 
-    /// <summary>The share by which a later model must beat the best one, if the loss has since risen clearly; else null.</summary>
+    /// <summary>The share by which a model must beat the best one; null unless the loss has since risen clearly.</summary>
     public double? Margin { get; init; }
 
     /// <summary>Null if the present sites have chosen the best model.</summary>

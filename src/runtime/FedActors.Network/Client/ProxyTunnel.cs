@@ -31,9 +31,10 @@ internal static class ProxyTunnel
                 continue;
             }
 
+            string cause = DialFaults.Plain($"{error?.GetBaseException().Message}");
             throw new DialException(status is { } refusal
                 ? DialFaults.ProxyRefused(proxy, seed, (int)refusal)
-                : DialFaults.ProxyUnusable(proxy, $"opened no tunnel ({DialFaults.Plain($"{error?.GetBaseException().Message}")})"));
+                : DialFaults.ProxyUnusable(proxy, $"opened no tunnel ({cause})"));
         }
     }
 

@@ -41,7 +41,8 @@ internal sealed class TunnelEndpoint(ServerLimits limits, RefusalLog refusals, T
     public void Map(IApplicationBuilder app) =>
         app.MapWhen(IsLivenessCheck, branch => branch.Run(AnswerLiveness)).MapWhen(IsForTunnel, MapTunnel);
 
-    private static bool IsLivenessCheck(HttpContext context) => context.Request is { Method: "GET" or "HEAD", Path.Value: "/livez" };
+    private static bool IsLivenessCheck(HttpContext context) =>
+        context.Request is { Method: "GET" or "HEAD", Path.Value: "/livez" };
 
     /// <summary>A load balancer has no certificate, so it learns only that the process serves.</summary>
     private static Task AnswerLiveness(HttpContext context)

@@ -10,8 +10,8 @@ internal sealed class SqlDocuments(ISqlDatabase database)
         session.Rows(row => (row.GetString(0), row.GetString(1)),
             "select name, body from documents where kind = $1 order by name", kind));
 
-    public void Delete(string kind, string name) => database.Together(
-        $"deleting the {kind} {name}", session => session.Execute("delete from documents where kind = $1 and name = $2", kind, name));
+    public void Delete(string kind, string name) => database.Together($"deleting the {kind} {name}",
+        session => session.Execute("delete from documents where kind = $1 and name = $2", kind, name));
 
     /// <summary>Writes a document unless another writer has changed it. Repeating a successful call succeeds again.</summary>
     /// <param name="expected">The body that the caller has read; null if there was none.</param>
