@@ -11,7 +11,7 @@ internal sealed class TrainingController
         + "times node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region";
 
     // Ratios of two validation losses.
-    private const double Progress = 0.995, Overfit = 1.05, Diverged = 2;
+    private const double Progress = 0.995, Overfit = 1.05, Diverged = 2, NearlySeparated = 0.1;
 
     private const int PatienceMin = 15;
 
@@ -249,8 +249,10 @@ internal sealed class TrainingController
     {
         ValidationHistory past = control.History!;
 
-        // If the classes can be separated, the loss falls for ever. A user's network has costly rounds and no weight decay.
-        double least = past.First * (_may.Family == ModelFamily.Own ? 5e-3 : 1e-4);
+        // If the classes can be separated, the loss falls for ever. A user's network has costly rounds and no weight decay, and
+        // a class that only a teacher preserves slowly drifts away while the others grow more confident.
+        bool erodesClass = control.Protection?.Classes is not null && past.Best < NearlySeparated * past.First;
+        double least = past.First * (_may.Family == ModelFamily.Own || erodesClass ? 5e-3 : 1e-4);
         return control.PhaseIn(round) switch
         {
             AutomaticPhase.CatchingUp => true,

@@ -9,6 +9,9 @@ internal static class ValidationEvidence
     // The gain that the remaining sites can reach at the absent ones' expense, for each share of the rows that is absent.
     private const double MarginPerShare = 0.4, SettledMarginPerShare = 1;
 
+    // The ratio of the last loss to an earlier one.
+    private const double BadlyOverfitted = 1.3;
+
     // About the standard deviation of the difference between two networks' losses on one row, as a share of the loss.
     private const double ChancePerRow = 0.4, ChanceMax = 0.05;
 
@@ -87,7 +90,8 @@ internal static class ValidationEvidence
             return 0;
         }
 
-        if (!sum.Sites.Except(past.Sites).Any())
+        // A badly overfitted model is too confident on a newcomer's rows as well.
+        if (!sum.Sites.Except(past.Sites).Any() || (past.Margin is not null && past.Last > BadlyOverfitted * earlier))
         {
             return earlier * sum.Loss / past.Last;
         }

@@ -100,6 +100,27 @@ public sealed class TrainingControllerTests
     }
 
     [Fact]
+    public void A_newcomer_that_a_badly_overfitted_model_fails_on_does_not_displace_the_best_model()
+    {
+        ScriptedTraining run = new ScriptedTraining().Play(20, All, Overfitting).Play(10, All, (_, _) => 1);
+
+        run.Play(1, [.. All, 4], (site, _) => site == 4 ? 4 : 1).Play(999, [.. All, 4], (_, _) => 1);
+
+        Assert.Equal(19, run.BestRound);
+    }
+
+    [Fact]
+    public void Tiny_gains_on_separable_classes_do_not_prolong_a_run_that_protects_a_class()
+    {
+        var run = new ScriptedTraining { ClassesAt = site => site < 3 ? [0, 1] : [0, 2] };
+        static double Separating(int site, int round) => round == 1 ? 1.5 : 0.05 * Math.Pow(0.998, round);
+
+        run.Play(6, All, Separating).Play(999, Three, Separating);
+
+        Assert.InRange(run.Round, 20, 100);
+    }
+
+    [Fact]
     public void The_server_coasts_once_and_the_sites_then_distil_a_class_until_its_holder_is_back()
     {
         ScriptedTraining run = new ScriptedTraining { ClassesAt = OwnClassAtLastSite }.Play(10, All, Overfitting);
