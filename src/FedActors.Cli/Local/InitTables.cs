@@ -84,6 +84,7 @@ internal static class InitTables
         using SiteRows rows = needs is null ? SiteRows.Open(data, request)
             : SiteRows.OpenForStudy(
                 data.WithFactors(StudyNeeds.Factors(run.Study!, needs)), request, needs.Columns, needs.UsesFeatures);
+        ErrorLine.Warn(rows.Table.Profile.EncodingNote is { } encoding ? [$"{data.Csv.File}: {encoding}."] : []);
         if (request.Regression is null && rows.Table.Options is { IsRegression: false, Label: { } label }
             && DataShowCommand.IsMeasured(rows.Table.Profile.Find(label)))
         {

@@ -2,7 +2,7 @@ namespace FedActors.Data.Streams;
 
 /// <summary>
 /// Detects the encoding of a text file. It checks for a byte-order mark, then for the zero bytes of UTF-16, then assumes UTF-8
-/// until an invalid byte occurs, and finally falls back to windows-1252.
+/// until an invalid byte occurs, and then tries the code pages of other scripts. It finally falls back to windows-1252.
 /// </summary>
 internal static class TextEncoding
 {
@@ -44,7 +44,21 @@ internal static class TextEncoding
     /// Chooses the encoding of text that is not valid UTF-8. If most non-ASCII characters are valid UTF-8 sequences, the text
     /// is treated as damaged UTF-8.
     /// </summary>
-    public static Encoding Fallback(Stream text, string source)
+    public static Encoding Fallback(Func<Stream> open, string source)
+    {
+        using (Stream text = open())
+        {
+            if (IsMostlyUtf8(text))
+            {
+                return new UTF8Encoding(false);
+            }
+        }
+
+        using Stream again = open();
+        return LegacyEncoding.Detect(again) ?? Named("windows-1252", source);
+    }
+
+    private static bool IsMostlyUtf8(Stream text)
     {
         var block = new byte[BlockLength];
         long good = 0, bad = 0;
@@ -69,7 +83,7 @@ internal static class TextEncoding
             rest[^left..].CopyTo(block);
         }
 
-        return good > bad * 4 ? new UTF8Encoding(false) : Named("windows-1252", source);
+        return good > bad * 4;
     }
 
     /// <summary>Detects UTF-16 without a byte-order mark, in which every other byte of ASCII text is zero.</summary>

@@ -95,7 +95,8 @@ internal static class SchemaFit
             ? $"there is no column \"{name}\": the file seems to have no header line, so its columns are called c1 to "
                 + $"c{profile.Columns.Count}. Use these names, or set data.csv.header = true if its first line contains column "
                 + "names."
-            : $"there is no column \"{name}\"; the file has {Cells.List(profile.Columns.Select(known => known.Name))}.{near}");
+            : $"there is no column \"{name}\"; the file has {Cells.List(profile.Columns.Select(known => known.Name))}.{near}"
+                + profile.EncodingHint);
     }
 
     /// <summary>Returns the levels that the settings declare for a column, or null.</summary>

@@ -36,6 +36,7 @@ internal sealed class Table
         {
             Source = path,
             Rows = scan.Rows,
+            EncodingNote = _file.EncodingNote,
             Columns = [.. RowIndex.Mark(columns, scan, _file.Parquet?.Index).Where((_, i) => !IsNoColumn(columns[i], i))],
             Format =
             [

@@ -154,7 +154,8 @@ internal sealed class TableReader
     {
         string near = Wording.Nearest(name, _table.Layout.Names) is { } nearest ? $" Did you mean \"{nearest}\"? If so, map it "
             + "with data.csv.spellings." : "";
-        return new MalformedInputException(_table.Profile.Source, $"there is no column \"{name}\"; the file has {Cells.List(_table.Layout.Names)}.{near}");
+        return new MalformedInputException(_table.Profile.Source,
+            $"there is no column \"{name}\"; the file has {Cells.List(_table.Layout.Names)}.{near}{_table.Profile.EncodingHint}");
     }
 
     private string KeyOf(CellRows rows) => rows[_key] is { IsEmpty: false } key ? key.ToString()

@@ -111,8 +111,7 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         }
         catch (DecoderFallbackException)
         {
-            using Stream again = Bytes();
-            return Text(TextEncoding.Fallback(again, file));
+            return Text(TextEncoding.Fallback(Bytes, file));
         }
     }
 

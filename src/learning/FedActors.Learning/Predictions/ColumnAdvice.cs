@@ -43,5 +43,6 @@ internal sealed class ColumnAdvice(Table table)
     private static bool ArePlain(params string[] words) =>
         words.All(word => !word.EndsWith("...", StringComparison.Ordinal) && word.All(letter => char.IsLetterOrDigit(letter) || letter is ' ' or '_' or '-' or '.'));
 
-    private MalformedInputException Missing(string name, string advice) => new(table.Profile.Source, $"there is no column \"{name}\"; the file has {Cells.List(table.Layout.Names)}. {advice}");
+    private MalformedInputException Missing(string name, string advice) => new(table.Profile.Source,
+        $"there is no column \"{name}\"; the file has {Cells.List(table.Layout.Names)}. {advice}{table.Profile.EncodingHint}");
 }

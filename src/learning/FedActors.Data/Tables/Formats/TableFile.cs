@@ -7,7 +7,6 @@ namespace FedActors.Data.Tables.Formats;
 internal sealed class TableFile
 {
     private readonly string _path;
-    private readonly TableOptions _options;
     private readonly TableBytes? _bytes;
     private readonly ExcelSheets? _sheets;
     private Encoding? _encoding;
@@ -16,7 +15,6 @@ internal sealed class TableFile
     private TableFile(string path, TableOptions options)
     {
         _path = path;
-        _options = options;
         if (Directory.Exists(path))
         {
             (IReadOnlyList<ParquetPart> parts, SkippedFiles) = Guard(() => ParquetFolder.List(path, options));
@@ -54,8 +52,8 @@ internal sealed class TableFile
     /// <summary>The worksheet that was selected automatically, if it is not the first; otherwise null.</summary>
     public string? Sheet => _sheets?.Found;
 
-    /// <summary>The encoding that was assumed for text that is not UTF-8 and has no byte-order mark; otherwise null.</summary>
-    public string? AssumedEncoding => _options.Encoding is null && _encoding is { CodePage: 1252 } ? "Windows-1252" : null;
+    /// <summary>Names the encoding that was assumed for text that is not UTF-8 and has no byte-order mark; else null.</summary>
+    public string? EncodingNote { get; private set; }
 
     /// <summary>Whether the text is UTF-8 with a few invalid bytes.</summary>
     public bool IsDamaged { get; private set; }
@@ -78,12 +76,10 @@ internal sealed class TableFile
         }
         catch (DecoderFallbackException)
         {
-            using (Stream text = _bytes!.Open())
-            {
-                _encoding = TextEncoding.Fallback(text, _path);
-            }
-
+            _encoding = TextEncoding.Fallback(_bytes!.Open, _path);
             IsDamaged = _encoding is UTF8Encoding;
+            EncodingNote = IsDamaged ? null : $"the text is not UTF-8 and is read as {LegacyEncoding.GetName(_encoding)}; "
+                + "set data.csv.encoding to use another encoding";
             return read();
         }
     }

@@ -43,6 +43,11 @@ internal static partial class DelimiterFinder
             return (best.Delimiter, best.Rows);
         }
 
+        if (best.Width == 1 && HoldsOnlyTimes(best.Rows))
+        {
+            return (',', Split(text, source, ','));
+        }
+
         IReadOnlyList<SampledRow> spaced = Split(text, source, ' ');
         return Judge(spaced, isSpaced: true) is { Fit: > 0.9, Width: > 1 } ? (' ', spaced) : best.Width > 1 ? (best.Delimiter, best.Rows) : (',', Split(text, source, ','));
     }
@@ -79,6 +84,15 @@ internal static partial class DelimiterFinder
         var reader = new BoundedText(new StringReader(text), source, delimiter);
         using CellRows rows = delimiter == ' ' ? new SpacedRows(reader) { Source = source } : new DelimitedRows(reader, delimiter) { Source = source };
         return [.. Take(rows).Where(row => !IsSepLine(row))];
+    }
+
+    /// <summary>Whether the lines below the first are times such as 2025-04-28 00:00, whose space is no delimiter.</summary>
+    private static bool HoldsOnlyTimes(IReadOnlyList<SampledRow> rows)
+    {
+        DateSigns signs = DateSigns.None;
+        string[] cells = [.. rows.Skip(1).Select(row => row.Cells[0]).Where(cell => !Cells.Usual.IsMissing(cell))];
+        return cells is not [] && cells.All(cell => DateText.TryRead(cell, DateOrder.DayFirst, out _, ref signs)
+            || DateText.TryRead(cell, DateOrder.MonthFirst, out _, ref signs));
     }
 
     private static bool IsSepLine(SampledRow row) => row.Line == 1 && row.Cells[0].StartsWith("sep=", StringComparison.OrdinalIgnoreCase) && row.Filled == 1;
