@@ -50,8 +50,7 @@ internal static class HostSettings
     /// value, because it may contain a password.
     /// </summary>
     public static SettingType<string> Proxy { get; } = (Text with { Words = "environment, none, or http address" }).Unless(written =>
-        written is "environment" or "none"
-        || (Uri.TryCreate(written, UriKind.Absolute, out Uri? address) && address.Scheme == Uri.UriSchemeHttp && address.Host.Length > 0 && address.PathAndQuery == "/")
+        written is "environment" or "none" || IsProxyAddress(written)
             ? null
             : "expected \"environment\", \"none\", or an http address with a host and port, for example "
                 + "http://proxy.example:3128 or http://USER:PASSWORD@proxy.example:3128.");
@@ -99,4 +98,18 @@ internal static class HostSettings
     /// <summary>Returns the normalised form of a seed node's address.</summary>
     private static string Address(ConfigSection section, string name, string written) =>
         SeedUri.Parse(written)?.Text() ?? throw section.Error(name, $"found \"{written}\"; expected {SeedUri.Rule}.");
+
+    /// <summary>The login is not checked, because people write characters there that a URI must not have.</summary>
+    private static bool IsProxyAddress(string written)
+    {
+        const string Scheme = "http://";
+        if (!written.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
+        {
+            return false;
+        }
+
+        string place = written[Math.Max(Scheme.Length, written.LastIndexOf('@') + 1)..];
+        return Uri.TryCreate(Scheme + place, UriKind.Absolute, out Uri? address)
+            && address is { Host: not "", PathAndQuery: "/" };
+    }
 }

@@ -107,7 +107,8 @@ internal static class HoconDocument
 
     internal static ObjectNode ParseOverride(string assignment, HoconParseOptions options)
     {
-        var source = new Source($"--set {assignment}", QuoteWindowsPath(assignment), options.BaseDirectory, HasLines: false);
+        var source = new Source(
+            $"--set {HidePassword(assignment)}", QuoteWindowsPath(assignment), options.BaseDirectory, HasLines: false);
         return Parser.RequireObject(new Parser(source, new SourceFiles(options), KeyPath.Root).ParseDocument(), "");
     }
 
@@ -116,5 +117,13 @@ internal static class HoconDocument
         foreach (var assignment in options.Overrides)
             root.MergeOver(ParseOverride(assignment, options));
         return new Resolver(root, options.Environment, options.KeepsUndefined).ResolveRoot();
+    }
+
+    /// <summary>Messages quote an assignment, whose value may be an address of the form SCHEME://USER:PASSWORD@HOST.</summary>
+    private static string HidePassword(string assignment)
+    {
+        int scheme = assignment.IndexOf("://", StringComparison.Ordinal), at = assignment.LastIndexOf('@');
+        int colon = assignment.IndexOf(':', scheme + 1);
+        return colon >= 0 && colon < at ? $"{assignment[..colon]}:***{assignment[at..]}" : assignment;
     }
 }

@@ -120,6 +120,23 @@ public sealed class ReturningMemberTests
     }
 
     [Fact]
+    public void The_usual_grace_follows_each_members_time_to_connect_and_a_stated_one_does_not()
+    {
+        static RunInput LostAfter(int client, double seconds) =>
+            new RunInput.SessionLost(new ClientId(client), Samples.First) { ConnectTime = TimeSpan.FromSeconds(seconds) };
+        RunDriver Start() => new RunDriver(Options with { AdaptiveTimeouts = AdaptiveTimeouts.Reconnect }).Start().Joins(1, 2);
+
+        RunDriver run = Start().At(10).Step(LostAfter(1, 1)).Expect("timer Reconnect 3.5");
+        run.At(11).Step(Lost(2)).Expect("timer Reconnect 0.5");
+        run.At(11.5).Due(RunTimer.Reconnect).Expect(
+            "[2#1 left: 1]", $"[slot {run.KeyOf(2).Slot} DroppedOut]", "drop all of 2", "timer Reconnect 2");
+        run.At(13).Hello(1, working: run.KeyOf(1)).At(13.5).Due(RunTimer.Reconnect).Expect();
+
+        Start().Step(LostAfter(1, 3600)).Expect("timer Reconnect 15");
+        Running.Step(LostAfter(1, 1)).Expect("timer Reconnect 0.5");
+    }
+
+    [Fact]
     public void Member_that_is_back_in_time_is_told_its_task_again_unless_it_is_at_work()
     {
         RunDriver run = Running;

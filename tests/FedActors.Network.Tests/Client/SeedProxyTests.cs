@@ -55,6 +55,30 @@ public sealed class SeedProxyTests : IAsyncDisposable
         Assert.Empty(await new SeedClient(transport, [Seed]).RunsAsync(TestContext.Current.CancellationToken));
     }
 
+    [Fact]
+    public async Task Squid_lets_the_right_password_through_and_the_wrong_one_appears_in_no_message()
+    {
+        Assert.SkipWhen(SquidProcess.Program is null, "Squid is not installed.");
+        StubSeed seed = await _bench.SeedAsync("127.0.0.1");
+        seed.Answers[AdminPaths.Runs] = "[]"u8.ToArray();
+        _bench.Federation.Operator();
+        using var squid = new SquidProcess();
+        async Task AskAsync(string login)
+        {
+            SeedProxy? proxy = SeedProxy.Of(squid.AddressWith(login), _ => null);
+            using var transport =
+                new PeerTransport(new SiteCredentials(_bench.Federation.Load("olga")), LinkBench.Patience, proxy: proxy);
+            var client = new SeedClient(transport, [$"https://127.0.0.1:{seed.Port}"]);
+            Assert.Empty(await client.RunsAsync(TestContext.Current.CancellationToken));
+        }
+
+        await AskAsync(SquidProcess.Login);
+        string refusal = $"{await Assert.ThrowsAnyAsync<Exception>(() => AskAsync(@"corp\anna:mistyped"))}";
+
+        Assert.Contains("password", refusal, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain("mistyped", refusal, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("anna:secret", "Negotiate")]
     [InlineData("anna:secret", "Negotiate", "NTLM", "Digest realm=\"tests\", nonce=\"1\"")]

@@ -48,6 +48,18 @@ public sealed class SlowLinkTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_seed_learns_how_long_a_distant_node_takes_to_connect()
+    {
+        await using SeedFixture seed = await SeedFixture.Start(shape: Shape);
+        await using var line = new FaultyProxy(seed.Address.Port) { Delay = TimeSpan.FromMilliseconds(100) };
+        await ConnectAsync(seed, line);
+
+        line.CutAll();
+
+        Assert.True((await seed.Aggregator.Next<RunInput.SessionLost>()).ConnectTime >= line.Delay);
+    }
+
+    [Fact]
     public async Task An_upload_that_buffers_have_swallowed_is_alive_at_both_ends_while_it_arrives()
     {
         _bench.Adjust = options => options with { Transfers = new() { IdleTimeout = TimeSpan.FromSeconds(3), TriesMax = 1 } };

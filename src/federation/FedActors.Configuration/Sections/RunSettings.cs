@@ -163,8 +163,9 @@ internal static class RunSettings
             + "have already computed can be used. 0 starts the round with whichever sites reconnect first.")
             .CountsAlways().In(RunOrRegion & When("run.mode = rounds", o => o.Run.Versions is null))
         .Set("reconnect-grace", WaitOrNone, o => o.ReconnectGrace,
-            "How long a disconnected site keeps its place in the round; 0 removes it immediately. null means 0.5 s, or up "
-            + "to 15 s if the connection was silent before it closed.", usual: "null")
+            "How long a disconnected site keeps its place in the round; 0 removes it immediately. null means 0.5 s plus "
+            + "three times what the site's node took to connect, at most 15 s, or up to 15 s if the connection was silent before "
+            + "it closed.", usual: "null")
             .CountsAlways().In(OverNetwork)
         .Set("members-min", Whole(1, Roster.PopulationMax), o => o.MembersMin,
             "The minimum number of available sites needed to start a round. Raise it to make the first rounds of a cluster "

@@ -253,6 +253,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         {
             InputError = (end.Error as MalformedInputException)?.Message,
             HasWrapped = end.Error is SumWrappedException,
+            IsFinal = end.Error is StrategyFailedException,
         };
 
     private static bool MayPass(WorkOutcome<RoundInput> end) => end.Error is IOException || end.Status == WorkStatus.Rejected;

@@ -6,15 +6,16 @@ namespace FedActors.Core.Membership;
 /// </summary>
 internal sealed class AwayMembers
 {
-    private readonly Queue<(ClientId Client, Incarnation Incarnation, Instant Until)> _order = new();
+    private readonly PriorityQueue<AwayMember, (Instant Until, long Arrival)> _order = new();
     private readonly Dictionary<ClientId, Instant> _until = [];
+    private long _arrivals;
 
     /// <summary>The time at which the next grace period ends, or null if no member is disconnected.</summary>
     public Instant? Next
     {
         get
         {
-            while (_order.TryPeek(out (ClientId Client, Incarnation Incarnation, Instant Until) first))
+            while (_order.TryPeek(out AwayMember first, out _))
             {
                 if (IsAway(first.Client, first.Until))
                 {
@@ -28,10 +29,10 @@ internal sealed class AwayMembers
         }
     }
 
-    public void Add(ClientId client, Incarnation incarnation, Instant until)
+    public void Add(AwayMember member)
     {
-        _until[client] = until;
-        _order.Enqueue((client, incarnation, until));
+        _until[member.Client] = member.Until;
+        _order.Enqueue(member, (member.Until, _arrivals++));
     }
 
     public bool Contains(ClientId client) => _until.ContainsKey(client);
@@ -40,17 +41,19 @@ internal sealed class AwayMembers
     public bool Remove(ClientId client) => _until.Remove(client);
 
     /// <summary>Removes and returns a member whose grace period has expired. Returns null if there is none.</summary>
-    public (ClientId Client, Incarnation Incarnation)? TakeExpired(Instant now)
+    public AwayMember? TakeExpired(Instant now)
     {
         if (Next is not { } until || until > now)
         {
             return null;
         }
 
-        (ClientId client, Incarnation incarnation, _) = _order.Dequeue();
-        _until.Remove(client);
-        return (client, incarnation);
+        AwayMember member = _order.Dequeue();
+        _until.Remove(member.Client);
+        return member;
     }
 
     private bool IsAway(ClientId client, Instant until) => _until.TryGetValue(client, out Instant known) && known == until;
 }
+
+internal readonly record struct AwayMember(ClientId Client, Incarnation Incarnation, TimeSpan Grace, Instant Until);

@@ -68,6 +68,9 @@ public abstract record RoundInput
 
         /// <summary>Whether the cause is a <see cref="SumWrappedException"/>.</summary>
         internal bool HasWrapped { get; init; }
+
+        /// <summary>Whether the cause is a <see cref="StrategyFailedException"/>, which ends the run.</summary>
+        internal bool IsFinal { get; init; }
     }
 
     /// <summary>The result of appending the round's record to the journal.</summary>

@@ -38,6 +38,9 @@ public sealed class RoundMachine
     /// <summary>The reason why the attempt failed; null unless it has failed.</summary>
     public string? FailureReason { get; private set; }
 
+    /// <inheritdoc cref="RoundInput.CloseFailed.IsFinal"/>
+    internal bool IsFailureFinal { get; private set; }
+
     /// <summary>The round's record; null until the record is sent to the journal.</summary>
     public RoundRecord? Record { get; private set; }
 
@@ -505,6 +508,7 @@ public sealed class RoundMachine
         }
         else if (Phase == RoundPhase.Closing)
         {
+            IsFailureFinal = failed.IsFinal;
             Fail(failed.Reason, failed.HasWrapped);
         }
     }

@@ -47,6 +47,9 @@ public abstract record RunInput
     public sealed record SessionLost(ClientId Client, Incarnation Incarnation) : RunInput
     {
         internal SessionEnd End { get; init; }
+
+        /// <summary>How long the member takes to connect; zero if it has not said.</summary>
+        internal TimeSpan ConnectTime { get; init; }
     }
 
     /// <summary>A member's download or upload has advanced, while its heartbeats may be queued behind it.</summary>

@@ -146,7 +146,7 @@ public sealed class RunMachine
             case RunInput.Start start: OnStart(now, start); break;
             case RunInput.Population population: OnPopulation(now, population); break;
             case RunInput.FromClient message: OnMessage(now, message); break;
-            case RunInput.SessionLost lost: OnSessionLost(now, lost.Client, lost.Incarnation, lost.End); break;
+            case RunInput.SessionLost lost: OnSessionLost(now, lost); break;
             case RunInput.Transferring moved: Members.Hear(now, moved.Client, moved.Incarnation, Effects); break;
             case RunInput.TimerDue timer: OnTimer(now, timer.Timer); break;
             case RunInput.ForRound round: StepRound(now, round.Input); break;
@@ -478,6 +478,12 @@ public sealed class RunMachine
                     _late.Wait(left);
                 }
 
+                if (ended.IsFailureFinal)
+                {
+                    Stop(RunEndReason.Failed, ended.FailureReason!);
+                    break;
+                }
+
                 ShiftQuorum.NoteFailure(ended);
                 _schedule.OnFailed(now, ended);
                 break;
@@ -614,15 +620,15 @@ public sealed class RunMachine
     /// <summary>A member that has delivered a hidden update is still needed to unmask the sum.</summary>
     private bool HasWork(ClientId client) => Roster.IsBusy(client) || (Options.HidesUpdates && Round?.Asks(client) == true);
 
-    private void OnSessionLost(Instant now, ClientId client, Incarnation incarnation, SessionEnd end)
+    private void OnSessionLost(Instant now, RunInput.SessionLost lost)
     {
         if (Options.ReconnectGrace == TimeSpan.Zero)
         {
-            Lose(now, new LostMember(client, incarnation, "its session ended", Departure.Disconnected));
+            Lose(now, new LostMember(lost.Client, lost.Incarnation, "its session ended", Departure.Disconnected));
         }
-        else if (Roster.IsMember(client, incarnation))
+        else if (Roster.IsMember(lost.Client, lost.Incarnation))
         {
-            Members.LoseSession(now, client, incarnation, end, Effects);
+            Members.LoseSession(now, lost, Effects);
         }
     }
 

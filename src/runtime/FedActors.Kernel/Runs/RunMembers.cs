@@ -14,6 +14,9 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     // If a timer fires at least this late, the process is assumed to have been suspended.
     private static readonly TimeSpan StandstillMin = TimeSpan.FromSeconds(1);
 
+    // A node reports its own time to connect, so it must not be able to hold up a round with it.
+    private static readonly TimeSpan ReconnectingMax = TimeSpan.FromSeconds(14.5);
+
     private readonly AwayMembers _away = new();
     private readonly Dictionary<ClientId, Capabilities> _capabilities = [];
     private readonly Dictionary<ClientId, RegionSize> _regions = [];
@@ -142,8 +145,9 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     }
 
     /// <summary>Excludes a member without a session from selection, and starts its reconnect grace period.</summary>
-    public void LoseSession(Instant now, ClientId client, Incarnation incarnation, SessionEnd end, List<RoundEffect> effects)
+    public void LoseSession(Instant now, RunInput.SessionLost lost, List<RoundEffect> effects)
     {
+        (ClientId client, SessionEnd end) = (lost.Client, lost.End);
         if (MayAwait(client) && Awaited.IsLinkFault(now, client, end))
         {
             // A close has crossed the link, so a node that is still running can reconnect soon.
@@ -154,12 +158,25 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
         }
 
         Roster.SetAway(client, true);
-        bool isFirst = _away.Next is null;
-        _away.Add(client, incarnation, now + options.ReconnectGrace);
+        TimeSpan grace = ChooseGrace(lost.ConnectTime);
+        bool isFirst = _away.Next is not { } next || now + grace < next;
+        _away.Add(new AwayMember(client, lost.Incarnation, grace, now + grace));
         if (isFirst)
         {
-            effects.Add(new RoundEffect.SetTimer(RunTimer.Reconnect, options.ReconnectGrace));
+            effects.Add(new RoundEffect.SetTimer(RunTimer.Reconnect, grace));
         }
+    }
+
+    private TimeSpan ChooseGrace(TimeSpan connectTime)
+    {
+        if (!options.AdaptiveTimeouts.HasFlag(AdaptiveTimeouts.Reconnect))
+        {
+            return options.ReconnectGrace;
+        }
+
+        // A connection takes at least two round trips. Noticing the loss, the upgrade, the welcome and the hello take three more.
+        TimeSpan needed = connectTime * 3 < ReconnectingMax ? connectTime * 3 : ReconnectingMax;
+        return options.ReconnectGrace + needed;
     }
 
     /// <summary>Returns the members whose reconnect grace period has expired.</summary>
@@ -169,7 +186,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
         while (_away.TakeExpired(now) is { } gone)
         {
             lost.Add(new LostMember(gone.Client, gone.Incarnation,
-                $"its session ended and it did not reconnect within {options.ReconnectGrace.TotalSeconds:0.###} s",
+                $"its session ended and it did not reconnect within {gone.Grace.TotalSeconds:0.###} s",
                 Departure.Disconnected));
         }
 

@@ -57,7 +57,8 @@ internal sealed class FrameSocket : IDisposable
     /// <param name="keepAlive">The ping interval, unless the peer requests a longer one.</param>
     /// <exception cref="ProblemException">The peer refused the connection.</exception>
     public static async Task<FrameSocket> DialAsync(
-        HttpMessageInvoker invoker, Uri address, TimeSpan keepAlive, TimeSpan keepAliveTimeout, CancellationToken cancellation)
+        HttpMessageInvoker invoker, Uri address, TimeSpan keepAlive, TimeSpan keepAliveTimeout, CancellationToken cancellation,
+        TimeSpan connectTime = default)
     {
         string key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(16));
         using var request = new HttpRequestMessage(HttpMethod.Get, address) { Version = HttpVersion.Version11, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
@@ -66,6 +67,11 @@ internal sealed class FrameSocket : IDisposable
         request.Headers.Add("Sec-WebSocket-Version", "13");
         request.Headers.Add("Sec-WebSocket-Key", key);
         request.Headers.Add("Sec-WebSocket-Protocol", ProtocolVersion.SubProtocol);
+        if (connectTime > TimeSpan.Zero)
+        {
+            request.Headers.Add(WirePaths.ConnectMilliseconds, $"{connectTime.TotalMilliseconds:0}");
+        }
+
         HttpResponseMessage response = await invoker.SendAsync(request, cancellation);
         try
         {

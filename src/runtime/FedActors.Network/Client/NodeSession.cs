@@ -55,7 +55,8 @@ internal sealed class NodeSession : IDisposable
         Func<ChannelQueue, IChannelEnd>? cluster = options.IsConcurrent ? null : transport.Cluster?.PrepareAttach();
         var address = seed.At(LaneQuery.Add(WirePaths.Session, options.Lane));
         FrameSocket socket = await FrameSocket.DialAsync(
-            isFirst ? transport.Bulk : transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token);
+            isFirst ? transport.Bulk : transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token,
+            transport.ConnectTime);
         try
         {
             patience.CancelAfter(transport.ForLink(options.WelcomeTimeout * patienceFactor));

@@ -95,8 +95,10 @@ internal sealed class PeerTransport : IDisposable
 
     internal string Explain(Exception error, Uri seed) => DialFailure.Explain(error, seed, Dialer);
 
-    /// <summary>Extends a timeout by the duration of the last connection's set-up, which is a few round trips.</summary>
-    internal TimeSpan ForLink(TimeSpan timeout) => timeout + TimeSpan.FromTicks(Volatile.Read(ref _lastDialTicks));
+    /// <summary>The duration of the last connection's set-up, which is a few round trips.</summary>
+    internal TimeSpan ConnectTime => TimeSpan.FromTicks(Volatile.Read(ref _lastDialTicks));
+
+    internal TimeSpan ForLink(TimeSpan timeout) => timeout + ConnectTime;
 
     internal TransferProgress ProgressOf(Uri seed) => _progress.GetOrAdd(seed, _ => new TransferProgress());
 

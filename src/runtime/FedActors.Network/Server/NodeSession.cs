@@ -30,6 +30,9 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public Peer Peer => peer;
 
+    /// <inheritdoc cref="RunInput.SessionLost.ConnectTime"/>
+    public TimeSpan ConnectTime { get; init; }
+
     public SessionLiveness Liveness { get; } = new(frames, peer.Link, limits, time);
 
     /// <summary>

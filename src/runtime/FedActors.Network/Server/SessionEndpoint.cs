@@ -68,7 +68,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             seed.Metrics.Sessions(1);
             var session = new NodeSession(socket, BatchedUpgrade.Of(context), peer, _limits, _time)
             {
-                Dial = dial, Run = LaneRouter.RunOf(context.Request),
+                Dial = dial, Run = LaneRouter.RunOf(context.Request), ConnectTime = ReadConnectTime(context.Request),
             };
             try
             {
@@ -86,6 +86,13 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         {
             Interlocked.Decrement(ref _count);
         }
+    }
+
+    private static TimeSpan ReadConnectTime(HttpRequest request)
+    {
+        string? stated = request.Headers[WirePaths.ConnectMilliseconds];
+        bool isValid = int.TryParse(stated, NumberStyles.None, CultureInfo.InvariantCulture, out int milliseconds);
+        return isValid ? TimeSpan.FromMilliseconds(milliseconds) : TimeSpan.Zero;
     }
 
     private async Task Run(NodeSession session, CancellationToken cancellation)

@@ -387,7 +387,10 @@ internal sealed class SessionHub : IClientLinks
         if (session.Terms is { } terms && _sessions.TryRemove(new KeyValuePair<ClientId, NodeSession>(session.Client, session)))
         {
             _left[session.Client] = session.HeardAt;
-            _ = Deliver(terms, new RunInput.SessionLost(session.Client, session.Incarnation) { End = session.Liveness.End });
+            _ = Deliver(terms, new RunInput.SessionLost(session.Client, session.Incarnation)
+            {
+                End = session.Liveness.End, ConnectTime = session.ConnectTime,
+            });
         }
     }
 

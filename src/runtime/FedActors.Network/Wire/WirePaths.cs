@@ -76,6 +76,9 @@ internal static class WirePaths
     /// <summary>The header with which a node announces that it may close a silent session in order to open another.</summary>
     public const string SessionSilent = "Session-Silent";
 
+    /// <summary>The header of a session's upgrade request that says how long the node's last connection took.</summary>
+    public const string ConnectMilliseconds = "Connect-Milliseconds";
+
     /// <summary>The media type of refusals (RFC 9457).</summary>
     public const string ProblemType = "application/problem+json";
 
