@@ -8,6 +8,8 @@ namespace FedActors.Cli.Processes;
 /// </summary>
 internal static partial class HostProgram
 {
+    private const string WithParent = "--with-parent";
+
     /// <summary>
     /// Replaces this process with a seed node or node, keeping the process id. On Windows, starts the program as a child
     /// process instead.
@@ -23,7 +25,11 @@ internal static partial class HostProgram
             throw new IOException($"{words[0]} could not be started (error {Marshal.GetLastPInvokeError()}, {failed}).");
         }
 
-        using Process child = Process.Start(words[0], words[1..]);
+        // The child ends when its input closes. If the caller has asked for that, it keeps the caller's input.
+        bool needsPipe = !words.Contains(WithParent);
+        var start = new ProcessStartInfo(words[0], needsPipe ? [.. words[1..], WithParent] : words[1..]);
+        start.RedirectStandardInput = needsPipe;
+        using Process child = Process.Start(start)!;
         child.WaitForExit();
         return child.ExitCode;
     }
@@ -34,7 +40,7 @@ internal static partial class HostProgram
     /// </summary>
     public static ProcessStartInfo Start(string name, params IEnumerable<string> arguments)
     {
-        string[] words = [.. CommandOf(name), .. arguments, "--with-parent"];
+        string[] words = [.. CommandOf(name), .. arguments, WithParent];
         return new ProcessStartInfo(words[0], words[1..])
         {
             RedirectStandardInput = true,

@@ -52,10 +52,10 @@ internal static class ResultCsv
         from table in Tables
         let rows = results.SelectMany(result => (table.Rows(result) ?? []).Select(row => row.Prepend(result.Name))).ToList()
         where rows.Count > 0
-        select (table.Name, $"analysis,{table.Header}\n{string.Concat(rows.Select(Line))}");
+        select (table.Name, MarkForExcel($"analysis,{table.Header}\n{string.Concat(rows.Select(Line))}"));
 
     public static (string Name, string Text) File(int number, ResultTable table) =>
-        ($"table-{number}.csv", string.Concat(table.Rows.Prepend(table.Header).Select(Line)));
+        ($"table-{number}.csv", MarkForExcel(string.Concat(table.Rows.Prepend(table.Header).Select(Line))));
 
     public static (string Name, string Text) File(Participants participants)
     {
@@ -67,8 +67,12 @@ internal static class ResultCsv
             .. participants.Sites.SelectMany(site => (object?[][])
                 [[site.Site, "analysed", null, site.Analysed], [site.Site, "incomplete", null, site.Incomplete]]),
         ];
-        return (ParticipantsName, string.Concat(rows.Select(Line)));
+        return (ParticipantsName, MarkForExcel(string.Concat(rows.Select(Line))));
     }
+
+    /// <summary>Excel needs a byte-order mark to recognise UTF-8. Other programs may read it as part of the first name.</summary>
+    private static string MarkForExcel(string text) =>
+        OperatingSystem.IsWindows() && !Ascii.IsValid(text) ? $"\uFEFF{text}" : text;
 
     private static IEnumerable<object?[]> Descriptives(ColumnSummary one) =>
     [

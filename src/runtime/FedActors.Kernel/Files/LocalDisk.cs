@@ -14,6 +14,12 @@ internal sealed partial class LocalDisk : IDisk
 
     public Stream Create(string path, UnixFileMode? mode)
     {
+        if (OperatingSystem.IsWindows() && mode?.HasFlag(UnixFileMode.OtherRead) == false)
+        {
+            File.Delete(path);
+            return WindowsAccess.CreatePrivateFile(path);
+        }
+
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
         if (mode is not null && !OperatingSystem.IsWindows())
         {

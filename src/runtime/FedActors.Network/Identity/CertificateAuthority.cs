@@ -41,12 +41,7 @@ internal sealed partial class CertificateAuthority
         RequireRootLifetime(lifetime);
         var authority = new CertificateAuthority(directory, passphrase, time);
         RequireEmpty(directory);
-        System.IO.Directory.CreateDirectory(directory);
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        }
-
+        SecretFile.CreatePrivateFolder(directory);
         using AuthorityLock held = AuthorityLock.Take(directory);
         RequireEmpty(directory);
         var index = new AuthorityIndex { Federation = federation, RevocationNumber = 1, Roots = [authority.NewRoot(federation, 1, lifetime)], Certificates = [] };
@@ -135,7 +130,7 @@ internal sealed partial class CertificateAuthority
         if (index.Trusted.Count() >= TrustedRootsMax)
         {
             throw new ArgumentException("a root rotation is in progress: roots "
-                + $"{string.Join(" and ", index.Trusted.Select(root => root.Number))} are trusted. Finish it first with "
+                + $"{InvariantText.Join(" and ", index.Trusted.Select(root => root.Number))} are trusted. Finish it first with "
                 + "`fedactors provision retire-root`.");
         }
 

@@ -67,11 +67,9 @@ internal static class KitDirectory
     public static void Create(string directory, IssuedKit kit, KitSettings settings)
     {
         RequireFree(directory);
-        bool isNew = !Directory.Exists(directory);
-        Directory.CreateDirectory(directory);
-        if (isNew && !OperatingSystem.IsWindows())
+        if (!Directory.Exists(directory))
         {
-            File.SetUnixFileMode(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            SecretFile.CreatePrivateFolder(directory);
         }
 
         SecretFile.WritePublic(Path.Combine(directory, ConfigurationFile(kit.Entry.Role)), KitTexts.Configuration(kit, settings, RunOf(directory, settings)));

@@ -25,6 +25,23 @@ internal static class PrivateKeys
         }
     }
 
+    /// <summary>Whether this system can create such a key and export it, as <see cref="Join"/> needs.</summary>
+    public static bool AreSupported()
+    {
+        try
+        {
+            using ECDsa key = New();
+            using X509Certificate2 trial = new CertificateRequest("CN=trial", key, HashAlgorithmName.SHA256)
+                .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
+            Join(trial.ExportCertificatePem(), Pem(key)).Dispose();
+            return true;
+        }
+        catch (Exception error) when (error is CryptographicException or PlatformNotSupportedException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Whether the PEM text is the private key for the given public key.</summary>
     public static bool IsKeyOf(string pem, PublicKey key)
     {

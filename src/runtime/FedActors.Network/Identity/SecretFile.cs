@@ -14,12 +14,32 @@ internal static class SecretFile
 
     public static void WritePublic(string path, string text, bool isDurable = false) => Write(path, text, Readable, isDurable);
 
+    /// <summary>Creates a folder if necessary, and closes it to other users.</summary>
+    public static void CreatePrivateFolder(string path)
+    {
+        Directory.CreateDirectory(path);
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsAccess.RestrictFolder(path);
+            return;
+        }
+
+        File.SetUnixFileMode(path, Owner | UnixFileMode.UserExecute);
+    }
+
     /// <summary>Returns a warning if other users can access a secret file; otherwise null.</summary>
     public static string? Exposure(string path)
     {
-        if (OperatingSystem.IsWindows() || !File.Exists(path))
+        if (!File.Exists(path))
         {
             return null;
+        }
+
+        if (OperatingSystem.IsWindows())
+        {
+            return !WindowsAccess.IsOpenToAllUsers(path) ? null
+                : $"{path} contains a secret, but other users on this machine can read or change it. Run: "
+                    + $"icacls \"{path}\" /inheritance:r /grant:r \"{Environment.UserDomainName}\\{Environment.UserName}:F\"";
         }
 
         UnixFileMode mode = File.GetUnixFileMode(path);

@@ -206,6 +206,11 @@ internal sealed class SiteKit
         {
             return PrivateKeys.Join(certificate, key);
         }
+        catch (CryptographicException error) when (!PrivateKeys.AreSupported())
+        {
+            throw new MalformedInputException(path, $"this system cannot use elliptic-curve keys: {error.Message.TrimEnd('.')}. "
+                + "Check its cryptography policy, and that this account has a user profile.");
+        }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
             throw new MalformedInputException(path,

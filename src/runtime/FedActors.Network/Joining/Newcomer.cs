@@ -17,10 +17,13 @@ internal sealed class Newcomer(Invitation invitation, string directory, RelayCli
         var seeds = new RelayClient(invitation.Addresses, proxy, time) { Waiting = waiting };
         TrustBulletin? bulletin = (await seeds.FetchAsync(null, stop)).Bulletin;
         seeds = seeds with { Roots = invitation.RootsIn(bulletin) };
+        if (!Directory.Exists(directory))
+        {
+            SecretFile.CreatePrivateFolder(directory);
+        }
+
         if (!File.Exists(Path.Combine(directory, SigningRequest.FileName)))
         {
-            _ = OperatingSystem.IsWindows() ? null
-                : Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             SigningRequest.Make(directory, invitation.Name);
         }
 
