@@ -28,7 +28,7 @@ public sealed partial class ConfigurationEffectsTests
         SourceTree.Sources.Where(file => Grant().IsMatch(file.Text)).Select(file => Path.GetFileName(file.Path))
             .Order(StringComparer.Ordinal));
 
-    [GeneratedRegex(@"(?<![\w.])(File|Directory|Process|Dns|Assembly|AssemblyLoadContext|TreeModelFile)\.[A-Z]\w*[.(]|\bPath\.Exists"
+    [GeneratedRegex(@"(?<![\w.])(File|Directory|Process|Dns|Assembly|AssemblyLoadContext|UserAssembly|TreeModelFile)\.[A-Z]\w*[.(]|\bPath\.Exists"
         + @"|\bEnvironment\.(?!ProcessorCount|NewLine)[A-Z]|\bType\.GetType"
         + @"|\bnew (FileStream|FileInfo|DirectoryInfo|StreamReader|WeightsFile|HttpClient)\(")]
     private static partial Regex Effect();

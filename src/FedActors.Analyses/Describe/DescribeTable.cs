@@ -24,7 +24,8 @@ internal sealed class DescribeTable
     public AnalysisResult Result()
     {
         string title = _plan.By is { } by ? $"Characteristics by {by.Name}" : "Characteristics";
-        string[][] rows = [["Rows", .. _groups.Select(group => $"{_sizes[group]?.ToString(provider: null) ?? Withheld}")],
+        string[][] rows =
+            [["Rows", .. _groups.Select(group => $"{_sizes[group]?.ToString(CultureInfo.InvariantCulture) ?? Withheld}")],
             .. _plan.Columns.Zip(_summaries, RowsOf).SelectMany(own => own)];
         bool withholds = rows.Any(row => row.Skip(1).Any(cell => cell.Contains(Withheld, StringComparison.Ordinal)));
         string note = "Percentages are based on all rows in the group." + (withholds
@@ -64,7 +65,7 @@ internal sealed class DescribeTable
         string name = column.Unit is { } unit ? $"{column.Name} ({unit})" : column.Name, format = FormatOf(summaries);
         string[] Row(string label, Func<ColumnSummary, string> cell) =>
             [label, .. summaries.Select(own => own.Rows == 0 ? None : cell(own))];
-        string Number(double? value) => value?.ToString(format, provider: null) ?? Withheld;
+        string Number(double? value) => value?.ToString(format, CultureInfo.InvariantCulture) ?? Withheld;
         string Figures(ColumnSummary own, double? first, string rest) =>
             own.Rows - own.Missing == 0 ? None : first is null ? Withheld : $"{Number(first)} {rest}";
 

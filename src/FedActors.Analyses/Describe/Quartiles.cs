@@ -62,7 +62,7 @@ internal static class Quartiles
 internal sealed record DecimalCuts(int Column, int Group, long First, int Exponent)
 {
     // Parse the decimal text, so that the value is rounded exactly as in the table reader.
-    public double At(int position) => double.Parse($"{First + position}e{Exponent}", provider: null);
+    public double At(int position) => double.Parse($"{First + position}e{Exponent}", CultureInfo.InvariantCulture);
 
     /// <summary>Returns new cut points that subdivide the interval just below the given cut point into 100 parts.</summary>
     public DecimalCuts Before(int position) => this with { First = (First + position - 1) * 100, Exponent = Exponent - 2 };

@@ -139,7 +139,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
     }
 
     private static string KeyOf(Coding coding) =>
-        string.Join(';', coding.Levels.Select(levels => string.Join(',', levels)).Append(string.Join(',', coding.Centres)));
+        InvariantText.Join(';', coding.Levels.Select(levels => InvariantText.Join(',', levels))
+            .Append(InvariantText.Join(',', coding.Centres)));
 
     private static IEnumerable<DesignColumn> PartsOf(
         Variable variable, int index, int[] levels, bool hasContrasts, bool isAlone) =>

@@ -75,7 +75,7 @@ internal sealed class Variable
 
     /// <summary>Parses a number, or returns NaN if the text is not a number.</summary>
     public static double NumberOf(string text) =>
-        double.TryParse(text, NumberStyles.Float, provider: null, out double number) ? number : double.NaN;
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : double.NaN;
 
     public static Expression CoreOf(Expression node) =>
         IsFactor(node) ? CoreOf(node.Parts[0]) : PooledTerm.Of(node)?.Input ?? node;
@@ -125,5 +125,5 @@ internal sealed class Variable
         Core.Kind == NodeKind.Column && (Levels is not null || Inputs[0].Levels is null)
         ? data[Core.Text] : data.Cached((typeof(Variable), Name), () => Core.Evaluate(_study, data).Values);
 
-    private string ConstantsKey => field ??= string.Join(',', _constants!);
+    private string ConstantsKey => field ??= InvariantText.Join(',', _constants!);
 }

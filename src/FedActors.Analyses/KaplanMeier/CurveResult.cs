@@ -51,7 +51,7 @@ internal sealed class CurveResult
     public static double RoundUp(double value, int[] digits)
     {
         int exponent = (int)Math.Floor(Math.Log10(value));
-        return digits.Append(10).Select(digit => double.Parse($"{digit}e{exponent}", provider: null))
+        return digits.Append(10).Select(digit => double.Parse($"{digit}e{exponent}", CultureInfo.InvariantCulture))
             .First(round => round >= value * (1 - 1e-12));
     }
 
@@ -92,9 +92,9 @@ internal sealed class CurveResult
             AtRisk = [.. ticks.Select(time => new RiskCount(time, group.Estimate.AtRisk(time)))],
         };
 
-    private static string Text(long? count) => count?.ToString(provider: null) ?? Withheld;
+    private static string Text(long? count) => count?.ToString(CultureInfo.InvariantCulture) ?? Withheld;
 
-    private static string Time(double? time) => time?.ToString("G10", provider: null) ?? "not reached";
+    private static string Time(double? time) => time?.ToString("G10", CultureInfo.InvariantCulture) ?? "not reached";
 
     public static double[] Ticks(TimeGrid grid, double end)
     {

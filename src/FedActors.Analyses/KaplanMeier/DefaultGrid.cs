@@ -37,7 +37,8 @@ internal static class DefaultGrid
 
         if (plan.Times.Where(time => state.Reading(time) is null).ToList() is { Count: > 0 } between)
         {
-            yield return $"These times are not on the grid, so no estimate is shown for them: {string.Join(", ", between)}. Choose "
+            yield return "These times are not on the grid, so no estimate is shown for them: "
+                + $"{InvariantText.Join(", ", between)}. Choose "
                 + "a grid that divides them.";
         }
     }

@@ -49,7 +49,7 @@ public sealed class AnalysisSettings(IReadOnlyDictionary<string, IReadOnlyList<s
         : throw Wrong(name, $"expected one of {string.Join(", ", choices)}, found \"{text}\".");
 
     private static double ToNumber(string name, string text) =>
-        double.TryParse(text, NumberStyles.Float, provider: null, out double number) && double.IsFinite(number)
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && double.IsFinite(number)
             ? number : throw Wrong(name, $"expected a number, found \"{text}\".");
 
     private static AnalysisException Missing(string name) => Wrong(name, "it is required.");

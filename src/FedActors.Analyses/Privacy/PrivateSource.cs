@@ -74,7 +74,8 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
         catch (Exception error) when (error is not (OutOfMemoryException or OperationCanceledException))
         {
             throw new AnalysisFailedException(analysis.Name, error as AnalysisException
-                ?? new AnalysisException($"the method \"{analysis.Kind}\" failed with {error.GetType().Name}: {error.Message}"));
+                ?? new AnalysisException($"the method \"{analysis.Kind}\" failed with {error.GetType().Name}: "
+                    + (UserCodeError.AdviseOnPackage(error) ?? error.Message)));
         }
     })];
 

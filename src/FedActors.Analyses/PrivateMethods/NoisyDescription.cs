@@ -103,7 +103,7 @@ internal sealed class NoisyDescription : SingleRelease
     private static IReadOnlyList<string>[] Figures(StudyColumn column, ColumnSummary[] summaries, NoisySums[] groups)
     {
         string format = $"F{Math.Clamp(3 - (int)Math.Floor(Math.Log10(column.Radius())), 0, 15)}";
-        string Text(double? value) => value!.Value.ToString(format, provider: null);
+        string Text(double? value) => value!.Value.ToString(format, CultureInfo.InvariantCulture);
         string[] Row(string name, Func<ColumnSummary, NoisySums, string> cell) =>
             [$"{column.Name}: {name}", .. summaries.Zip(groups, (each, group) => each.Mean is null ? "-" : cell(each, group))];
 

@@ -77,7 +77,8 @@ internal static class ProbabilityBins
     /// <summary>Returns the number with the fewest digits in a range.</summary>
     private static double Shortest(double low, double high)
     {
-        double Rounded(int digits) => double.Parse(((low + high) / 2).ToString($"G{digits}", provider: null), provider: null);
+        double Rounded(int digits) =>
+            double.Parse(((low + high) / 2).ToString($"G{digits}", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
         return Enumerable.Range(1, DigitsMax).Select(Rounded)
             .FirstOrDefault(value => value >= low && value <= high, Rounded(DigitsMax));
     }

@@ -76,5 +76,5 @@ internal static class ScoreIntervals
 
     public static string Text(double value) => value.ToString(
         Math.Abs(value) switch { >= 1e9 => "0.00e+0", >= 1000 => "0", >= 10 => "0.0", 0 or >= 0.01 => "0.000", _ => "G2" },
-        provider: null);
+        CultureInfo.InvariantCulture);
 }

@@ -124,7 +124,7 @@ internal static class ParticipantCount
         }
 
         string missing = string.Join(", ", counts.Missing.OrderByDescending(each => each.Value).Take(8)
-            .Select(each => $"\"{each.Key}\" ({each.Value?.ToString(provider: null) ?? "withheld"})"));
+            .Select(each => $"\"{each.Key}\" ({each.Value?.ToString(CultureInfo.InvariantCulture) ?? "withheld"})"));
         throw new MalformedInputException("study",
             (cellMin > 1 ? $"over all sites, fewer than {cellMin} selected {study.Unit} (node.policy.cell-min) have"
                 : "no row has")

@@ -56,7 +56,8 @@ internal sealed class Crossing
         {
             (combination, int at) = Math.DivRem(combination, column.Levels!.Count);
             string level = column.Levels[at];
-            bool isCode = column.Levels.All(each => Wording.YesOrNo(each) is not null || double.TryParse(each, out _));
+            bool isCode = column.Levels.All(
+                each => Wording.YesOrNo(each) is not null || double.TryParse(each, CultureInfo.InvariantCulture, out _));
             parts.Push(isCode ? $"{column.Name} = {level}" : level);
         }
 

@@ -38,7 +38,7 @@ internal sealed record TimeGrid(double Width)
 
     public bool Contains(double time) => Math.Abs((IntervalOf(time) * Width) - time) <= 1e-12 * time;
 
-    public double TimeOf(long interval) => double.Parse($"{interval * Width:G15}", provider: null);
+    public double TimeOf(long interval) => double.Parse($"{interval * Width:G15}", CultureInfo.InvariantCulture);
 
     /// <summary>Returns the number of grid intervals needed to cover all times up to the given bound.</summary>
     /// <param name="countsEach">The number of counts per interval in an answer.</param>

@@ -36,7 +36,7 @@ internal sealed class TreeOnnx
         : throw new MalformedInputException("ONNX", "the trees exceed the 2 GB file size limit. Use --format xgboost.");
 
     private static string KeyOf(TreeNode split) => split.RightLevels is not { } levels ? $"{split.Feature}"
-        : $"{split.Feature} {split.MissingGoesLeft} {string.Join(' ', levels)}";
+        : $"{split.Feature} {split.MissingGoesLeft} {InvariantText.Join(' ', levels)}";
 
     private byte[] Write()
     {

@@ -122,7 +122,7 @@ internal static class XGBoostJson
     private static string Parameters(params IEnumerable<(string Name, object Value)> parameters) =>
         Members(parameters.Select(parameter => (parameter.Name, Text($"{parameter.Value}"))));
 
-    private static string List<T>(IEnumerable<T> items) => $"[{string.Join(',', items)}]";
+    private static string List<T>(IEnumerable<T> items) => $"[{InvariantText.Join(',', items)}]";
 
     private static string Floats(IEnumerable<float> values) =>
         List(values.Select(value => $"{value:R}" is var text && text.AsSpan().ContainsAny('.', 'E') ? text : $"{text}.0"));

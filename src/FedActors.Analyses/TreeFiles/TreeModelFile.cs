@@ -96,7 +96,8 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     }
 
     private static PartialTrees? PartialOf(string? note) => note is null ? null
-        : note.Split('/') is [var grown, var planned] && int.TryParse(grown, out int trees) && int.TryParse(planned, out int max)
+        : note.Split('/') is [var grown, var planned] && int.TryParse(grown, CultureInfo.InvariantCulture, out int trees)
+            && int.TryParse(planned, CultureInfo.InvariantCulture, out int max)
             ? new PartialTrees(trees, max)
         : throw new InvalidDataException($"{PartialNote} is \"{Cells.Shorten(note)}\"; expected two counts, such as 5/100");
 

@@ -41,7 +41,8 @@ internal sealed class TreeExplainer(TreeModel model)
     {
         { Levels: { } levels } => levels[(int)value],
         { IsDate: true } when value is > -700_000 and < 2_900_000 =>
-            DateTime.UnixEpoch.AddDays(value).ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", provider: null),
+            DateTime.UnixEpoch.AddDays(value)
+                .ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", CultureInfo.InvariantCulture),
         { Unit: { } unit } => $"{value:G15} {unit}",
         _ => $"{value:G15}",
     };

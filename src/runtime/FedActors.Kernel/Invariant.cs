@@ -26,17 +26,17 @@ internal sealed class InvariantBrokenException(string message) : Exception(messa
 [InterpolatedStringHandler]
 internal ref struct MessageUnless
 {
-    private DefaultInterpolatedStringHandler _text;
+    private readonly StringBuilder? _text;
 
     public MessageUnless(int literalLength, int formattedCount, bool holds, out bool isNeeded)
     {
         isNeeded = !holds;
-        _text = isNeeded ? new DefaultInterpolatedStringHandler(literalLength, formattedCount) : default;
+        _text = isNeeded ? new StringBuilder(literalLength) : null;
     }
 
-    public void AppendLiteral(string value) => _text.AppendLiteral(value);
+    public void AppendLiteral(string value) => _text!.Append(value);
 
-    public void AppendFormatted<T>(T value) => _text.AppendFormatted(value);
+    public void AppendFormatted<T>(T value) => _text!.Append(CultureInfo.InvariantCulture, $"{value}");
 
-    public override string ToString() => _text.ToStringAndClear();
+    public override string ToString() => _text?.ToString() ?? "";
 }

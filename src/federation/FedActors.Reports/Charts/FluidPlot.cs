@@ -9,26 +9,29 @@ internal sealed class FluidPlot
     private readonly StringBuilder _svg = new();
 
     /// <param name="description">The text for screen readers, or null if the adjacent text already describes the plot.</param>
-    public FluidPlot(string style, string? description) => _svg.Append($"<svg class=\"{style}\" ")
+    public FluidPlot(string style, string? description) => _svg.Append(CultureInfo.InvariantCulture, $"<svg class=\"{style}\" ")
         .Append(description is null ? "aria-hidden=\"true\">" : $"role=\"img\" aria-label=\"{SvgCanvas.Escape(description)}\">");
 
     public void Line(double x1, double y1, double x2, double y2, string style) =>
-        _svg.Append($"<line class=\"{style}\" x1=\"{x1:0.##}%\" y1=\"{y1:0.##}%\" x2=\"{x2:0.##}%\" y2=\"{y2:0.##}%\"/>");
+        _svg.Append(CultureInfo.InvariantCulture,
+            $"<line class=\"{style}\" x1=\"{x1:0.##}%\" y1=\"{y1:0.##}%\" x2=\"{x2:0.##}%\" y2=\"{y2:0.##}%\"/>");
 
     public void Dot(double x, double y, string style) =>
-        _svg.Append($"<circle class=\"{style}\" cx=\"{x:0.##}%\" cy=\"{y:0.##}%\" r=\"4\"/>");
+        _svg.Append(CultureInfo.InvariantCulture, $"<circle class=\"{style}\" cx=\"{x:0.##}%\" cy=\"{y:0.##}%\" r=\"4\"/>");
 
     /// <summary>Draws an arrowhead at the left or right edge.</summary>
     public void Arrow(bool isLeft, double y, string style) =>
-        _svg.Append($"<svg x=\"{(isLeft ? 0 : 100)}%\" y=\"{y:0.##}%\"><path class=\"{style}\" ")
-            .Append($"d=\"M0 0l{(isLeft ? 7 : -7)} -4v8z\"/></svg>");
+        _svg.Append(CultureInfo.InvariantCulture, $"<svg x=\"{(isLeft ? 0 : 100)}%\" y=\"{y:0.##}%\"><path class=\"{style}\" ")
+            .Append(CultureInfo.InvariantCulture, $"d=\"M0 0l{(isLeft ? 7 : -7)} -4v8z\"/></svg>");
 
     /// <param name="dx">The horizontal offset in pixels.</param>
     public void Text(double x, double y, int dx, int dy, string style, string text) => _svg.Append(
-        $"<text class=\"{style}\" x=\"{x:0.##}%\" y=\"{y:0.##}%\" dx=\"{dx}\" dy=\"{dy}\">{SvgCanvas.Escape(text)}</text>");
+        CultureInfo.InvariantCulture,
+            $"<text class=\"{style}\" x=\"{x:0.##}%\" y=\"{y:0.##}%\" dx=\"{dx}\" dy=\"{dy}\">{SvgCanvas.Escape(text)}</text>");
 
     public void Path(IEnumerable<(double X, double Y)> points, string style) =>
-        _svg.Append($"\n<svg viewBox=\"0 0 100 100\" preserveAspectRatio=\"none\"><polyline class=\"{style}\" points=\"")
+        _svg.Append(CultureInfo.InvariantCulture,
+            $"\n<svg viewBox=\"0 0 100 100\" preserveAspectRatio=\"none\"><polyline class=\"{style}\" points=\"")
             .AppendJoin(' ', points.Select(point => $"{point.X:0.##},{point.Y:0.##}")).Append("\"/></svg>");
 
     /// <summary>Draws both axes with their ticks, and the title of the horizontal axis.</summary>
@@ -57,5 +60,6 @@ internal sealed class FluidPlot
     public string Framed(string name) => $"<div class=\"frame\"><span>{SvgCanvas.Escape(name)}</span>{Finish()}</div>\n";
 
     public static IEnumerable<(double At, string Label)> TicksOf(Axis axis) =>
-        axis.Ticks.Select(tick => (axis[tick], tick.ToString(Math.Abs(tick) >= 1e5 ? "0.#e0" : $"F{axis.Decimals}")));
+        axis.Ticks.Select(tick =>
+            (axis[tick], tick.ToString(Math.Abs(tick) >= 1e5 ? "0.#e0" : $"F{axis.Decimals}", CultureInfo.InvariantCulture)));
 }

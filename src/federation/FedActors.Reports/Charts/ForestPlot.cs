@@ -75,7 +75,8 @@ internal sealed class ForestPlot
         foreach (double tick in _ticks)
         {
             scale.Line(_position(tick), 0, _position(tick), 20, "axis");
-            string label = tick.ToString(Math.Abs(tick) is >= 1e5 or (> 0 and < 1e-4) ? "0.#e0" : "0.#####");
+            string label =
+                tick.ToString(Math.Abs(tick) is >= 1e5 or (> 0 and < 1e-4) ? "0.#e0" : "0.#####", CultureInfo.InvariantCulture);
             scale.Text(_position(tick), 0, 0, 19, "middle", label.Replace('-', '−'));
         }
 

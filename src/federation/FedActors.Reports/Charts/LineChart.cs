@@ -66,13 +66,16 @@ internal sealed record LineChart
         foreach (double tick in across.Ticks.Where(t => !IsShare || t is >= -1e-9 and <= 1 + 1e-9))
         {
             svg.Line(Left, across[tick], Width - Right, across[tick], "grid");
-            string text = IsShare ? $"{(tick * 100).ToString($"F{Math.Max(0, across.Decimals - 2)}")} %" : tick.ToString($"F{across.Decimals}");
+            string text = IsShare
+                ? $"{(tick * 100).ToString($"F{Math.Max(0, across.Decimals - 2)}", CultureInfo.InvariantCulture)} %"
+                : tick.ToString($"F{across.Decimals}", CultureInfo.InvariantCulture);
             svg.Text(Left - 8, across[tick] + 4, "tick end", Math.Abs(tick) >= 1e5 ? $"{tick:0.##e+0}" : text);
         }
 
         foreach (double tick in along.Ticks)
         {
-            svg.Text(along[tick], Height - Bottom + 18, "tick middle", tick.ToString($"F{along.Decimals}"));
+            svg.Text(along[tick], Height - Bottom
+                + 18, "tick middle", tick.ToString($"F{along.Decimals}", CultureInfo.InvariantCulture));
         }
 
         svg.Line(Left, Height - Bottom, Width - Right, Height - Bottom, "axis");

@@ -58,7 +58,7 @@ internal static class OutcomeChart
         foreach (double tick in across.Ticks)
         {
             svg.Line(Left, across[tick], Width - Right, across[tick], "grid");
-            svg.Text(Left - 8, across[tick] + 4, "tick end", tick.ToString($"F{across.Decimals}"));
+            svg.Text(Left - 8, across[tick] + 4, "tick end", tick.ToString($"F{across.Decimals}", CultureInfo.InvariantCulture));
         }
 
         svg.Line(Left, Height - Bottom, Width - Right, Height - Bottom, "axis");

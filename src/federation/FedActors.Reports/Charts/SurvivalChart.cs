@@ -45,10 +45,11 @@ internal static class SurvivalChart
             key.Line(0, 50, 100, 50, $"trace c{i}");
             foreach ((double time, long? rows) in curve.AtRisk)
             {
-                counts.Text(X(time), 0, 0, 13, "middle", rows?.ToString() ?? "–");
+                counts.Text(X(time), 0, 0, 13, "middle", rows?.ToString(CultureInfo.InvariantCulture) ?? "–");
             }
 
-            legend.Append($"<p>{key.Finish()}{SvgCanvas.Escape(curve.Group)}</p>{counts.Finish()}\n");
+            legend.Append(
+                CultureInfo.InvariantCulture, $"<p>{key.Finish()}{SvgCanvas.Escape(curve.Group)}</p>{counts.Finish()}\n");
         }
 
         return $"{plot.Framed(isIncidence ? "Cumulative incidence" : "Survival probability")}{legend}</div>\n";

@@ -120,7 +120,8 @@ internal sealed class TimelineChart
         };
         var axis = new Axis(0, 1, (_from - _timeline.From) / unit, Length / unit, 10, isTight: true);
         return AxisRow(name, axis.Ticks.Select(
-            tick => (shapes.Share(_timeline.From + (long)(tick * unit)), tick.ToString($"F{axis.Decimals}"))));
+            tick => (shapes.Share(_timeline.From + (long)(tick * unit)),
+                tick.ToString($"F{axis.Decimals}", CultureInfo.InvariantCulture))));
     }
 
     private IEnumerable<string> Notes(TimelineShapes shapes, int page)

@@ -29,7 +29,8 @@ internal sealed class AttackPage(string attack, string source)
         return file;
     }
 
-    private void Section(string title, string body) => _body.Append($"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");
+    private void Section(string title, string body) =>
+        _body.Append(CultureInfo.InvariantCulture, $"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");
 
     private static string Row(IReadOnlyList<float[]> pictures) => $"<div class=\"pictures\">{string.Concat(pictures.Select(Picture))}</div>\n";
 
@@ -42,7 +43,8 @@ internal sealed class AttackPage(string attack, string source)
             int grey = float.IsNaN(pixels[i]) ? 0 : (int)(255 * Math.Clamp(pixels[i], 0, 1));
             if (grey > 0)
             {
-                svg.Append($"<rect x=\"{i % edge}\" y=\"{i / edge}\" width=\"1\" height=\"1\" fill=\"#{grey:x2}{grey:x2}{grey:x2}\"/>");
+                svg.Append(CultureInfo.InvariantCulture,
+                    $"<rect x=\"{i % edge}\" y=\"{i / edge}\" width=\"1\" height=\"1\" fill=\"#{grey:x2}{grey:x2}{grey:x2}\"/>");
             }
         }
 

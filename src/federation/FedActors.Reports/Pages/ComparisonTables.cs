@@ -17,7 +17,8 @@ internal static class ComparisonTables
         var text = new StringBuilder($"{comparison.RowSetting},{comparison.ColumnSetting},accuracy,loss,committed_rounds,end\n");
         foreach (ComparedRun run in comparison.Runs)
         {
-            text.Append($"{run.Row},{run.Column},{run.Accuracy:R},{run.Loss:R},{run.CommittedRounds},{run.EndReason}\n");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{run.Row},{run.Column},{run.Accuracy:R},{run.Loss:R},{run.CommittedRounds},{run.EndReason}\n");
         }
 
         return text.ToString();
@@ -39,12 +40,12 @@ internal static class ComparisonTables
                 committedRounds = run.CommittedRounds,
                 endReason = run.EndReason,
             }),
-        });
+        }, AnonymousJson.Options);
 
     /// <summary>Returns a self-contained HTML page.</summary>
     public static string Page(Comparison comparison, string command)
     {
-        var page = new StringBuilder(ReportPage.Begin(Text(comparison.Scenario))).Append($"""
+        var page = new StringBuilder(ReportPage.Begin(Text(comparison.Scenario))).Append(CultureInfo.InvariantCulture, $"""
             <header><h1>{Text(comparison.Scenario)}</h1><p>{Text(comparison.Description)}</p></header>
             <section><h2>Accuracy of the last model</h2>
             <p class="soft">Rows: {Text(comparison.RowSetting)}. Columns: {Text(comparison.ColumnSetting)}. Random seed {comparison.Seed}.</p>
@@ -54,7 +55,8 @@ internal static class ComparisonTables
         page.AppendJoin("", comparison.Columns.Select(column => $"<th>{Text(column)}</th>")).Append("</tr>\n");
         foreach (IGrouping<string, ComparedRun> row in comparison.Rows)
         {
-            page.Append($"<tr><th class=\"text\">{Text(row.Key)}</th>").AppendJoin("", row.Select(run => $"<td>{Text(Cell(run))}</td>")).Append("</tr>\n");
+            page.Append(CultureInfo.InvariantCulture, $"<tr><th class=\"text\">{Text(row.Key)}</th>")
+                .AppendJoin("", row.Select(run => $"<td>{Text(Cell(run))}</td>")).Append("</tr>\n");
         }
 
         string note = comparison.Runs.Any(run => RunSummary.IsIncomplete(run.EndReason))

@@ -33,7 +33,7 @@ internal static class MetricsSection
         table.AppendJoin("", classes.Select(one => $"<th>{Name(one)}</th>")).Append("</tr>\n");
         foreach (ClassMetrics one in classes)
         {
-            table.Append($"<tr><th>{Name(one)}</th>")
+            table.Append(CultureInfo.InvariantCulture, $"<tr><th>{Name(one)}</th>")
                 .AppendJoin("", confusion[one.Class].Select(count => $"<td style=\"--share:{50.0 * count / Math.Max(1, one.Examples):0}%\">{Figures.Count(count)}</td>")).Append("</tr>\n");
         }
 

@@ -30,25 +30,29 @@ internal static class PrivacyPlanReport
     private static string Page(PlanText plan, string command)
     {
         var html = new StringBuilder(ReportPage.Begin("Privacy plan"));
-        html.Append($"<header>\n<h1>Privacy plan</h1>\n<p>{Text(plan.Question)}</p>\n<dl class=\"facts\">\n");
+        html.Append(CultureInfo.InvariantCulture,
+            $"<header>\n<h1>Privacy plan</h1>\n<p>{Text(plan.Question)}</p>\n<dl class=\"facts\">\n");
         foreach (PlanFigure figure in plan.Figures)
         {
-            html.Append($"<div><dt>{Text(figure.Name)}</dt><dd>{Text(figure.Value)}<small>{Text(figure.Detail)}</small></dd></div>\n");
+            html.Append(CultureInfo.InvariantCulture,
+                $"<div><dt>{Text(figure.Name)}</dt><dd>{Text(figure.Value)}<small>{Text(figure.Detail)}</small></dd></div>\n");
         }
 
         html.Append("</dl>\n</header>\n");
         var chart = new LineChart { Title = "Epsilon by round", AlongLabel = "round", IsAlongWhole = true, Format = value => $"{value:0.###}" };
         string picture = chart.Draw([.. plan.Curve.Select(point => ((double)point.Round, point.Epsilon))]) ??
             "<p>This plan has no finite epsilon.</p>\n";
-        html.Append($"<section>\n<h2>{chart.Title}</h2>\n{picture}</section>\n<section>\n<h2>What it costs</h2>\n");
+        html.Append(CultureInfo.InvariantCulture,
+            $"<section>\n<h2>{chart.Title}</h2>\n{picture}</section>\n<section>\n<h2>What it costs</h2>\n");
         foreach (string line in plan.Noise.Concat(plan.Costs))
         {
-            html.Append($"<p>{Text(line)}</p>\n");
+            html.Append(CultureInfo.InvariantCulture, $"<p>{Text(line)}</p>\n");
         }
 
         html.Append("</section>\n<section>\n<h2>Epsilon at selected rounds</h2>\n")
             .Append(ReportPage.Table(["round", "epsilon"], plan.Curve.Select(point => (string[])[$"{point.Round}", $"{point.Epsilon:0.0000}"])));
-        return html.Append($"</section>\n<section><h2>Compute it again</h2>\n<p><code>{Text(command)}</code></p></section>\n</main>\n</body>\n</html>\n").ToString();
+        return html.Append(CultureInfo.InvariantCulture,
+            $"</section>\n<section><h2>Compute it again</h2>\n<p><code>{Text(command)}</code></p></section>\n</main>\n</body>\n</html>\n").ToString();
     }
 
     private static string Text(string text) => SvgCanvas.Escape(text);

@@ -84,7 +84,7 @@ internal sealed class ReportPage(ReportContents contents)
         var table = new StringBuilder($"<div class=\"scroll\"><table>\n<tr>{string.Concat(heads.Select(head => $"<th>{head}</th>"))}</tr>\n");
         foreach (IEnumerable<string> cells in rows)
         {
-            table.Append($"<tr>{string.Concat(cells.Select(cell => $"<td>{cell}</td>"))}</tr>\n");
+            table.Append(CultureInfo.InvariantCulture, $"<tr>{string.Concat(cells.Select(cell => $"<td>{cell}</td>"))}</tr>\n");
         }
 
         return table.Append("</table></div>\n").ToString();
@@ -92,8 +92,9 @@ internal sealed class ReportPage(ReportContents contents)
 
     private void DrawHead()
     {
-        _html.Append($"<header>\n<h1>{Text(Summary.Scenario)}</h1>\n<p>{Text(contents.Description)}</p>\n");
-        _html.Append($"<p class=\"soft\">{Text(Ended())}</p>\n");
+        _html.Append(
+            CultureInfo.InvariantCulture, $"<header>\n<h1>{Text(Summary.Scenario)}</h1>\n<p>{Text(contents.Description)}</p>\n");
+        _html.Append(CultureInfo.InvariantCulture, $"<p class=\"soft\">{Text(Ended())}</p>\n");
         _html.AppendJoin("", ParticipationReport.Lines(Summary.Centres?.Participation).Select(line => $"<p>{Text(line)}</p>\n"));
         _html.Append(Summary.Approximate is { } note ? $"<p><strong>Note:</strong> {Text(note)}</p>\n" : "");
         _html.Append(Summary.Leak is { } leak ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
@@ -140,7 +141,8 @@ internal sealed class ReportPage(ReportContents contents)
     }
 
     private void Fact(string name, string value, string detail) =>
-        _html.Append($"<div><dt>{Text(name)}</dt><dd>{Text(value)}<small>{Text(detail)}</small></dd></div>\n");
+        _html.Append(CultureInfo.InvariantCulture,
+            $"<div><dt>{Text(name)}</dt><dd>{Text(value)}<small>{Text(detail)}</small></dd></div>\n");
 
     /// <summary>Adds a count to the page header, unless the count is zero.</summary>
     private void Happened(string name, long count, string detail)
@@ -234,11 +236,13 @@ internal sealed class ReportPage(ReportContents contents)
             + "class=\"text\">reason</th></tr>\n");
         foreach ((int round, int attempt, string reason) in contents.Failures.Take(FailuresMax))
         {
-            table.Append($"<tr><td>{round}</td><td>{attempt}</td><td class=\"text\">{Text(reason)}</td></tr>\n");
+            table.Append(CultureInfo.InvariantCulture,
+                $"<tr><td>{round}</td><td>{attempt}</td><td class=\"text\">{Text(reason)}</td></tr>\n");
         }
 
         int more = contents.Failures.Count - FailuresMax;
-        Section("Failed attempts", table.Append($"</table></div>\n{(more > 0 ? $"<p class=\"soft\">and {more} more</p>\n" : "")}").ToString());
+        Section("Failed attempts", table.Append(CultureInfo.InvariantCulture,
+            $"</table></div>\n{(more > 0 ? $"<p class=\"soft\">and {more} more</p>\n" : "")}").ToString());
     }
 
     private void DrawTable()
@@ -260,8 +264,10 @@ internal sealed class ReportPage(ReportContents contents)
 
     private void DrawFoot()
     {
-        _html.Append($"<section><h2>Run it again</h2>\n<p><code>{Text(contents.Command)}</code></p>\n");
-        _html.Append($"<p class=\"soft\">Model {SharedStyle.Code(Summary.ModelDigest)} (SHA-256 of its safetensors file). ");
+        _html.Append(
+            CultureInfo.InvariantCulture, $"<section><h2>Run it again</h2>\n<p><code>{Text(contents.Command)}</code></p>\n");
+        _html.Append(CultureInfo.InvariantCulture,
+            $"<p class=\"soft\">Model {SharedStyle.Code(Summary.ModelDigest)} (SHA-256 of its safetensors file). ");
         _html.Append("Data files in this folder: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, "
             + "summary.json.");
         _html.Append(contents.BarsLeftOut > 0 ? $" timeline.csv omits the last {Figures.Count(contents.BarsLeftOut)} tasks." : "")
@@ -271,7 +277,8 @@ internal sealed class ReportPage(ReportContents contents)
     /// <summary>Lets a full-width chart scroll on a phone instead of shrinking until its labels are unreadable.</summary>
     private static string Broad(string svg) => $"<div class=\"scroll broad\">{svg}</div>\n";
 
-    private void Section(string title, string body) => _html.Append($"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");
+    private void Section(string title, string body) =>
+        _html.Append(CultureInfo.InvariantCulture, $"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");
 
     private static string Text(string text) => SvgCanvas.Escape(text);
 }

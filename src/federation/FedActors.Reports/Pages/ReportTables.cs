@@ -11,9 +11,12 @@ internal static class ReportTables
         var text = new StringBuilder(Head).AppendJoin("", labels.Select(label => $",{ColumnOf(label, Head.Split(','))}")).Append('\n');
         foreach (ReportedRound r in rows)
         {
-            text.Append($"{r.Round},{r.Attempt},{r.StartedSeconds},{r.ClosedSeconds},{r.Members},{r.Asked},{r.Counted},{r.Carried},");
-            text.Append($"{r.Stragglers},{r.Dropouts},{r.Refused},{r.TrainLoss},{r.LocalLoss},{r.LocalAccuracy},");
-            text.Append($"{r.EvaluatedLoss},{r.EvaluatedAccuracy},{r.UpdateNorm},{r.WallSeconds},{r.NextModel}");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{r.Round},{r.Attempt},{r.StartedSeconds},{r.ClosedSeconds},{r.Members},{r.Asked},{r.Counted},{r.Carried},");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{r.Stragglers},{r.Dropouts},{r.Refused},{r.TrainLoss},{r.LocalLoss},{r.LocalAccuracy},");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{r.EvaluatedLoss},{r.EvaluatedAccuracy},{r.UpdateNorm},{r.WallSeconds},{r.NextModel}");
             IReadOnlyDictionary<string, double>? named = r.NamedMetrics;
             text.AppendJoin("", labels.Select(label => named?.TryGetValue(label, out double value) == true ? $",{value}" : ",")).Append('\n');
         }
@@ -28,8 +31,9 @@ internal static class ReportTables
         var text = new StringBuilder("round,attempt,slot,client,started_seconds,ended_seconds,outcome,detail\n");
         foreach (TimelineBar bar in bars)
         {
-            text.Append($"{bar.Round},{bar.Attempt},{bar.Slot},{bar.Client},{bar.StartedSeconds},{bar.EndedSeconds},");
-            text.Append($"{OutcomeText.Key(bar.Outcome)},{Quote(bar.Detail)}\n");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{bar.Round},{bar.Attempt},{bar.Slot},{bar.Client},{bar.StartedSeconds},{bar.EndedSeconds},");
+            text.Append(CultureInfo.InvariantCulture, $"{OutcomeText.Key(bar.Outcome)},{Quote(bar.Detail)}\n");
         }
 
         return text.ToString();
@@ -40,9 +44,11 @@ internal static class ReportTables
         var text = new StringBuilder("centre,examples,asked,counted,late,vanished,refused,accuracy,loss,loss_gain,accuracy_gain,personal_accuracy,measured_rows,rarest_class_rows,auc,precision,recall,f1,calibration_error,mean_absolute_error,mean_squared_error,r2\n");
         foreach (CentreRow r in rows)
         {
-            text.Append($"{r.Centre},{r.Examples},{r.Asked},{r.Counted},{r.Late},{r.Vanished},{r.Refused},{r.Accuracy},{r.Loss},{r.LossGain},{r.AccuracyGain},{r.PersonalAccuracy},");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{r.Centre},{r.Examples},{r.Asked},{r.Counted},{r.Late},{r.Vanished},{r.Refused},{r.Accuracy},{r.Loss},{r.LossGain},{r.AccuracyGain},{r.PersonalAccuracy},");
             ModelMetrics? m = r.Metrics;
-            text.Append($"{m?.Examples},{m?.RarestClassExamples},{m?.Auc},{m?.Precision},{m?.Recall},{m?.F1},{m?.CalibrationError},{m?.MeanAbsoluteError},{m?.MeanSquaredError},{m?.R2}\n");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{m?.Examples},{m?.RarestClassExamples},{m?.Auc},{m?.Precision},{m?.Recall},{m?.F1},{m?.CalibrationError},{m?.MeanAbsoluteError},{m?.MeanSquaredError},{m?.R2}\n");
         }
 
         return text.ToString();

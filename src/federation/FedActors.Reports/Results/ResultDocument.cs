@@ -35,7 +35,7 @@ internal sealed class ResultDocument
         _html.AppendJoin("", sentences.Select(text => $"<p class=\"warning\"><b>Warning.</b> {Text(text)}</p>\n"));
 
     public void Definitions(string style, IEnumerable<(string Name, string Html)> entries) =>
-        _html.Append($"<dl class=\"{style}\">\n")
+        _html.Append(CultureInfo.InvariantCulture, $"<dl class=\"{style}\">\n")
             .AppendJoin("", entries.Select(entry => $"<div><dt>{Text(entry.Name)}</dt><dd>{entry.Html}</dd></div>\n"))
             .Append("</dl>\n");
 

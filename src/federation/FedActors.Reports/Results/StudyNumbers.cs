@@ -21,7 +21,8 @@ internal static partial class StudyNumbers
     public static string Count(long count) => Math.Abs(count) < 10_000 ? $"{count}" : $"{count:#,0}";
 
     /// <summary>Formats a p-value. Small values get three decimals, to show whether they are above or below 0.05.</summary>
-    public static string PValue(double p) => p < 0.001 ? "<0.001" : p > 0.99 ? ">0.99" : p.ToString(p < 0.1 ? "0.000" : "0.00");
+    public static string PValue(double p) => p < 0.001 ? "<0.001" : p > 0.99
+        ? ">0.99" : p.ToString(p < 0.1 ? "0.000" : "0.00", CultureInfo.InvariantCulture);
 
     /// <summary>
     /// Formats an estimate as <c>1.52 (1.10 to 2.09)</c>, with enough decimals to show two digits of the interval's width.
@@ -78,10 +79,11 @@ internal static partial class StudyNumbers
 
         if (Math.Abs(value) >= 1e9 || (decimals > 6 && Math.Abs(value) is > 0 and < 1e-3))
         {
-            return value.ToString("0.00e0");
+            return value.ToString("0.00e0", CultureInfo.InvariantCulture);
         }
 
-        string text = value.ToString($"{(Math.Abs(value) < 10_000 ? 'F' : 'N')}{Math.Min(decimals, 9)}");
+        string text =
+            value.ToString($"{(Math.Abs(value) < 10_000 ? 'F' : 'N')}{Math.Min(decimals, 9)}", CultureInfo.InvariantCulture);
         return text.AsSpan().ContainsAnyExcept("-0.") ? text : text.TrimStart('-');
     }
 

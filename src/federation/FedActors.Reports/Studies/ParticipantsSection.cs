@@ -46,7 +46,8 @@ internal static class ParticipantsSection
             "Rows by site", ["Site", "Excluded", "Analysed", "Share of analysed"],
             rows.Select(row => Row(row.Site,
                 [Count(row.Incomplete), Count(row.Analysed),
-                    Number((1.0 * row.Analysed / Math.Max(1, all.Analysed ?? 0))?.ToString("0.0%"))])),
+                    Number((1.0 * row.Analysed / Math.Max(1, all.Analysed ?? 0))?.ToString("0.0%",
+                        CultureInfo.InvariantCulture))])),
             rows.Any(row => row.Analysed is null || row.Incomplete is null)
                 ? "A dash marks a count that is withheld by the disclosure threshold or the site's policy." : null);
     }

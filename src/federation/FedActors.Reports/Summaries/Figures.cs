@@ -51,7 +51,7 @@ internal static class Figures
     };
 
     /// <summary>Formats a count with a thin space as the thousands separator.</summary>
-    public static string Count(long count) => count.ToString("#,0").Replace(',', '\u2009');
+    public static string Count(long count) => count.ToString("#,0", CultureInfo.InvariantCulture).Replace(',', '\u2009');
 
     /// <summary>Formats a count with a singular or plural noun: <c>1 node</c>, <c>2 nodes</c>.</summary>
     public static string Count(long count, string one) => $"{count} {one}{(count == 1 ? "" : "s")}";

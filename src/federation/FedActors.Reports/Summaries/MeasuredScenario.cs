@@ -48,7 +48,7 @@ internal static class MeasuredScenario
         "# The sites keep their data, so random updates stand in for training. To study accuracy, replace model and data.",
         $"name = {JsonValue.Create(options.Name).ToJsonString()}",
         $"model {{ kind = none, parameters = {fleet.Dimension} }}",
-        $"data {{ source = none, none.sizes = [{string.Join(", ", fleet.Sites.Values.Select(RowsOf))}] }}",
+        $"data {{ source = none, none.sizes = [{InvariantText.Join(", ", fleet.Sites.Values.Select(RowsOf))}] }}",
         $"training.epochs = {options.Run.Local.Epochs}",
         $"training.batch-size = {(options.Run.Local.BatchSize > 0 ? $"{options.Run.Local.BatchSize}" : "full")}",
         .. options.Run.Local.StepsMax > 0 ? [$"training.steps-max = {options.Run.Local.StepsMax}"] : (string[])[],

@@ -53,7 +53,7 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
                 failure = run.Failure,
             }),
         }),
-    });
+    }, AnonymousJson.Options);
 
     public string Page() => $"""
         {ReportPage.Begin(ShownText.Escape(Name))}<header><h1>{ShownText.Escape(Name)}</h1><p>{Method}</p></header>

@@ -42,7 +42,8 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         foreach (TrialResult result in Results)
         {
             IEnumerable<string> values = Settings.Select((_, i) => ReportTables.Quote(ValueOf(result.Trial, i)));
-            text.Append($"{result.Trial.Number},{result.Rounds},{string.Join(',', values)},{result.Value},{result.Accuracy},{result.Loss},{result.Seconds:0.###},{ReportTables.Quote(result.EndReason)}\n");
+            text.Append(CultureInfo.InvariantCulture,
+                $"{result.Trial.Number},{result.Rounds},{string.Join(',', values)},{result.Value},{result.Accuracy},{result.Loss},{result.Seconds:0.###},{ReportTables.Quote(result.EndReason)}\n");
         }
 
         return text.ToString();
@@ -67,11 +68,11 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
             endReason = result.EndReason,
             endDetail = result.EndDetail,
         }),
-    });
+    }, AnonymousJson.Options);
 
     public string Page()
     {
-        var page = new StringBuilder(ReportPage.Begin(Text(Name))).Append($"""
+        var page = new StringBuilder(ReportPage.Begin(Text(Name))).Append(CultureInfo.InvariantCulture, $"""
             <header><h1>{Text(Name)}</h1><p>{Text(Description)}</p></header>
             <section><h2>Trials, best first</h2>
             <p class="soft">Ranked by {Text(Goal.Name)}{(Goal.IsMoreBetter ? "" : ", lower is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" All trials use random seed {Seed}.")} {Text(string.Join(' ', Doubts()))}</p>
@@ -89,7 +90,8 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         page.Append("</section>\n<div class=\"pair\">\n");
         for (int i = 0; i < Settings.Count; i++)
         {
-            page.Append($"<section><h2>{Text(Settings[i].Path)}</h2>\n{Draw(i, shown)}</section>\n");
+            page.Append(
+                CultureInfo.InvariantCulture, $"<section><h2>{Text(Settings[i].Path)}</h2>\n{Draw(i, shown)}</section>\n");
         }
 
         return page.Append($"</div>\n<section><h2>Run it again</h2><p><code>{Text(Command)}</code></p><p class=\"soft\">Data "
@@ -131,7 +133,8 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
                 $"{value}: {Show(result.Value)} after {result.Rounds} rounds, trial {result.Trial.Number}");
         }
 
-        svg.Text(Width - Right, Height - 4, "tick end", $"after {(best.Trial.Rounds is null ? string.Join(", ", turns) : $"{turns[0]} to {turns[^1]}")} rounds");
+        svg.Text(Width - Right, Height - 4, "tick end",
+            $"after {(best.Trial.Rounds is null ? InvariantText.Join(", ", turns) : $"{turns[0]} to {turns[^1]}")} rounds");
         return svg.Finish();
 
         double Place(double value) => range is { IsLogarithmic: true } ? Math.Log10(value) : value;

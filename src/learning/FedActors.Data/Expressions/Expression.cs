@@ -12,7 +12,7 @@ internal sealed record Expression(NodeKind Kind, string Text, int Position, para
     /// <summary>The name before <c>=</c>, if this is a named argument.</summary>
     public string? ArgumentName { get; init; }
 
-    public double Number => double.Parse(Text, provider: null);
+    public double Number => double.Parse(Text, CultureInfo.InvariantCulture);
 
     /// <summary>The columns that the expression reads, from left to right.</summary>
     public IEnumerable<Expression> Columns => Descendants.Where(node => node.Kind == NodeKind.Column);
@@ -94,8 +94,8 @@ internal sealed record Expression(NodeKind Kind, string Text, int Position, para
     // Formats a number as R does, using scientific notation if that is shorter.
     private static string Print(double number)
     {
-        string plain = number.ToString("0.####################", null);
-        string scientific = number.ToString("0.##############e+00", null);
+        string plain = number.ToString("0.####################", CultureInfo.InvariantCulture);
+        string scientific = number.ToString("0.##############e+00", CultureInfo.InvariantCulture);
         return scientific.Length < plain.Length || (plain == "0" && number != 0) ? scientific : plain;
     }
 }

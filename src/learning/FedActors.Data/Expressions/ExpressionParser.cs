@@ -134,7 +134,8 @@ internal sealed class ExpressionParser
         }
 
         string text = _text[start.._at];
-        return double.TryParse(text, NumberStyles.Float, provider: null, out double number) && double.IsFinite(number)
+        return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
+            && double.IsFinite(number)
             ? new(NodeKind.Number, text, start + 1)
             : throw new ExpressionException(
                 start + 1, $"{text} is not a number. If it is a column, write `{text}` in backquotes.");

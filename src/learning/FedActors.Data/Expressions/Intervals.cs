@@ -45,7 +45,8 @@ internal sealed class Intervals
     /// <summary>R prints three digits, or as many as distinguish the breaks, and pads Inf to the width of -Inf.</summary>
     private string[] Labels()
     {
-        string Text(double value, int digits) => double.IsFinite(value) ? value.ToString($"g{digits}", null)
+        string Text(double value, int digits) => double.IsFinite(value)
+            ? value.ToString($"g{digits}", CultureInfo.InvariantCulture)
             : value < 0 ? "-Inf" : double.IsInfinity(_breaks[0]) ? " Inf" : "Inf";
         string[] texts = Enumerable.Range(3, 15).Select(digits => Array.ConvertAll(_breaks, value => Text(value, digits)))
             .First(each => each.Distinct().Count() == each.Length);

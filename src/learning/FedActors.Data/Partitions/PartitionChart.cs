@@ -42,19 +42,21 @@ internal sealed class PartitionChart
         foreach (int centre in shown)
         {
             string bars = _summary.Classes == 0 ? SizeBar(_summary.Sizes[centre]) : LabelBars(_summary.LabelCounts[centre]);
-            text.Append($"{centre,6}  {_summary.Sizes[centre],8}  {bars}\n");
+            text.Append(CultureInfo.InvariantCulture, $"{centre,6}  {_summary.Sizes[centre],8}  {bars}\n");
         }
 
         if (shown.Length < _summary.Sizes.Count)
         {
-            text.Append($"({shown.Length} of {_summary.Sizes.Count} sites shown)\n");
+            text.Append(CultureInfo.InvariantCulture, $"({shown.Length} of {_summary.Sizes.Count} sites shown)\n");
         }
 
-        text.Append($"{_summary.Sizes.Count} sites, {_summary.Total} examples; ");
-        text.Append($"smallest {_summary.SizeMin}, median {_summary.SizeMedian:0.#}, largest {_summary.SizeMax}\n");
+        text.Append(CultureInfo.InvariantCulture, $"{_summary.Sizes.Count} sites, {_summary.Total} examples; ");
+        text.Append(CultureInfo.InvariantCulture,
+            $"smallest {_summary.SizeMin}, median {_summary.SizeMedian:0.#}, largest {_summary.SizeMax}\n");
         if (_summary.MeanTotalVariation is { } skew)
         {
-            text.Append($"label skew {skew:0.000} (mean total-variation distance from the pooled labels; 0 is IID)\n");
+            text.Append(CultureInfo.InvariantCulture,
+                $"label skew {skew:0.000} (mean total-variation distance from the pooled labels; 0 is IID)\n");
         }
 
         return text.ToString();

@@ -41,14 +41,18 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
         string skew = summary.MeanTotalVariation is { } d ? Number($", label skew {d:0.000} (mean total-variation distance)") : "";
         string sizes = Number($"smallest {summary.SizeMin}, median {summary.SizeMedian:0.#}, largest {summary.SizeMax}");
         _svg.Append($"<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-labelledby=\"title desc\" ");
-        _svg.Append($"viewBox=\"0 0 {Width} {height}\" width=\"{Width}\" height=\"{height}\" font-family=\"sans-serif\" font-size=\"12\">\n");
+        _svg.Append(CultureInfo.InvariantCulture,
+            $"viewBox=\"0 0 {Width} {height}\" width=\"{Width}\" height=\"{height}\" font-family=\"sans-serif\" font-size=\"12\">\n");
         _svg.Append("<title id=\"title\">Examples per site</title>\n");
         _svg.Append(
-            $"<desc id=\"desc\">{summary.Sizes.Count} sites hold {summary.Total} examples: {sizes}{skew}.{thinned}</desc>\n");
-        _svg.Append($"<rect width=\"{Width}\" height=\"{height}\" fill=\"#ffffff\"/>\n");
+            CultureInfo.InvariantCulture,
+                $"<desc id=\"desc\">{summary.Sizes.Count} sites hold {summary.Total} examples: {sizes}{skew}.{thinned}</desc>\n");
+        _svg.Append(CultureInfo.InvariantCulture, $"<rect width=\"{Width}\" height=\"{height}\" fill=\"#ffffff\"/>\n");
         _svg.Append(
-            $"<text x=\"{Left}\" y=\"20\" font-size=\"15\">{summary.Sizes.Count} sites, {summary.Total} examples</text>\n");
-        _svg.Append($"<text x=\"{Left}\" y=\"40\" fill=\"#444444\">{sizes}{skew}.{thinned}</text>\n");
+            CultureInfo.InvariantCulture,
+                $"<text x=\"{Left}\" y=\"20\" font-size=\"15\">{summary.Sizes.Count} sites, {summary.Total} examples</text>\n");
+        _svg.Append(
+            CultureInfo.InvariantCulture, $"<text x=\"{Left}\" y=\"40\" fill=\"#444444\">{sizes}{skew}.{thinned}</text>\n");
     }
 
     private void DrawCentre(int centre, int y, int row, bool numbered)
@@ -58,7 +62,8 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
         string label = name.Length <= LabelLengthMax ? name : $"{centre}";
         if (numbered)
         {
-            _svg.Append($"<text x=\"{Left - 8}\" y=\"{baseline}\" text-anchor=\"end\" font-size=\"10\">{label}</text>\n");
+            _svg.Append(CultureInfo.InvariantCulture,
+                $"<text x=\"{Left - 8}\" y=\"{baseline}\" text-anchor=\"end\" font-size=\"10\">{label}</text>\n");
         }
 
         int before = 0;
@@ -84,7 +89,7 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
     {
         double unit = (double)BarWidth / Math.Max(1, summary.SizeMax);
         _svg.Append(Number($"<rect x=\"{Left + (before * unit):0.##}\" y=\"{y}\" width=\"{count * unit:0.##}\" height=\"{height}\" "));
-        _svg.Append($"fill=\"{colour}\"><title>{title}</title></rect>\n");
+        _svg.Append(CultureInfo.InvariantCulture, $"fill=\"{colour}\"><title>{title}</title></rect>\n");
     }
 
     private void DrawLegend()
@@ -92,14 +97,17 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
         int x = Left + BarWidth + 24, y = RowsTop;
         foreach (int c in Enumerable.Range(0, Math.Min(classNames.Count, LegendMax)))
         {
-            _svg.Append($"<rect x=\"{x}\" y=\"{y}\" width=\"12\" height=\"12\" fill=\"{Colour(c)}\"/>");
-            _svg.Append($"<text x=\"{x + 18}\" y=\"{y + 10}\">{ShownText.Escape(ShownText.Shorten(classNames[c], 20, "…"))}</text>\n");
+            _svg.Append(
+                CultureInfo.InvariantCulture, $"<rect x=\"{x}\" y=\"{y}\" width=\"12\" height=\"12\" fill=\"{Colour(c)}\"/>");
+            _svg.Append(CultureInfo.InvariantCulture,
+                $"<text x=\"{x + 18}\" y=\"{y + 10}\">{ShownText.Escape(ShownText.Shorten(classNames[c], 20, "…"))}</text>\n");
             y += LegendRow;
         }
 
         if (classNames.Count > LegendMax)
         {
-            _svg.Append($"<text x=\"{x}\" y=\"{y + 10}\">and {classNames.Count - LegendMax} more labels</text>\n");
+            _svg.Append(CultureInfo.InvariantCulture,
+                $"<text x=\"{x}\" y=\"{y + 10}\">and {classNames.Count - LegendMax} more labels</text>\n");
         }
     }
 

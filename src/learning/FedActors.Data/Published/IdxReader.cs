@@ -90,7 +90,8 @@ internal sealed class IdxReader
         long expected = _offset + (count * width);
         if (expected > lengthMax)
         {
-            throw Damaged($"at offset 4: {string.Join(" x ", dimensions)} values of {width} bytes need {expected} bytes; the "
+            throw Damaged(
+                $"at offset 4: {InvariantText.Join(" x ", dimensions)} values of {width} bytes need {expected} bytes; the "
                 + $"file can hold at most {lengthMax}");
         }
 
@@ -99,7 +100,8 @@ internal sealed class IdxReader
         if (_stream.ReadAtLeast(_buffer.AsSpan(0, 1), 1, throwOnEndOfStream: false) != 0)
         {
             throw Damaged(
-                $"at offset {_offset}: the file is longer than its declared dimensions ({string.Join(" x ", dimensions)}) allow");
+                $"at offset {_offset}: the file is longer than its declared dimensions "
+                + $"({InvariantText.Join(" x ", dimensions)}) allow");
         }
 
         return new IdxArray(dimensions, values);

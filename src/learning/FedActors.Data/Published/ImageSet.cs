@@ -78,7 +78,7 @@ internal sealed class ImageSet
 
         if (labels.Dimensions.Count != 1 || labels.Dimensions[0] != images.Dimensions[0])
         {
-            throw new MalformedInputException(labelPath, $"found {string.Join(" x ", labels.Dimensions)} labels for the "
+            throw new MalformedInputException(labelPath, $"found {InvariantText.Join(" x ", labels.Dimensions)} labels for the "
                 + $"{images.Dimensions[0]} images in {Path.GetFileName(imagePath)}; expected one label per image.");
         }
 

@@ -77,7 +77,7 @@ internal sealed class Derivation
         var value when !double.IsFinite(value) => "",
         var level when series.Levels is { } levels => levels[(int)level],
         > -700_000 and < 2_900_000 and var days when series.Type == SeriesType.Date =>
-            DateTime.UnixEpoch.AddDays(days).ToString(double.IsInteger(days) ? "yyyy-MM-dd" : "s", provider: null),
+            DateTime.UnixEpoch.AddDays(days).ToString(double.IsInteger(days) ? "yyyy-MM-dd" : "s", CultureInfo.InvariantCulture),
         var number => WithoutPoint($"{number + 0.0:R}"),
     };
 
@@ -85,7 +85,8 @@ internal sealed class Derivation
     private static string WithoutPoint(string number) => !number.Contains('.') ? number : number.Split('.', 'E') switch
     {
         [var whole, var fraction, .. var exponent] =>
-            $"{long.Parse(whole + fraction)}e{exponent.Sum(int.Parse) - fraction.Length}",
+            $"{long.Parse(whole + fraction, CultureInfo.InvariantCulture)}"
+                + $"e{exponent.Sum(part => int.Parse(part, CultureInfo.InvariantCulture)) - fraction.Length}",
         _ => number,
     };
 }

@@ -45,7 +45,8 @@ internal sealed record SchemaText(string Label)
         Columns = [.. (Columns ?? []).Select(column => column.ToColumn())],
         Picture = Picture is null ? null : Picture.All(size => size is > 0 and <= 100_000) && PictureShape.Of(Picture) is { } shape ? shape
             : throw new JsonException(
-                $"\"picture\" is [{string.Join(", ", Picture)}]; expected [channels, height, width], for example [3, 32, 32]."),
+                $"\"picture\" is [{InvariantText.Join(", ", Picture)}]; expected [channels, height, width], "
+                + "for example [3, 32, 32]."),
         Ignored = Ignored ?? [],
         Derived = Derived,
         MissingWords = MissingWords ?? [],

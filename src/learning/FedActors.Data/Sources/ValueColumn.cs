@@ -24,5 +24,5 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
     }
 
     private string WordFor(double value) => Profile.Kind != ColumnKind.Date ? $"{value:R}"
-        : DateTime.UnixEpoch.AddDays(value).ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", provider: null);
+        : DateTime.UnixEpoch.AddDays(value).ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", CultureInfo.InvariantCulture);
 }

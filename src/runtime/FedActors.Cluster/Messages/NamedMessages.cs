@@ -23,7 +23,12 @@ internal sealed class NamedMessages : SerializerWithStringManifest
         [typeof(FeedReply)] = "fedactors.FeedReply",
     };
 
-    private static readonly JsonSerializerOptions Strict = new() { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
+    private static readonly JsonSerializerOptions Strict = new()
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+        TypeInfoResolver = new System.Text.Json.Serialization.Metadata.DefaultJsonTypeInfoResolver(),
+    };
 
     private readonly Dictionary<string, Type> _types = [];
 

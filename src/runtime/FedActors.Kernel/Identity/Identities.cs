@@ -69,7 +69,7 @@ public readonly record struct RoundNumber(int Value) : IComparable<RoundNumber>
     public int CompareTo(RoundNumber other) => Value.CompareTo(other.Value);
 
     /// <inheritdoc/>
-    public override string ToString() => Value.ToString();
+    public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
 /// <summary>
@@ -80,5 +80,5 @@ public readonly record struct Epoch(long Value) : IComparable<Epoch>
 {
     public int CompareTo(Epoch other) => Value.CompareTo(other.Value);
 
-    public override string ToString() => Value.ToString();
+    public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -46,5 +46,5 @@ public sealed class ClassWeights(IReadOnlyList<double> numbers) : IEquatable<Cla
     public override int GetHashCode() => Numbers.Count;
 
     /// <inheritdoc/>
-    public override string ToString() => IsBalanced ? "balanced" : $"[{string.Join(", ", Numbers)}]";
+    public override string ToString() => IsBalanced ? "balanced" : $"[{InvariantText.Join(", ", Numbers)}]";
 }

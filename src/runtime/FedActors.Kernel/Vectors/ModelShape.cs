@@ -107,7 +107,7 @@ public sealed class ModelShape : IEquatable<ModelShape>
 
     /// <inheritdoc/>
     public override string ToString() =>
-        string.Join(", ", _tensors.Select(tensor => $"{tensor.Name}[{string.Join('x', tensor.Dimensions)}]"));
+        InvariantText.Join(", ", _tensors.Select(tensor => $"{tensor.Name}[{InvariantText.Join('x', tensor.Dimensions)}]"));
 
     private static void ThrowIfTooLarge(long dimension)
     {

@@ -80,7 +80,8 @@ internal static class WelcomeShape
             : $"the node's model has different tensors: {here.ElementAtOrDefault(same) ?? "none"} where the run has "
                 + $"{there.ElementAtOrDefault(same) ?? "none"}";
 
-        static string[] Listed(ModelShape shape) => [.. shape.Tensors.Select(tensor => $"{tensor.Name}[{string.Join('x', tensor.Dimensions)}]")];
+        static string[] Listed(ModelShape shape) =>
+            [.. shape.Tensors.Select(tensor => $"{tensor.Name}[{InvariantText.Join('x', tensor.Dimensions)}]")];
     }
 
     private static string Short(ModelShape shape)

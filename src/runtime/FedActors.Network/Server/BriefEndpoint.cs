@@ -54,7 +54,8 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
         // Refuses a node whose release is too old for the run. The check is repeated after the long poll, because an analysis
         // run can start in the meantime.
         int version = !context.Request.Query.TryGetValue(WirePaths.ProtocolQuery, out var stated) ? 1
-            : Math.Max(ProtocolVersion.Queries, int.TryParse($"{stated}", out int number) ? number : 0);
+            : Math.Max(
+                ProtocolVersion.Queries, int.TryParse($"{stated}", CultureInfo.InvariantCulture, out int number) ? number : 0);
         Problem? Outdated() => hub.Tables!.RefusalOfOlder(peer.Identity, version) is { } older ? Problem.From(older) : null;
         if (Outdated() is { } outdated)
         {

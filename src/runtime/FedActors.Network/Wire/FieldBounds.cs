@@ -23,7 +23,10 @@ internal sealed class FieldBounds
     {
         var property = field.AttributeProvider as MemberInfo;
         (Name, IsOptional, Absent) = (field.Name, isOptional, absent);
-        _range = property?.GetCustomAttribute<RangeAttribute>() is { } range ? (Convert.ToDouble(range.Minimum), Convert.ToDouble(range.Maximum), range.MaximumIsExclusive) : null;
+        _range = property?.GetCustomAttribute<RangeAttribute>() is { } range
+            ? (Convert.ToDouble(range.Minimum, CultureInfo.InvariantCulture),
+                Convert.ToDouble(range.Maximum, CultureInfo.InvariantCulture), range.MaximumIsExclusive)
+            : null;
         IsSentence = property?.IsDefined(typeof(SentenceAttribute)) == true;
         Words = property?.GetCustomAttribute<AllowedValuesAttribute>() is { } allowed ? [.. allowed.Values.Cast<string>()] : null;
         LengthAttribute? length = property?.GetCustomAttribute<LengthAttribute>();

@@ -70,7 +70,8 @@ internal static class ProtocolVersion
     /// <param name="least">The minimum version that the current run requires.</param>
     public static Refusal Unsupported(IReadOnlyList<int> offered, int least = 1) => new(
         Reasons.UnsupportedVersion,
-        $"the node supports protocol version {string.Join(", ", offered)}; this seed node supports "
-        + $"{string.Join(", ", Supported.Where(version => version >= least))}. Install the same release of FedActors on both.",
+        $"the node supports protocol version {InvariantText.Join(", ", offered)}; this seed node supports "
+        + $"{InvariantText.Join(", ", Supported.Where(version => version >= least))}. Install the same release of FedActors "
+        + "on both.",
         Retryable: false);
 }

@@ -81,8 +81,10 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
 
         (PrivacyMechanism, string, double, AccountantKind) found = (charge.Mechanism, charge.Population, charge.Delta, charge.Accountant);
         (PrivacyMechanism, string, double, AccountantKind) wanted = (promised.Mechanism, promised.Population, promised.Delta, promised.Accountant);
+        static string Show((PrivacyMechanism Mechanism, string Population, double Delta, AccountantKind Accountant) terms) =>
+            $"({terms.Mechanism}, {terms.Population}, {terms.Delta}, {terms.Accountant})";
         notes.Require(found == wanted, record.RunId, record.Round, $"the round's privacy mechanism, population, delta and "
-            + $"accountant are {found}; the run's settings specify {wanted}.");
+            + $"accountant are {Show(found)}; the run's settings specify {Show(wanted)}.");
         notes.Require(
             charge.Epsilon <= promised.EpsilonMax, record.RunId, record.Round, "the round raised epsilon to "
                 + $"{charge.Epsilon:R}, but the run's settings allow at most {promised.EpsilonMax:R}.");
