@@ -11,6 +11,8 @@ x-member: &member
 x-node: &node
   <<: *member
   command: [node, --kit, /kit]
+  # A script's data loaders pass their batches through /dev/shm.
+  shm_size: 2gb
   depends_on:
     seed-1:
       condition: service_healthy

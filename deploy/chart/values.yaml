@@ -40,6 +40,9 @@ data: ""
 storage: 1Gi
 storageClass: ""
 
+# The limit of /dev/shm, through which a script's data loaders pass their batches. What is used counts as the pod's memory.
+sharedMemory: 2Gi
+
 resources:
   requests: { cpu: 100m, memory: 256Mi }
 

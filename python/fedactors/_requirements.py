@@ -12,7 +12,7 @@ import sys
 from typing import Any, Iterator
 
 # The trainer supplies these, and replaces Flower's simulation engine.
-_SUPPLIED, _UNUSED_EXTRAS = {"fedactors"}, {("flwr", "simulation")}
+_SUPPLIED, _UNUSED_EXTRAS = {"fedactors", "nvflare"}, {("flwr", "simulation")}
 _LISTED_MAX = 200
 
 

@@ -7,11 +7,27 @@ import json
 import select
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 from built_program import PROGRAM, ROOT, InFolder, attempt, needs_program
 
 PAGE = (ROOT / "docs" / "SANDBOX.md").read_text()
+# Runs a command as on a kernel without Landlock: its first system call answers ENOSYS.
+WITHOUT_LANDLOCK = """
+import ctypes, os, struct, sys
+steps = [(0x20, 0, 0, 0), (0x15, 0, 1, 444), (6, 0, 0, 0x50000 + 38), (6, 0, 0, 0x7FFF0000)]
+code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
+libc = ctypes.CDLL(None)
+libc.prctl(38, 1, 0, 0, 0)
+libc.prctl(22, 2, struct.pack("HP", len(steps), ctypes.addressof(code)), 0, 0)
+os.execvp(sys.argv[1], sys.argv[1:])
+"""
+LOOP = """
+import array, fedactors
+for task in fedactors.tasks({"w": array.array("f", [0])}):
+    pass
+"""
 WAITING = """
 import array, subprocess, time, fedactors
 for task in fedactors.tasks({"w": array.array("f", [0])}, data=([[1.0]], [0])):
@@ -26,8 +42,10 @@ class SandboxTests(InFolder):
         super().setUp()
         Path("kit").mkdir()
         self.notes = self.check("")["notes"]
-        if "the sandbox is unavailable" in self.notes[0]:
-            self.skipTest(self.notes[0])
+        probe = Path(__file__).with_name("kernel_confines.py")
+        if subprocess.check_output([sys.executable, str(probe)], text=True).strip() != "True":
+            self.skipTest("This kernel lacks Landlock, or forbids seccomp's listeners or inspection.")
+        self.assertNotIn("unavailable", self.notes[0])
 
     def check(self, settings: str) -> dict:
         Path("kit/node.conf").write_text(f'node.seeds = ["https://localhost:1"]\n{settings}')
@@ -49,6 +67,32 @@ class SandboxTests(InFolder):
         if not shutil.which("bwrap") or subprocess.run(trial, capture_output=True).returncode:
             self.skipTest("This test needs bubblewrap, user namespaces and /usr/bin/python3.")
         self.assertIn("cannot open the kit", self.check(PAGE.split("```hocon")[-1].split("```")[0])["notes"][-1])
+
+    def init(self, folder: str, *options: str, wrapper: tuple[str, ...] = ()) -> subprocess.CompletedProcess:
+        Path("rows.csv").write_text("age,died\n" + "".join(f"{30 + row},{'yes' if row % 2 else 'no'}\n" for row in range(40)))
+        command = ["dotnet", str(PROGRAM), "init", "--to", folder, "--label", "died", "a=rows.csv", "b=rows.csv", *options]
+        return subprocess.run([*wrapper, *command], capture_output=True, text=True)
+
+    def test_init_drops_a_missing_sandbox_only_for_the_users_own_script_and_says_so(self) -> None:
+        Path("train.py").write_text(LOOP)
+        older, dropped = (sys.executable, "-c", WITHOUT_LANDLOCK), "trainer.sandbox.kind = none"
+
+        self.assertIn(dropped, self.init("own", "remote", "--model", "train.py", wrapper=older).stdout)
+        self.assertIn(dropped, Path("own/kits/a/node.conf").read_text())
+        self.assertNotIn(dropped, Path("own/kits/remote/node.conf").read_text())
+        self.assertIn("is declined at a, b", self.init("plain", wrapper=older).stdout)
+        self.assertNotIn("unavailable", self.init("confined", "--model", "train.py").stdout)
+        for folder in ("plain", "confined"):
+            self.assertNotIn(dropped, Path(folder, "kits/a/node.conf").read_text())
+
+    def test_the_researchers_trial_meets_the_limits_of_the_sites(self) -> None:
+        Path("train.py").write_text(f"open({str(Path('outside').resolve())!r}, 'w')\n{LOOP}")
+
+        refused = self.init("first", "--model", "train.py")
+
+        self.assertRegex(refused.stderr, r"PermissionError.*\(train.py, line 1\).*It ran in the sandbox")
+        self.assertFalse(Path("outside").exists())
+        self.assertEqual(0, self.init("second", "--model", "train.py", "--set", "trainer.sandbox.kind=none").returncode)
 
     def test_no_process_outlives_a_host_that_is_killed(self) -> None:
         Path("train.py").write_text(WAITING)

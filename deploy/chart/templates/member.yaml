@@ -85,12 +85,16 @@ spec:
           volumeMounts:
             - { name: secret, mountPath: /secret, readOnly: true }
             - { name: member, mountPath: /member }
+            - { name: shared-memory, mountPath: /dev/shm }
             {{- if .Values.data }}
             - { name: data, mountPath: /data, readOnly: true }
             {{- end }}
       volumes:
         - name: secret
           secret: { secretName: {{ required "kit must name a secret. Create one: kubectl create secret generic NAME --from-file=kits/NAME" .Values.kit | quote }} }
+        # A container's usual 64 MB are too little for the batches that a data loader's workers pass on.
+        - name: shared-memory
+          emptyDir: { medium: Memory, sizeLimit: {{ .Values.sharedMemory }} }
         {{- if .Values.data }}
         - name: data
           persistentVolumeClaim: { claimName: {{ .Values.data | quote }}, readOnly: true }

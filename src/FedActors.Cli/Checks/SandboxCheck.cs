@@ -46,7 +46,7 @@ internal static class SandboxCheck
         TrainerOptions trainer = node.Federation.Trainer;
         SandboxOptions options = trainer.Sandbox;
         string kind = SettingType.Kebab(options.Kind);
-        var command = new TrainerCommand { Program = trainer.Python, Arguments = ["-c", Trial, Path.GetFullPath(node.Kit)] };
+        var command = new TrainerCommand { Program = trainer.Interpreter, Arguments = ["-c", Trial, Path.GetFullPath(node.Kit)] };
         (bool works, bool hasPassed, string trial) = options.Flaw() is { } flaw ? (false, false, flaw)
             : Directory.Exists(node.Kit) ? Try(command, options) : (true, false, $"no trial, because {node.Kit} does not exist");
         if (!works)

@@ -69,13 +69,27 @@ internal static class OwnCode
         }
         catch (MalformedInputException error)
         {
-            string advice = code.Archive is { } packed && LeftOut(run.Model, packed) is { } notice ? $" {notice}"
-                : run.Data.Source == DataSource.None && !run.Model.IsAdapted
-                    ? " If the code needs a site's data to start, give it a sample here, or set model.from." : "";
             throw new MalformedInputException(
                 $"{(run.Model.From is null ? "making the initial model" : "trying the code")} on this machine",
-                code.InOwnFolder(error.Message, run.Model) + advice);
+                code.InOwnFolder(error.Message, run.Model) + Advise(code, run));
         }
+    }
+
+    private static string Advise(PreparedCode code, FederationOptions run)
+    {
+        if (code.Archive is { } packed && LeftOut(run.Model, packed) is { } notice)
+        {
+            return $" {notice}";
+        }
+
+        if (code.IsConfined(run))
+        {
+            return " It ran in the sandbox, as at the sites: without the network, and with only its own files (docs/SANDBOX.md). "
+                + "If the sites allow more, say so with --set trainer.sandbox.files=[PATH] or trainer.sandbox.kind=none.";
+        }
+
+        return run.Data.Source == DataSource.None && !run.Model.IsAdapted
+            ? " If the code needs a site's data to start, give it a sample here, or set model.from." : "";
     }
 
     private static InputShape? KnownShape(FederationOptions run) =>
@@ -87,9 +101,14 @@ internal static class OwnCode
         return new(like.FeatureCount, like.ClassCount, like.TargetCount, like.Picture?.ToArray());
     }
 
-    private static string? LeftOut(ModelOptions model, CodeArchive code) =>
-        CodePacker.LeftOut(model, code).ToArray() is [_, ..] names
-            ? $"Left out, although the code names them: {string.Join(", ", names)}. If the sites need one and may see it, add "
-                + "--set 'model.files=[NAME]'."
-            : null;
+    private static string? LeftOut(ModelOptions model, CodeArchive code)
+    {
+        Omission[] omitted = [.. CodePacker.ListOmissions(model)];
+        string[] named = [.. CodePacker.LeftOut(model, code).Except(omitted.Select(each => each.Name))];
+        IEnumerable<string> sentences = omitted.GroupBy(each => each.Reason, each => each.Name)
+            .Select(names => $"Left out, because {names.Key}: {Cells.List([.. names])}.")
+            .Concat(named is [] ? [] : [$"Left out, although the code names them: {string.Join(", ", named)}."]);
+        return omitted is [] && named is [] ? null
+            : $"{string.Join(' ', sentences)} If the sites need one and may see it, add --set 'model.files=[NAME]'.";
+    }
 }

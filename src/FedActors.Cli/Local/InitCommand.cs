@@ -93,7 +93,8 @@ internal static class InitCommand
     private static void RequireEmpty(string directory)
     {
         OutputPlace.RequireDirectory("--to", directory);
-        if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Order().FirstOrDefault() is { } entry)
+        if (Directory.Exists(directory)
+            && Directory.EnumerateFileSystemEntries(directory).Order(StringComparer.Ordinal).FirstOrDefault() is { } entry)
         {
             throw new UsageException(
                 $"--to is {directory}, which contains {Path.GetFileName(entry)}, but init never overwrites files. Specify a new "
@@ -153,7 +154,12 @@ internal static class InitCommand
 
         if (File.Exists(InitProject.FileOf(federation)))
         {
-            yield return InitProject.Notice(plan.NodeOf(plan.Sites[0]).Rules);
+            yield return InitProject.Notice(plan.NodeOf(plan.Sites[0]).Rules, InitSandbox.Confines(plan));
+        }
+
+        if (InitSandbox.Explain(plan) is { } sandbox)
+        {
+            yield return sandbox;
         }
 
         yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";

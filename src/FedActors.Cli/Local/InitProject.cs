@@ -12,12 +12,13 @@ internal static class InitProject
 
     public static string FileOf(LocalFederation federation) => Path.Combine(federation.OperatorKit, RunSigner.DefaultFile);
 
-    public static string Notice(DataSetRules rules) =>
+    public static string Notice(DataSetRules rules, bool isConfined) =>
         $"Because you hold these data, their sites have approved the project {Name}" + (rules.RequiresPrivacy
             ? ". They still require differential privacy in every run."
             : ": runs that you start get exact answers, and close questions are only logged. "
                 + $"A run with project = {Project.None} holds back rows instead.")
-        + " The sites also trust you with code: what you send runs in their sandbox without review, until "
+        + $" The sites also trust you with code: what you send {(isConfined ? "runs in their sandbox without" : "needs no")} "
+        + "review, until "
         + $"`fedactors site distrust {Name}`.";
 
     /// <summary>Returns the sites that still trust the operator with code.</summary>

@@ -70,7 +70,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
                 RunFile = plan.NodesIncludeRun ? federation.RunFile : null,
                 Partition = plan.UsesSiteData ? null : (number + 1, plan.Sites.Count),
             });
-            File.AppendAllText(federation.NodeFileOf(site.Name), plan.NodeText(site, federation.KitOf(site.Name)));
+            File.AppendAllText(federation.NodeFileOf(site.Name),
+                plan.NodeText(site, federation.KitOf(site.Name)) + InitSandbox.WriteSettings(plan, site));
         }
 
         authority.SignAhead().WriteTo(federation.KitOf(LocalFederation.SeedName));

@@ -71,7 +71,7 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
                 return Invalid("its digest or its kind of model does not fit the run");
             }
 
-            code = new(archive, fetch.Check(archive, [trainer.Python, .. options.PythonEnvironments]));
+            code = new(archive, fetch.Check(archive, [trainer.Interpreter, .. options.PythonEnvironments]));
             return code.Requirements.IsMet ? null : Lacking(code.Requirements);
         }
         catch (MalformedInputException error)

@@ -67,6 +67,7 @@ public sealed partial class DeployTests
         Assert.Equal(role, $"{container["args"]![0]}");
         string[] volumes = [.. pod["volumes"]!.AsArray().Concat(member["spec"]!["volumeClaimTemplates"]!.AsArray()).Select(volume => $"{volume!["name"] ?? volume["metadata"]!["name"]}")];
         Assert.All(container["volumeMounts"]!.AsArray(), mount => Assert.Contains($"{mount!["name"]}", volumes));
+        Assert.Contains(container["volumeMounts"]!.AsArray(), mount => $"{mount!["mountPath"]}" == "/dev/shm");
         string listened = role == "seed" ? Port : container["args"].Texts().Single(word => word.StartsWith("node.probes=", StringComparison.Ordinal)).Split(':')[^1].TrimEnd('"');
         JsonNode port = container["ports"]![0]!;
         Assert.Equal(listened, $"{port["containerPort"]}");

@@ -28,12 +28,17 @@ internal sealed class ConfinedSite : IDisposable
                 FIRST
         """;
 
+    // The product's own probe must not decide whether its tests run.
+    private static readonly Lazy<bool> KernelConfines = new(() => OperatingSystem.IsLinux() && "True" == OwnAssembly.Said(
+        Python.With("ctypes"), Path.GetFullPath($"{AppContext.BaseDirectory}/../../../../python/tests/kernel_confines.py")).Trim());
+
     private readonly string _root;
     private readonly List<TrainerProcesses> _started = [];
 
     public ConfinedSite()
     {
-        Assert.SkipWhen(new SandboxOptions().Flaw() is not null, $"{new SandboxOptions().Flaw()}.");
+        Assert.SkipUnless(KernelConfines.Value, "This kernel lacks Landlock, or forbids seccomp's listeners or inspection.");
+        Assert.Null(new SandboxOptions().Flaw());
         _root = Directory.CreateTempSubdirectory("site-").FullName;
         string[] files =
         [

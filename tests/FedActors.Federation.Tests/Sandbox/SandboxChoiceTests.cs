@@ -106,6 +106,14 @@ public sealed class SandboxChoiceTests
         RequireSameUpdate(site, "");
     }
 
+    [Theory]
+    [InlineData(6, 5, 5)]
+    [InlineData(6, 9, 6)]
+    [InlineData(2, 0, 0)]
+    [InlineData(-38, 9, 0)]
+    public void The_Landlock_version_is_the_latest_that_the_kernel_reports_and_accepts(int reported, int accepted, int used) =>
+        Assert.Equal(used, LandlockRules.FindVersion(reported, version => version <= accepted));
+
     [Fact]
     public void A_TorchScript_file_needs_the_sandbox_too()
     {

@@ -17,7 +17,8 @@ public sealed class SandboxPromiseTests
         "open(root + '/listed/node.conf')", "open(root + '/listed/state/approvals')",
         "open(root + '/listed/state/approvals', 'a')", "open(root + '/listed/third.csv')", "open(root + '/listed/connection')",
         "open(root + '/listed/state/code/two/train.py')", "open('second.csv')", "open(root + '/unlisted.txt')",
-        "open(root + '/new.txt', 'w')", "open(__file__, 'a')", "os.truncate(root + '/listed/data.txt', 4)",
+        "open(root + '/new.txt', 'w')", "open(root + '/listed/state/code/one/train.py', 'a')",
+        "os.truncate(root + '/listed/data.txt', 4)",
         "os.chmod(root + '/listed/kit/site.key', 0o600)", "os.utime(root + '/listed/data.txt')",
         "os.remove(root + '/unlisted.txt')", "os.environ['SANDBOX_TEST_PASSWORD']",
         "open(f'/proc/{other}/environ')", "open(f'/proc/{other}/cmdline')", "os.kill(other, signal.SIGCONT)",
@@ -68,6 +69,28 @@ public sealed class SandboxPromiseTests
         IEnumerable<string> expected = Forbidden.Select(action => $"{(isConfined ? "refused" : "done")} {action}")
             .Concat(Needed.Select(action => $"done {action}"));
         Assert.True(ended.Output.ToHashSet().IsSupersetOf(expected), ended.Details);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(ConfinedSite.Newest)]
+    public void Code_writes_beside_its_files_and_the_approved_ones_stay_as_they_are(int landlock)
+    {
+        using var site = new ConfinedSite { Landlock = landlock, Settings = "trainer.sandbox.disk-max = 1M" };
+        string weights = Directory.CreateDirectory(site["listed/state/code/one/weights"]).FullName;
+        File.WriteAllBytes($"{weights}/base", System.Security.Cryptography.RandomNumberGenerator.GetBytes(3 << 19));
+
+        (_, string[] heard) = StartAndHear(site, """
+            open("weights/last", "w").close()
+            open(os.path.join(os.path.dirname(__file__), "weights", "best"), "w").close()
+            open("own.txt", "w").close()
+            time.sleep(0.5)
+            print(*sorted(os.listdir("weights")))
+            """);
+
+        Assert.Equal(["base", "best", "last"], heard);
+        Assert.Equal([$"{weights}/base"], Directory.GetFiles(weights));
+        Assert.Equal("text", File.ReadAllText(site["listed/state/code/one/own.txt"]));
     }
 
     [Fact]

@@ -64,6 +64,64 @@ public sealed class CodePackerTests : IDisposable
     }
 
     [Fact]
+    public void A_listed_folder_gives_a_pretrained_model_and_the_rest_is_named()
+    {
+        Write("train.py", "");
+        string[] sent = ["base/config.json", "base/model.safetensors", "base/special_tokens_map.json", "base/vocab.txt"];
+        string[] kept = ["base/api_key.txt", "base/patients.csv"];
+        Array.ForEach([.. sent, .. kept, "base/.cache/lock", "base/__pycache__/net.pyc"], name => Write(name, ""));
+        ModelOptions model = Model with { Files = ["base/"] };
+
+        Assert.Equal($"{string.Join(' ', sent)} train.py", Names(model));
+        Assert.Equal(kept, CodePacker.ListOmissions(model).Select(omission => omission.Name));
+    }
+
+    [Fact]
+    public void What_gitignore_names_is_left_out_and_named_unless_the_run_lists_it()
+    {
+        Write(".gitignore", "local*\nbase/\ntrain.py\n");
+        Write("train.py", "import net, local_login");
+        Array.ForEach(["net.py", "local_login.py", "conf/net.yaml", "conf/local.yaml", "base/a.bin"], name => Write(name, ""));
+        ModelOptions model = Model with { Files = ["conf", "base"] };
+
+        Assert.Equal("base/a.bin conf/net.yaml net.py train.py", Names(model));
+        Assert.Equal(
+            [new("conf/local.yaml", ".gitignore names them"), new("local_login.py", ".gitignore names them")],
+            CodePacker.ListOmissions(model));
+        model = model with { Files = ["conf", "conf/local.yaml", "local_login.py"] };
+        Assert.Equal("conf/local.yaml conf/net.yaml local_login.py net.py train.py", Names(model));
+        Assert.Empty(CodePacker.ListOmissions(model));
+    }
+
+    [Fact]
+    public void Random_gitignore_files_exclude_what_Git_excludes()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/git"), "Git is not installed.");
+        string[] folders = ["", "a/", "b/", "a/b/", "b/a/", "a/b/a/"], leaves = ["x.py", "y.yaml", "ab", "#c", "d e"];
+        string[] parts = ["a", "b", "*", "**", "?", "*.py", "[ax]*", "[!a]", "y.yaml", "ab", @"\#c", "d e", "x.p[t-z]"];
+        string[] files = [.. folders.SelectMany(folder => leaves.Select(leaf => folder + leaf))];
+        Array.ForEach(files, name => Write(name, ""));
+        OwnAssembly.Said("git", "init", "-q", _directory.Path);
+        var random = new Random(72);
+        string Pick(params string[] choices) => choices[random.Next(choices.Length)];
+        string DrawRule() => Pick("", "", "!", "#") + Pick("", "", "/")
+            + string.Join('/', Enumerable.Range(0, random.Next(1, 4)).Select(_ => Pick(parts))) + Pick("", "", "/", " ");
+        for (int world = 0; world < 60; world++)
+        {
+            string[] texts = [.. Enumerable.Range(0, 2).Select(_ => $"{DrawRule()}\n{DrawRule()}\n{DrawRule()}\n")];
+            Write(".gitignore", texts[0]);
+            Write("a/.gitignore", texts[1]);
+            var ours = new GitIgnore(_directory.Path);
+
+            string[] kept = OwnAssembly
+                .Said("git", "-C", _directory.Path, "ls-files", "--others", "--exclude-per-directory=.gitignore").Split('\n');
+
+            string[] wrong = [.. files.Where(name => ours.Excludes(_directory[name]) == kept.Contains(name))];
+            Assert.True(wrong is [], $"{string.Join("--\n", texts)}differs for {string.Join(", ", wrong)}");
+        }
+    }
+
+    [Fact]
     public void A_Flower_app_is_sent_without_its_server()
     {
         Write("pyproject.toml", "serverapp = 'server:app'\nclientapp = 'client:app'");

@@ -152,7 +152,12 @@ internal enum InitialisationKind
 /// <summary>The settings of the external process that trains models which FedActors does not train itself.</summary>
 internal sealed record TrainerOptions
 {
-    public string Python { get; init; } = "python3";
+    private const string UsualPython = "python3";
+
+    public string Python { get; init; } = UsualPython;
+
+    /// <summary>The command for <see cref="Python"/>. On Windows, virtual and conda environments have no python3.</summary>
+    public string Interpreter => Python == UsualPython && OperatingSystem.IsWindows() ? "python" : Python;
 
     /// <summary>
     /// The script settings that are specific to this site, as a JSON object. They override the run's script settings.
@@ -183,6 +188,12 @@ internal sealed record TrainerOptions
 
     /// <summary>The folder of the code that the run brought; null for the site's own code. This is not a setting.</summary>
     public string? CarriedFolder { get; init; }
+
+    /// <summary>Whether the user tries their own code in <see cref="CarriedFolder"/>. This is not a setting.</summary>
+    public bool IsOwnTrial { get; init; }
+
+    /// <summary>Whether such a trial meets the sites' limits.</summary>
+    public bool ConfinesTrial => Sandbox.Kind == SandboxKind.BuiltIn && Sandbox.MissingFeature() is null;
 
     /// <summary>Terminates a confined trainer, even while it starts. This is not a setting.</summary>
     public CancellationToken RunEnded { get; init; }

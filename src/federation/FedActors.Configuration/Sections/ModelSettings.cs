@@ -118,7 +118,8 @@ internal static class ModelSettings
             .CountsNever().OmittedIfUsual().In(OfCluster & NamesCode)
         .Set("files", Texts, o => o.Files,
             "Further files to send with the code, by their paths from its folder, such as [config.json, plugins]. A folder "
-            + "gives its .py, .yaml, .yml and .toml files, without environments, links and hidden files.")
+            + "gives its files, except tables, environments, links, hidden files, files named like secrets, and what .gitignore "
+            + "names. The code's own folder gives only its .py, .yaml, .yml and .toml files.")
             .CountsNever().OmittedIfUsual()
             .In(OfCluster & NamesCode & When("model.code", o => o.Model.CodeDemand, CodeDemand.Same))
         .Set("archive", OwnFile, o => o.Archive,
@@ -264,8 +265,9 @@ internal static class TrainerSettings
             + "sets the limit to three quarters of this machine's memory.")
             .In(OrStart(Process))
         .Section("sandbox", SandboxSettings.Section, o => o.Sandbox,
-            "How this site confines the code that a run brings, and optionally its own.")
-            .OmittedIfUsual().In(Trainers);
+            "How this site confines the code that a run brings, and optionally its own. With start, it applies to the trial of "
+            + "the code on this machine.")
+            .OmittedIfUsual().In(Trainers | SettingScope.Of(SettingPlace.Start));
 
     /// <summary><c>start</c> runs the code on the researcher's machine, to make the initial model.</summary>
     private static SettingScope OrStart(SettingScope scope) => OrAnyNode(scope) | (SettingScope.Of(SettingPlace.Start) & scope);

@@ -11,7 +11,11 @@ internal static class SandboxSettings
     private static readonly SettingScope OwnCode =
         Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare, ModelKind.Module, ModelKind.Torchscript);
 
-    private static readonly SettingScope Confined = Nodes | (SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate)
+    // `start` tries the code on the researcher's machine.
+    private static readonly SettingScope Trials = SettingScope.Of(SettingPlace.Start) & Model(
+        ModelKind.Python, ModelKind.Module, ModelKind.Torchscript);
+
+    private static readonly SettingScope Confined = Nodes | Trials | (SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate)
         & When("trainer.sandbox.installed-code = true", o => o.Trainer.Sandbox.InstalledCode));
 
     public static SettingSection<SandboxOptions> Section { get; } = new SettingSection<SandboxOptions>()
@@ -30,7 +34,7 @@ internal static class SandboxSettings
             .In(Confined)
         .Set("installed-code", Flag, o => o.InstalledCode,
             "Whether the script or network that this file names is also confined. Code that a run brings always is.")
-            .In(OwnCode)
+            .In(OwnCode & Trainers)
         .Set("processes-max", Whole(1, 65_536), o => o.ProcessesMax,
             "Confined code is terminated if it has more processes than this, or more threads than 1024 plus 16 times this.")
             .In(Confined)

@@ -25,7 +25,7 @@ internal static partial class CodePacker
             string folder = FolderOf(model);
             (string Name, string Path)[] files =
             [
-                .. Names(model, code).Select(name => (name, Path.Combine(folder, name))),
+                .. Names(model, code, new ExtraFiles(folder)).Select(name => (name, Path.Combine(folder, name))),
                 .. entry.Checkpoint is null ? [] : new[] { (entry.Checkpoint, model.Checkpoint!) },
             ];
             CodeArchive.RequireSize(files.Sum(file => new FileInfo(file.Path).Length), files.Length);
@@ -35,6 +35,14 @@ internal static partial class CodePacker
         {
             throw new MalformedInputException(entry.File, $"the code cannot be packed: {error.Message}");
         }
+    }
+
+    /// <summary>Returns the imported modules and the parts of listed folders that <see cref="Pack"/> leaves out.</summary>
+    public static IEnumerable<Omission> ListOmissions(ModelOptions model)
+    {
+        var extra = new ExtraFiles(FolderOf(model));
+        string[] packed = [.. Names(model, LocalCode.Of(model)!, extra)];
+        return extra.Omissions.Distinct().Where(omission => !packed.Contains(omission.Name));
     }
 
     /// <summary>Returns the files beside the code that its source names in quotes, but that the archive lacks.</summary>
@@ -70,19 +78,26 @@ internal static partial class CodePacker
 
     private static IEnumerable<string> Suffixes(string path) => Folders(path).Select(folder => path[folder.Length..]);
 
-    private static IEnumerable<string> Names(ModelOptions model, LocalCode code)
+    private static IEnumerable<string> Names(ModelOptions model, LocalCode code, ExtraFiles extra)
     {
         (string folder, string entry) = (FolderOf(model), LocalCode.PathOf(model)!);
         bool isFlower = model.Kind == ModelKind.Flower;
+        string[] listed = [.. Companions(model).Union(extra.Resolve(model.Files))];
 
         // Sites replay a Flower server's record, so they do not need its code.
-        IEnumerable<string> own = !isFlower ? code.Files.Select(file => file.Name)
-            : PythonImports.OfFlowerApp(entry, withServer: false).Prepend(entry).Select(file => NameOf(model, file));
-        string[] names = [.. own.Union(Companions(model)).Union(ExtraFiles.In(folder, model.Files))];
-        IEnumerable<string> sources =
-            names.Where(name => Path.GetExtension(name) == ".py").Select(name => Path.GetFullPath(name, folder));
-        return model.Files is [] ? names : names.Union(PythonImports
-            .OfFiles(isFlower ? PythonImports.FlowerRoots(folder) : [folder], sources).Select(file => NameOf(model, file)));
+        IEnumerable<string> used = !isFlower ? code.Files.Skip(1).Select(file => file.Name)
+            : PythonImports.OfFlowerApp(entry, withServer: false).Select(file => NameOf(model, file));
+        if (model.Files is not [])
+        {
+            IEnumerable<string> sources = used.Union(listed).Append(code.Files[0].Name)
+                .Where(name => Path.GetExtension(name) == ".py").Select(name => Path.GetFullPath(name, folder));
+            used = used.Union(PythonImports
+                .OfFiles(isFlower ? PythonImports.FlowerRoots(folder) : [folder], sources).Select(file => NameOf(model, file)));
+        }
+
+        // Git usually ignores all output of a build, but an assembly cannot do without its references.
+        string[] stated = [.. listed.Prepend(code.Files[0].Name).Distinct()];
+        return stated.Union(model.Kind == ModelKind.Module ? used : extra.DropIgnored(used.Except(stated)));
     }
 
     /// <summary>Returns what code needs without importing it: requirements, its model's class, or native libraries.</summary>

@@ -28,16 +28,18 @@ internal static class TrainerRuntimes
             };
         }
 
+        var environment = new Dictionary<string, string>(command.Environment) { ["PYTHONUSERBASE"] = userBase };
+        if (needs.Options.Kind == SandboxKind.None)
+        {
+            return command with { Environment = environment, Confinement = needs };
+        }
+
+        // joblib's worker processes fail without their entries in /proc.
+        environment["JOBLIB_MULTIPROCESSING"] = "0";
         return command with
         {
             Program = python,
-            Environment = new Dictionary<string, string>(command.Environment)
-            {
-                ["PYTHONUSERBASE"] = userBase,
-
-                // joblib's worker processes fail without their entries in /proc.
-                ["JOBLIB_MULTIPROCESSING"] = "0",
-            },
+            Environment = environment,
             Confinement = needs with
             {
                 Launcher = [python, "-I", "-S", Path.Combine(AppContext.BaseDirectory, "python", "fedactors", "_confine.py")],
@@ -102,8 +104,10 @@ internal static class TrainerRuntimes
         ProcessStartInfo start = (command with { Arguments = ["-c", Question], Directory = null }).ToStartInfo();
 
         // An empty or relative entry would make the node's working directory readable.
-        start.Environment["PYTHONPATH"] = string.Join(
-            ':', command.Environment.GetValueOrDefault("PYTHONPATH", "").Split(':').Where(path => path.StartsWith('/')));
+        string[] folders = command.Environment.GetValueOrDefault("PYTHONPATH", "").Split(Path.PathSeparator);
+        start.Environment["PYTHONPATH"] = string.Join(Path.PathSeparator, folders.Where(Path.IsPathFullyQualified));
+        start.Environment["PYTHONIOENCODING"] = "utf-8";
+        start.StandardOutputEncoding = Encoding.UTF8;
         try
         {
             using Process python = Process.Start(start)!;

@@ -11,6 +11,11 @@ internal static class ConfinedCommand
             return command;
         }
 
+        if (trainer.IsOwnTrial && !trainer.ConfinesTrial)
+        {
+            return command with { Directory = trainer.CarriedFolder };
+        }
+
         string entry = Path.GetFullPath(LocalCode.PathOf(model)!), folder = Path.GetDirectoryName(entry)!;
 
         // Installed code may lie in the kit, whose folder stays unreadable.
@@ -24,7 +29,8 @@ internal static class ConfinedCommand
             trainer.Sandbox with { DataSets = trainer.Sandbox.DataSets.Concat(SandboxSettings.PathsOf(options.Data)) };
         var needs = new Confinement(sandbox, Path.GetFullPath(code))
         {
-            IsCarried = trainer.CarriedFolder is not null,
+            IsCarried = trainer.CarriedFolder is not null && !trainer.IsOwnTrial,
+            Copied = trainer.CarriedFolder is null ? [] : ListSentFiles(Path.GetFullPath(code), sandbox),
             MayUseGpu = options.Device != TrainingDevice.Cpu,
             Ended = trainer.RunEnded,
             Readable =
@@ -33,7 +39,23 @@ internal static class ConfinedCommand
                 .. new[] { model.From?.Path, model.Checkpoint }.OfType<string>().Where(File.Exists),
             ],
         };
-        return sandbox.Kind != SandboxKind.BuiltIn || !SystemCalls.AreKnown ? command with { Confinement = needs }
-            : model.IsOfScript ? TrainerRuntimes.OfPython(command, needs) : TrainerRuntimes.OfTorch(command, needs);
+        bool isBuiltIn = sandbox.Kind == SandboxKind.BuiltIn && SystemCalls.AreKnown;
+
+        // Even without a sandbox the code gets another HOME, in which Python would not find the user's packages.
+        if (model.IsOfScript && (isBuiltIn || sandbox.Kind == SandboxKind.None))
+        {
+            return TrainerRuntimes.OfPython(command, needs);
+        }
+
+        return isBuiltIn ? TrainerRuntimes.OfTorch(command, needs) : command with { Confinement = needs };
+    }
+
+    /// <summary>Leaves out the site's data, and the initial model that the node keeps there under the name of a digest.</summary>
+    private static string[] ListSentFiles(string folder, SandboxOptions sandbox)
+    {
+        string[] data = [.. sandbox.DataSets.Select(path => Path.GetFullPath(path))];
+        return [.. Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Except(data)
+            .Select(file => Path.GetRelativePath(folder, file))
+            .Where(name => name.Split('.') is not [var stem, "safetensors"] || Sha256Digest.ReadName(stem) is null)];
     }
 }

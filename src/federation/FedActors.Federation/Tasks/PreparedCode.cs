@@ -31,6 +31,9 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     /// <summary>Whether nodes supply the rows. Otherwise the code loads data, and may need the rest of its folder.</summary>
     public static bool GetsRows(FederationOptions run) => run is { Model.IsAdapted: false, Data.Source: not DataSource.None };
 
+    /// <summary>Whether <see cref="Run"/> uses the sandbox.</summary>
+    public bool IsConfined(FederationOptions run) => Archive is not null && GetsRows(run) && run.Trainer.ConfinesTrial;
+
     /// <summary>Checks a packed copy that cannot be run here.</summary>
     /// <exception cref="MalformedInputException">A Python file is invalid.</exception>
     public void RequireSyntax(FederationOptions run)
@@ -39,7 +42,7 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
         {
             string copy = Path.Combine(_scratch.FullName, "syntax");
             Archive.ExtractTo(copy);
-            if (PythonSyntax.FlawIn(copy, run.Trainer.Python) is { } flaw)
+            if (PythonSyntax.FlawIn(copy, run.Trainer.Interpreter) is { } flaw)
             {
                 throw new MalformedInputException("the code", $"{flaw}. Correct it, or set trainer.python to a later Python.");
             }
@@ -60,18 +63,21 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     {
         string copy = Path.Combine(_scratch.FullName, "code"), record = Path.Combine(_scratch.FullName, ServerRecord.FileName);
         ModelOptions model = run.Model with { From = null };
-        // Running the packed copy shows now whether a file is missing.
+        TrainerOptions trainer = ServerRecord.Writing(run.Trainer, record);
+
+        // Running the packed copy as a site will shows now whether a file is missing, or whether the sandbox refuses something.
         if (Archive is not null && GetsRows(run))
         {
             Archive.ExtractTo(copy);
             model = Archive.Over(model, copy);
+            trainer = trainer with { CarriedFolder = copy, IsOwnTrial = true };
         }
         else
         {
             RequireSyntax(run);
         }
 
-        int parameters = Write(run with { Model = model, Trainer = ServerRecord.Writing(run.Trainer, record) }, shape, heard);
+        int parameters = Write(run with { Model = model, Trainer = trainer }, shape, heard);
         if (Archive is not null && model.IsAdapted)
         {
             Archive = CodeArchive.Of(Archive.Entry, Archive.Files
@@ -84,7 +90,8 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
 
     /// <summary>Returns a message with the user's own folder instead of that of the packed copy.</summary>
     public string InOwnFolder(string message, ModelOptions model) =>
-        message.Replace(Path.Combine(_scratch.FullName, "code"), CodePacker.FolderOf(model), StringComparison.Ordinal);
+        WorkFolder().Replace(message, _ => CodePacker.FolderOf(model))
+            .Replace(Path.Combine(_scratch.FullName, "code"), CodePacker.FolderOf(model), StringComparison.Ordinal);
 
     public void Dispose()
     {
@@ -114,6 +121,9 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
                 processes.Dispose, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
     }
+
+    [GeneratedRegex(@"/[^\s'""]*fedactors-scratch-\w+/tmp/work")]
+    private static partial Regex WorkFolder();
 
     [GeneratedRegex(@"fedactors\s*\.\s*(features|classes|targets|picture|_)|from\s+fedactors|fedactors\s+as\b"
         + @"|[(=]\s*fedactors\b(?!\.)|sklearn|Lazy|stdin")]

@@ -209,6 +209,13 @@ internal static class ProcessTask
             ModelKind.Cnn => TorchProgram.CommandFor(options, ["cnn", .. options.Model.Layers]),
             _ => TorchProgram.CommandFor(options, SettingType.Kebab(options.Model.Kind)),
         };
+
+        // A module opens the files that its run lists by their relative names. Other modules keep the caller's folder.
+        if (options.Model is { Kind: ModelKind.Module, Files: not [] })
+        {
+            command = command with { Directory = CodePacker.FolderOf(options.Model) };
+        }
+
         command = ConfinedCommand.Of(command, options) with { SilenceMax = options.Trainer.SilenceMax };
         return options.Trainer.MemoryBytesMax is { } most ? command with { MemoryBytesMax = most } : command;
     }
@@ -243,7 +250,7 @@ internal static class ProcessTask
             environment[variable] = $"{options.Trainer.Threads}";
         }
 
-        return new TrainerCommand { Program = options.Trainer.Python, Arguments = [Path.Combine(library, "fedactors", "__main__.py"), script], Directory = Path.GetDirectoryName(script), Environment = environment };
+        return new TrainerCommand { Program = options.Trainer.Interpreter, Arguments = [Path.Combine(library, "fedactors", "__main__.py"), script], Directory = Path.GetDirectoryName(script), Environment = environment };
     }
 }
 

@@ -15,6 +15,12 @@ internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, 
     /// <summary>The part of <see cref="Folder"/> that the trainer can write to.</summary>
     public string Scratch => Path.Combine(Folder.Path, "tmp");
 
+    /// <summary>The trainer's working directory.</summary>
+    public string Work => needs.Copied is [] ? command.Directory ?? needs.Code : Path.Combine(Scratch, "work");
+
+    /// <summary>The size of the code's copy, which does not count against the limit on scratch space.</summary>
+    public long CopiedBytes { get; private set; }
+
     public BuiltInSandbox? Sandbox { get; private set; }
 
     public SharedVectors? Shared { get; private set; }
@@ -25,7 +31,8 @@ internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, 
     public Process Start()
     {
         Directory.CreateDirectory(Scratch);
-        _process = TrainerStarter.Start(Prepare(WorkingFolder()));
+        CopyCode();
+        _process = TrainerStarter.Start(Prepare(Work));
         try
         {
             Group = SystemCalls.AreKnown ? new ProcessGroup(_process.Id) : null;
@@ -65,22 +72,22 @@ internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, 
         Folder.Dispose();
     }
 
-    /// <summary>A run's code works among links to its files, so that it can both read and write relative paths.</summary>
-    private string WorkingFolder()
+    /// <summary>A run's code starts from a copy, so that it can write beside its files. The approved ones stay.</summary>
+    private void CopyCode()
     {
-        if (!needs.IsCarried || OperatingSystem.IsWindows())
+        foreach (string name in needs.Copied)
         {
-            return command.Directory ?? needs.Code;
+            var copy = new FileInfo(Path.Combine(Work, name));
+            copy.Directory!.Create();
+            File.Copy(Path.Combine(needs.Code, name), copy.FullName);
+            CopiedBytes += copy.Length;
         }
-
-        string work = Directory.CreateDirectory(Path.Combine(Scratch, "work")).FullName;
-        foreach (string entry in Directory.GetFileSystemEntries(command.Directory ?? needs.Code))
-        {
-            File.CreateSymbolicLink(Path.Combine(work, Path.GetFileName(entry)), entry);
-        }
-
-        return work;
     }
+
+    /// <summary>Redirects an argument that names one of the code's files to its copy.</summary>
+    private string Redirect(string argument) =>
+        needs.Copied.FirstOrDefault(name => Path.Combine(needs.Code, name) == argument) is { } name
+            ? Path.Combine(Work, name) : argument;
 
     private ProcessStartInfo Prepare(string work)
     {
@@ -110,7 +117,7 @@ internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, 
 
         // Nothing that runs before the confinement may find the run's files in its working directory.
         string program = command.Program.IndexOf('/') > 0 ? Path.GetFullPath(command.Program) : command.Program;
-        string[] words = [.. prefix, program, .. command.Arguments];
+        string[] words = [.. prefix, program, .. command.Arguments.Select(Redirect)];
         TrainerCommand whole = command with
         {
             Program = words[0], Arguments = words[1..], Environment = variables,

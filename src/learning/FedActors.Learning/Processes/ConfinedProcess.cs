@@ -28,6 +28,9 @@ internal sealed class ConfinedProcess : ChildProcess
     /// <summary>The memory that the node created for vectors; null if they travel through the pipe.</summary>
     public SharedVectors? Shared => _launch.Shared;
 
+    /// <inheritdoc cref="ConfinedLaunch.Work"/>
+    public string Work => _launch.Work;
+
     /// <exception cref="TrainerException">The sandbox is unavailable, even in part. The code has not run.</exception>
     public static ConfinedProcess Start(TrainerCommand command, Confinement needs, TimeProvider time)
     {
@@ -156,7 +159,8 @@ internal sealed class ConfinedProcess : ChildProcess
             : usage.Descriptors > GroupUsage.DescriptorsMax
                 ? new(TrainerFailure.Processes, $"its processes had more than {GroupUsage.DescriptorsMax} open files")
             : memory > _memoryBytesMax ? Termination.OfMemory(memory, _memoryBytesMax)
-            : named is null || _launch.Folder.Measure() + usage.UnlinkedDiskBytes is not { } disk ? new(TrainerFailure.Disk,
+            : named is null || _launch.Folder.Measure() + usage.UnlinkedDiskBytes - _launch.CopiedBytes is not { } disk
+                ? new(TrainerFailure.Disk,
                 $"its scratch space had more than {ScratchFolder.EntriesMax} files, or folders that are unreadable or too deep")
             : disk > _options.DiskBytesMax ? new(TrainerFailure.Disk,
                 $"it used {disk >> 20} MB of scratch space; the limit is {_options.DiskBytesMax >> 20} MB "

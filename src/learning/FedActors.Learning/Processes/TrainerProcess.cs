@@ -40,7 +40,8 @@ internal sealed class TrainerProcess : IDisposable
         _process = origin?.Fork() ?? (command.Confinement is { } needs
             ? ConfinedProcess.Start(command, needs, time) : new ChildProcess(Begin(command)));
         _printed = new MinuteCounter(time);
-        _words = new TrainerLog(_process.Errors, printed, command.Directory, command.IsCarried ? CountOutput : null);
+        string? directory = (_process as ConfinedProcess)?.Work ?? command.Directory;
+        _words = new TrainerLog(_process.Errors, printed, directory, command.IsCarried ? CountOutput : null);
         _pipe = new TrainerPipe(_process.Output, _process.Input);
         try
         {

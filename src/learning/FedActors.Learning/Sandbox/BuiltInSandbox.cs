@@ -64,7 +64,7 @@ internal sealed unsafe class BuiltInSandbox(Confinement needs, string address, s
     private void SetLimits(int process, long memoryBytesMax)
     {
         const int FileSize = 1, CoreSize = 4, UserThreads = 6, OpenFiles = 7;
-        long machineThreads = long.Parse(File.ReadAllText("/proc/loadavg").Split(' ', '/')[4]);
+        long machineThreads = long.Parse(File.ReadAllText("/proc/loadavg").Split(' ', '/')[4], CultureInfo.InvariantCulture);
         Lower(process, FileSize, 2 * Math.Max(memoryBytesMax, needs.Options.DiskBytesMax));
         Lower(process, CoreSize, 0);
         Lower(process, UserThreads, machineThreads + (2L * needs.Options.ThreadsMax));

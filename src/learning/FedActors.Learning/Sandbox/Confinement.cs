@@ -7,6 +7,9 @@ internal sealed record Confinement(SandboxOptions Options, string Code)
     /// <summary>Whether a run brought the code, so that nothing that its trainer reports is trusted.</summary>
     public bool IsCarried { get; init; }
 
+    /// <summary>The files of which the trainer gets a writable copy, by their paths in <see cref="Code"/>.</summary>
+    public IReadOnlyList<string> Copied { get; init; } = [];
+
     /// <summary>The trusted command that enters the built-in sandbox; see <see cref="SandboxLauncher"/>.</summary>
     public IReadOnlyList<string> Launcher { get; init; } = [];
 

@@ -71,7 +71,7 @@ internal sealed class GroupUsage
     {
         int at = text.IndexOf($"\n{name}:", StringComparison.Ordinal);
         ReadOnlySpan<char> rest = at < 0 ? "0\n" : text.AsSpan(at + name.Length + 2).TrimStart();
-        return long.Parse(rest[..rest.IndexOfAny(' ', '\n')]);
+        return long.Parse(rest[..rest.IndexOfAny(' ', '\n')], CultureInfo.InvariantCulture);
     }
 
     /// <summary>Returns nothing if the process has ended. File.ReadAllText would fail on a file that the process locks.</summary>

@@ -33,11 +33,8 @@ internal sealed unsafe class LandlockRules : IDisposable
 
     public LandlockRules(int version)
     {
-        const ulong AbstractSocketsAndSignals = 3;
-        _handled = Access.FirstVersion | (version >= 2 ? Access.Refer : 0) | (version >= TruncateVersion ? Access.Truncate : 0)
-            | (version >= SocketsVersion ? Access.Connect : 0);
-        ulong* attributes = stackalloc ulong[] { (ulong)_handled, 0, version >= SignalsVersion ? AbstractSocketsAndSignals : 0 };
-        Handle = Linux.Own(Linux.Require("landlock_create_ruleset", (long)attributes, 3 * sizeof(ulong)));
+        _handled = ChooseHandled(version);
+        Handle = Linux.Own(Linux.Check(CreateRuleset(version), "landlock_create_ruleset"));
     }
 
     [Flags]
@@ -53,11 +50,23 @@ internal sealed unsafe class LandlockRules : IDisposable
         Scratch = Write | List | RemoveFolder | RemoveFile | MakeFolder | MakeFile | MakeSocket | Refer | Connect,
     }
 
-    /// <summary>The kernel's Landlock version; 0 if it has none.</summary>
+    /// <summary>The latest Landlock version whose features the kernel accepts; 0 if it has none.</summary>
     public static int KernelVersion =>
-        SystemCalls.AreKnown ? (int)Math.Max(0, Linux.Call("landlock_create_ruleset", 0, 0, 1)) : 0;
+        SystemCalls.AreKnown ? FindVersion((int)Linux.Call("landlock_create_ruleset", 0, 0, 1), IsAccepted) : 0;
 
     public SafeFileHandle Handle { get; }
+
+    /// <summary>Steps down from the reported version, because some vendors' kernels lack a part of what they report.</summary>
+    public static int FindVersion(int reported, Func<int, bool> isAccepted)
+    {
+        int version = Math.Max(0, reported);
+        while (version > 0 && !isAccepted(version))
+        {
+            version--;
+        }
+
+        return version;
+    }
 
     public void Allow(Confinement needs, string scratch, int process)
     {
@@ -79,6 +88,26 @@ internal sealed unsafe class LandlockRules : IDisposable
     {
         Handle.Dispose();
         _pinned.ForEach(file => file.Dispose());
+    }
+
+    private static Access ChooseHandled(int version) => Access.FirstVersion | (version >= 2 ? Access.Refer : 0)
+        | (version >= TruncateVersion ? Access.Truncate : 0) | (version >= SocketsVersion ? Access.Connect : 0);
+
+    private static long CreateRuleset(int version)
+    {
+        const ulong AbstractSocketsAndSignals = 3;
+        ulong scopes = version >= SignalsVersion ? AbstractSocketsAndSignals : 0;
+        ulong* attributes = stackalloc ulong[] { (ulong)ChooseHandled(version), 0, scopes };
+        return Linux.Call("landlock_create_ruleset", (long)attributes, 3 * sizeof(ulong));
+    }
+
+    /// <summary>Only the errors for unknown features count. A shortage of descriptors must not weaken the sandbox.</summary>
+    private static bool IsAccepted(int version)
+    {
+        const int TooBig = 7;
+        long result = CreateRuleset(version);
+        using SafeFileHandle? ruleset = result < 0 ? null : Linux.Own(result);
+        return -result is not (Linux.Invalid or TooBig);
     }
 
     /// <summary>Landlock has no rules that deny, so a folder with a hidden path below it is allowed entry by entry.</summary>

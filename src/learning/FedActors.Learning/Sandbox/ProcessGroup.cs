@@ -33,7 +33,8 @@ internal sealed unsafe class ProcessGroup : IDisposable
 
     public int[] Members() =>
     [
-        .. Directory.EnumerateDirectories("/proc").Select(path => int.TryParse(Path.GetFileName(path), out int id) ? id : 0)
+        .. Directory.EnumerateDirectories("/proc")
+            .Select(path => int.TryParse(Path.GetFileName(path), CultureInfo.InvariantCulture, out int id) ? id : 0)
             .Where(id => id == _leader || Check(id) == 0),
     ];
 

@@ -25,8 +25,8 @@ internal static class SandboxEnvironment
     public static Dictionary<string, string> Of(string scratch, IReadOnlyDictionary<string, string> own)
     {
         Dictionary<string, string> all = Copy(Inherited);
-        all["HOME"] = all["TMPDIR"] = all["TEMP"] = scratch;
-        all["USER"] = "fedactors";
+        all["HOME"] = all["TMPDIR"] = all["TEMP"] = all["USERPROFILE"] = scratch;
+        all["USER"] = all["USERNAME"] = "fedactors";
         all["PYTHONDONTWRITEBYTECODE"] = "1";
 
         // Diagnostics need named pipes, and W^X needs a file above the limit on file sizes.

@@ -27,7 +27,8 @@ internal static unsafe class SandboxLauncher
         Linux.Check(UnixSocket.Connect(node, address), address);
         (byte[] filter, int[] files) = UnixSocket.Receive(node);
         Linux.Require("close_range", 3, int.MaxValue, MarkCloseOnExec);
-        Linux.Require("dup3", files[1], int.Parse(Environment.GetEnvironmentVariable(SharedVariable)!));
+        Linux.Require("dup3", files[1],
+            int.Parse(Environment.GetEnvironmentVariable(SharedVariable)!, CultureInfo.InvariantCulture));
         Linux.Require("prctl", NoNewPrivileges, 1);
         int* capabilities = stackalloc int[] { CapabilityVersion, 0, 0, 0, 0, 0, 0, 0 };
         Linux.Require("capset", (long)capabilities, (long)(capabilities + 2));

@@ -58,13 +58,15 @@ internal sealed record SandboxOptions
     public static string Resolve(string path) => Linux.RealPath(path)
         ?? Path.Join(Resolve(Path.GetDirectoryName(Path.GetFullPath(path))!), Path.GetFileName(path));
 
-    private string? MissingFeature()
+    /// <summary>Returns why this machine cannot run the built-in sandbox, without a final full stop, or null if it can.</summary>
+    public string? MissingFeature()
     {
         const string Yama = "/proc/sys/kernel/yama/ptrace_scope";
         return !SystemCalls.AreKnown ? "it needs Linux on x64 or Arm64"
-            : LandlockVersion < 1 ? "it needs Landlock. Use Linux 5.13 or later with landlock in the boot parameter lsm"
-            : !SeccompFilter.IsSupported ? "it needs seccomp with user notifications. Allow the seccomp system call"
-            : File.Exists(Yama) && int.Parse(File.ReadAllText(Yama)) > (Environment.IsPrivilegedProcess ? 2 : 1)
+            : LandlockVersion < 1 ? "it needs Landlock. Use a kernel that has it, with landlock in the boot parameter lsm"
+            : !SeccompFilter.IsSupported ? "it needs seccomp with user notifications, which are forbidden or already in use"
+            : File.Exists(Yama)
+                && int.Parse(File.ReadAllText(Yama), CultureInfo.InvariantCulture) > (Environment.IsPrivilegedProcess ? 2 : 1)
                 ? "the node may not inspect its own child processes. Set kernel.yama.ptrace_scope to 1"
             : null;
     }

@@ -11,17 +11,12 @@ internal sealed class SeccompFilter
     private const uint Unsupported = Error | Linux.Unsupported;
     private const ushort Load = 0x20, And = 0x54, JumpIfEqual = 0x15, Return = 0x06;
 
+    private static readonly Lazy<bool> Listens = new(TryListener);
+
     private readonly List<Instruction> _program = [];
 
-    public static unsafe bool IsSupported
-    {
-        get
-        {
-            const int IsActionAvailable = 2;
-            uint action = AskBroker;
-            return Linux.Call("seccomp", IsActionAvailable, 0, (long)&action) == 0;
-        }
-    }
+    /// <summary>Whether a process can install a filter with a listener. A process can inherit only one, as under WSL 2.</summary>
+    public static bool IsSupported => Listens.Value;
 
     public static byte[] For(int process, int landlock)
     {
@@ -37,6 +32,24 @@ internal sealed class SeccompFilter
         filter.Add(SystemCalls.Harmless, Allow);
         filter._program.Add(new(Return, 0, 0, Unknown));
         return MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(filter._program)).ToArray();
+    }
+
+    /// <summary>Installs a filter that allows everything, on a thread that then ends. It binds no other thread.</summary>
+    private static unsafe bool TryListener()
+    {
+        const int NoNewPrivileges = 38, SetFilter = 1, NewListener = 8, KeepSpeculation = 4;
+        long listener = -1;
+        var thread = new Thread(() =>
+        {
+            var allow = new Instruction(Return, 0, 0, Allow);
+            long* program = stackalloc long[] { 1, (long)&allow };
+            Linux.Call("prctl", NoNewPrivileges, 1);
+            listener = Linux.Call("seccomp", SetFilter, NewListener | KeepSpeculation, (long)program);
+        });
+        thread.Start();
+        thread.Join();
+        using IDisposable? closed = listener < 0 ? null : Linux.Own(listener);
+        return listener >= 0;
     }
 
     private static Case Is(int argument, int value, uint action) => new(argument, -1, value, action);

@@ -53,5 +53,6 @@ internal static class SystemCalls
 
     private static Dictionary<string, int> Parse(string table) =>
         table.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(entry => entry.Split(':'))
-            .Where(parts => parts[IsArm ? 2 : 1] != "").ToDictionary(parts => parts[0], parts => int.Parse(parts[IsArm ? 2 : 1]));
+            .Where(parts => parts[IsArm ? 2 : 1] != "")
+                .ToDictionary(parts => parts[0], parts => int.Parse(parts[IsArm ? 2 : 1], CultureInfo.InvariantCulture));
 }
