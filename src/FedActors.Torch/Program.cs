@@ -40,7 +40,7 @@ static int Serve(string[] arguments)
         return 2;
     }
 
-    torch.set_num_threads(int.Parse(Environment.GetEnvironmentVariable("OMP_NUM_THREADS") ?? "1"));
+    torch.set_num_threads(int.Parse(Environment.GetEnvironmentVariable("OMP_NUM_THREADS") ?? "1", CultureInfo.InvariantCulture));
     TrainerLoop.Run(new NetworkTrainer(source, Environment.GetEnvironmentVariable("FEDACTORS_DEVICE") ?? "cpu"));
     return 0;
 }

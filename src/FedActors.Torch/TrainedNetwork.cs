@@ -22,10 +22,17 @@ public sealed class TrainedNetwork : IDisposable
         _schema = card.Schema;
         TrainerMessage.Start start = (_schema is null ? StartOf(file, card) : NetworkScores.StartOf(_schema)) with
         {
-            Settings = JsonSerializer.SerializeToElement(settings),
+            Settings = NetworkSettings.Merge(card.Settings, settings),
         };
-        _network = source?.Create(start, new NetworkContext(start), CPU) ?? throw new ArgumentException(
+        var context = new NetworkContext(start);
+        _network = source?.Create(start, context, CPU) ?? throw new ArgumentException(
             $"{path} does not hold a cnn, resnet18 or lstm. For your own network, use Load<TModule> or LoadScript.");
+        if (context.HasReadSettings && card.Settings is null && settings is null)
+        {
+            Console.Error.WriteLine($"fedactors: warning: {path} does not record model.settings, so the network uses its "
+                + "fallback values. If the run set any, pass them to Load.");
+        }
+
         var tensors = new NetworkTensors(Module);
         if (_schema is not null)
         {
@@ -47,9 +54,9 @@ public sealed class TrainedNetwork : IDisposable
     /// <param name="path">A model file, or the directory of a run's results.</param>
     public static TrainedNetwork Load(string path) => new(path, null);
 
-    /// <summary>Loads your own network.</summary>
+    /// <summary>Loads your own network, with the <c>model.settings</c> that the file records.</summary>
     /// <param name="path">A model file, or the directory of a run's results.</param>
-    /// <param name="settings">The values that the constructor reads, such as <c>new { width = 32 }</c>.</param>
+    /// <param name="settings">Further values, as in a site's <c>trainer.settings</c>: <c>new { folder = "scans" }</c>.</param>
     public static TrainedNetwork Load<TModule>(string path, object? settings = null)
         where TModule : nn.Module<Tensor, Tensor> => new(path, NetworkSource.Of(() => typeof(TModule)), settings);
 

@@ -35,7 +35,7 @@ internal static class Options
         text => ulong.TryParse(text, out ulong seed) && seed <= long.MaxValue ? seed : null);
 
     public static Option<int?> Count(string name, string description) => Checked<int?>(name, "N", description, "a whole number, 1 or more",
-        text => int.TryParse(text, out int count) && count >= 1 ? count : null);
+        text => int.TryParse(text, CultureInfo.InvariantCulture, out int count) && count >= 1 ? count : null);
 
     public static Option<int?> Port(string name, string description) =>
         Checked<int?>(name, "N", description, $"a port from 1 to {ushort.MaxValue}",

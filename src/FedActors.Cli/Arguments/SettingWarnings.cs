@@ -15,7 +15,8 @@ internal static class SettingWarnings
     /// <summary>Reads a run file and warns about settings that have no effect in the given command.</summary>
     public static FederationOptions Read(SettingPlace place, ConfigSection root)
     {
-        FederationOptions options = FederationReader.ReadAlone(root);
+        bool needsNoStrategy = place is SettingPlace.Start or SettingPlace.AnyFile;
+        FederationOptions options = needsNoStrategy ? FederationReader.ReadForCluster(root) : FederationReader.ReadAlone(root);
         Print(IneffectiveSettings.In(place, root, options));
         return options;
     }

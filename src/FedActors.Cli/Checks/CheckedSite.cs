@@ -21,7 +21,8 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
             NodeOptions node = NodeReader.Read(root);
             SettingWarnings.Print(node.Ineffective);
             FederationOptions? run = runFile is null ? null
-                : FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
+                : FederationReader.ReadAlone(
+                    ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []), node.Federation.Strategy.Catalogue);
             return Of(node, run, dataSet ?? run?.Data.RequestForSites.Set);
         }
 

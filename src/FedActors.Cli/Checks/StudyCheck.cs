@@ -25,7 +25,7 @@ internal static class StudyCheck
         }
 
         FederationOptions? run = runFile is null ? null
-            : FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
+            : FederationReader.ReadForCluster(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
         return run?.Study is null ? null : (NodeReader.Read(root),
             dataSet is null ? run : run with { Data = run.Data with { Request = run.Data.Request with { Set = dataSet } } });
     }

@@ -19,7 +19,8 @@ internal static class ProjectFile
             root.RequiredString("purpose"),
             [.. (Listed(root, "people") ?? throw root.Error("people", "list the people by name."))
                 .Select(person => MemberOf(root, person, keyOf))],
-            DateOnly.TryParseExact(root.RequiredString("ends"), "yyyy-MM-dd", out DateOnly ends) ? ends
+            DateOnly.TryParseExact(root.RequiredString("ends"), "yyyy-MM-dd", CultureInfo.InvariantCulture, default, out var ends)
+                ? ends
                 : throw root.Error("ends", "expected the project's last day, such as \"2030-12-31\"."))
         {
             Sites = Listed(root, "sites"), Columns = Listed(root, "columns"), Methods = Listed(root, "methods"),

@@ -36,7 +36,8 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         DateTimeOffset now = DateTimeOffset.UtcNow;
 
         // Describe the run as the seed node will read it.
-        var asked = RunDescription.Of(FederationReader.ReadText(EffectiveConfiguration.Json(placed), "the run"));
+        var asked = RunDescription.Of(
+            FederationReader.ReadText(EffectiveConfiguration.Json(placed), "the run", placed.Strategy.Catalogue));
         if ((project.People.Contains(Member) ? project.Excess(asked, run.Methods, now)
             : $"the project {name} does not list {ProjectSummary.Describe(Member)}") is not { } problem)
         {

@@ -75,7 +75,8 @@ internal static class PredictCommand
         : model()?.Cox?.Baseline is not [.., { Time: var end }]
         ? throw new UsageException("--time needs a Cox model with one baseline hazard: fit the model with baseline = "
             + "\"common\" and no strata.")
-        : [.. texts.Select(text => double.TryParse(text, NumberStyles.Float, provider: null, out double time) && time >= 0 && time <= end
+        : [.. texts.Select(text =>
+            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double time) && time >= 0 && time <= end
             ? time : throw new UsageException($"--time is {text}; expected a number from 0 to {end}, the last time covered by "
                 + "the baseline hazard.")).Distinct()];
 

@@ -34,7 +34,8 @@ internal static class SeedSettings
     public static (int Part, int Parts)? Partition(string? text, PeerRole role) => text is null ? null
         : role != PeerRole.Node ? throw new UsageException($"--partition {text} cannot be used with --role "
             + $"{JsonAnswer.Word(role)}, because only nodes train.")
-        : text.Split('/') is [var first, var second] && int.TryParse(first, out int part) && int.TryParse(second, out int parts) && part >= 1 && part <= parts ? (part, parts)
+        : text.Split('/') is [var first, var second] && int.TryParse(first, CultureInfo.InvariantCulture, out int part)
+            && int.TryParse(second, CultureInfo.InvariantCulture, out int parts) && part >= 1 && part <= parts ? (part, parts)
         : throw new UsageException($"--partition is '{text}'; expected I/N with I from 1 to N, for example 2/5.");
 
     /// <summary>

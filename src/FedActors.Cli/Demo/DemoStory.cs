@@ -62,7 +62,7 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
     /// <returns>The scores of the model before the join.</returns>
     private DemoScores Join()
     {
-        string digits = string.Join(" and ", Newcomer.Digits);
+        string digits = InvariantText.Join(" and ", Newcomer.Digits);
         DemoScores Score()
         {
             FetchModel();

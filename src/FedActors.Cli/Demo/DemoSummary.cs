@@ -21,7 +21,7 @@ internal sealed class DemoSummary(DemoResult result, DemoFolder folder, double s
         ["model", "trained on", "those digits", "all digits"],
         .. result.Alone.Select(own => (string[])
         [
-            $"{own.Site.Name} alone", string.Join(' ', own.Site.Digits),
+            $"{own.Site.Name} alone", InvariantText.Join(' ', own.Site.Digits),
             Figures.Percent(own.Scores.On(own.Site.Digits).Accuracy), Figures.Percent(own.Scores.Overall.Accuracy),
         ]),
         ["the federation", "0 to 9", "", Figures.Percent(result.Federation.Overall.Accuracy)],

@@ -12,7 +12,7 @@ internal static class ErrorLine
         Print(MessageOf(cause));
         if (Environment.GetEnvironmentVariable("FEDACTORS_DEBUG") == "1")
         {
-            Console.Error.WriteLine(error);
+            Console.Error.WriteLine($"{error}");
         }
 
         return CodeOf(cause);

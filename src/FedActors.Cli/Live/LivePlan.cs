@@ -80,7 +80,7 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
         return
         [
             .. run, "data.source=declared", "partition=null", $"data.declared.classes={examples.ClassCount}",
-            examples.Picture is { } picture ? $"data.declared.picture=[{string.Join(',', picture.ToArray())}]"
+            examples.Picture is { } picture ? $"data.declared.picture=[{InvariantText.Join(',', picture.ToArray())}]"
                 : $"data.declared.features={examples.FeatureCount}",
         ];
     }

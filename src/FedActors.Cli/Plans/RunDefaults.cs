@@ -33,7 +33,7 @@ internal static class RunDefaults
     {
         const string Automatic = "training.automatic=true";
         ConfigSection root = parseWith(Automatic);
-        FederationOptions tried = FederationReader.ReadAlone(root);
+        FederationOptions tried = FederationReader.ReadForCluster(root);
         string[] compression = tried is { Study: null, Run.AllowsAutomaticCompression: true }
             && !root.HasValue("compression") ? ["compression.automatic=true"] : [];
 
@@ -42,7 +42,9 @@ internal static class RunDefaults
             : tried.Model.Kind == ModelKind.Resnet18 ? ["training.learning-rate=0.003"]
             : isGenerated ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
         // A client of another framework keeps the plain averaging that it was written for.
+        // What automatic training does with a strategy depends on the strategy, so it must be at hand.
         return tried is { IsAutomatic: true, Model.IsAdapted: false }
+            && tried.Strategy.Create(tried.Run.Local) is not RemoteStrategy
             ? [Automatic, .. manual, .. compression] : [.. manual, .. compression];
     }
 

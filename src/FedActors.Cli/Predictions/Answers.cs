@@ -85,7 +85,10 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
     {
         // Excel needs the byte order mark to recognise UTF-8. Other programs would read the mark as part of the first column
         // name.
-        using var text = new StreamWriter(file, new UTF8Encoding(encoderShouldEmitUTF8Identifier: HasDecimalCommas && To is not null), leaveOpen: true);
+        bool hasOtherLetters = !Ascii.IsValid(string.Concat([.. kept, .. classes]));
+        bool isForExcel = HasDecimalCommas || (OperatingSystem.IsWindows() && hasOtherLetters);
+        var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: isForExcel && To is not null);
+        using var text = new StreamWriter(file, encoding, leaveOpen: true);
         var csv = new PredictionCsv(text, HasDecimalCommas)
         {
             IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores, Explains = predictor.Explains,
@@ -153,7 +156,8 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
 
     /// <summary>Formats a text cell, with a leading apostrophe if a spreadsheet would evaluate it as a formula.</summary>
     private string Text(string cell) =>
-        cell.Length > 0 && Formulas.Contains(cell[0]) && !double.TryParse(hasDecimalCommas ? cell.Replace(',', '.') : cell, out _) ? Quoted($"'{cell}") : Quoted(cell);
+        cell.Length > 0 && Formulas.Contains(cell[0]) && !double.TryParse(hasDecimalCommas
+            ? cell.Replace(',', '.') : cell, CultureInfo.InvariantCulture, out _) ? Quoted($"'{cell}") : Quoted(cell);
 
     private string Quoted(string cell) =>
         cell.AsSpan().ContainsAny("\"\r\n") || cell.Contains(_delimiter, StringComparison.Ordinal) ? $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : cell;

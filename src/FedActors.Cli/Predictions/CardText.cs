@@ -13,6 +13,11 @@ internal static class CardText
             yield return $"model: {model.Kind}{hidden}";
         }
 
+        if (card.Settings is not (null or ModelOptions.NoSettings))
+        {
+            yield return $"model.settings: {card.Settings}";
+        }
+
         if (card.Schema is not { } schema)
         {
             yield break;
@@ -47,7 +52,7 @@ internal static class CardText
     }
 
     private static string Word<TEnum>(TEnum value)
-        where TEnum : struct, Enum => value.ToString().ToLowerInvariant();
+        where TEnum : struct, Enum => $"{value}".ToLowerInvariant();
 
     private static string Scale(double mean, double deviation) => mean == 0 && deviation == 1 ?
         "unscaled" : $"mean {Number(mean)}, standard deviation {Number(deviation)}";

@@ -36,7 +36,8 @@ internal sealed class CutOffPredictor(IPredictor model, IReadOnlyList<string> cl
 
         int sign = option.LastIndexOf('=');
         int flagged = sign < 0 ? 1 : classes.ToList().FindIndex(name => CategoryKey.Of(name) == CategoryKey.Of(option[..sign]));
-        return flagged >= 0 && double.TryParse(option.AsSpan(sign + 1), NumberStyles.Float, provider: null, out double cutOff)
+        return flagged >= 0
+            && double.TryParse(option.AsSpan(sign + 1), NumberStyles.Float, CultureInfo.InvariantCulture, out double cutOff)
             && cutOff is >= 0 and <= 1 ? new(model, classes, flagged, cutOff)
             : throw new UsageException($"--cut-off is {option}; expected the class \"{classes[0]}\" or \"{classes[1]}\" and a "
                 + $"probability from 0 to 1, as in {classes[1]}=0.05.");

@@ -18,7 +18,7 @@ internal static class NetworkPredictions
                     + $"({ShownText.Shorten(digest, 12, "")}), so the predictions may be wrong. To get that code: {export}"]);
             }
 
-            return run;
+            return WithSettingsOf(card, run);
         }
 
         bool isOwn = card.Architecture is null && ModelSource.OpenFitted(parsed) is null
@@ -47,6 +47,19 @@ internal static class NetworkPredictions
         return answers.Write(predictor, card with { Schema = schema }, shown, each);
     }
 
+    /// <summary>The weights fit only the settings of their training. A value can name a file, so they are shown.</summary>
+    private static FederationOptions WithSettingsOf(ModelCard card, FederationOptions run)
+    {
+        if (card.Settings is not { } trained || card.Settings == run.Model.Settings)
+        {
+            return run;
+        }
+
+        ErrorLine.Warn([$"the code gets the model.settings that the model file records, not those of the configuration: "
+            + $"{trained}. To override one, set it in trainer.settings."]);
+        return run with { Model = run.Model with { Settings = trained } };
+    }
+
     /// <summary>A run that records a schema also records a dense model's architecture. Other programs record neither.</summary>
     private static bool IsDense(string path, ModelCard card, ParseResult parsed) =>
         card.RunId is null || ((card.Schema is null || ModelSource.HasOtherSchema(parsed)) && HasOnlyDenseLayers(path));
@@ -68,6 +81,6 @@ internal static class NetworkPredictions
     private static FederationOptions Read(string config, string[] changes)
     {
         ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(config), changes);
-        return root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadAlone(root);
+        return root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadForCluster(root);
     }
 }

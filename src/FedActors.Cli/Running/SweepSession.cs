@@ -17,7 +17,8 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         {
             stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped after {Figures.Count(results.Count, "run")} of "
                 + $"{_sweep.Runs}. To repeat the sweep: {command}");
-            string length = _sweep.Trials[0].Rounds is null ? $" of {string.Join(", then ", _sweep.Rungs)} {plan.Unit}s" : "";
+            string length = _sweep.Trials[0].Rounds is null
+                ? $" of {InvariantText.Join(", then ", _sweep.Rungs)} {plan.Unit}s" : "";
             Say($"{plan.Options.Name}: {Figures.Count(_sweep.Trials.Count, "trial")}, {Figures.Count(_sweep.Runs, "run")}{length}");
             MetricGoal? metric = plan.By == ModelMeasure.Named ? plan.Options.Run.Goal : null;
             foreach (TrialResult result in _sweep.Run((trial, rounds) => train(trial, rounds, plan.By, stop.Token) with { Metric = metric }))

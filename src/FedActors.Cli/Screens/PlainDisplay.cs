@@ -77,7 +77,7 @@ internal sealed class PlainDisplay
         string time = _job.IsVirtualTime ? $"  virtual {Figures.Seconds(row.ClosedSeconds)}" : "";
         string left = RunProgress.Remaining(row.Round, _job.CommittedBefore, _job.Rounds, row.WallSeconds) is { } rest
             && row.Round < _job.Rounds && !EndsItself ? $"  ETA {Figures.Seconds(rest)}" : "";
-        Write($"round {row.Round.ToString().PadLeft(width)} of {_job.Rounds}  {Figures.Quality(row.Accuracy, row.Loss)}" +
+        Write($"round {$"{row.Round}".PadLeft(width)} of {_job.Rounds}  {Figures.Quality(row.Accuracy, row.Loss)}" +
             (row.ValidationLoss is { } validated ? $"  validation loss {Figures.Loss(validated)}" : "") +
             (row.Named is null ? "" : $"  {MetricText.Named(row.NamedMetrics, "  ")}") +
             $"  counted {row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}/{row.Asked}  late {row.Stragglers}  vanished {row.Dropouts}  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +

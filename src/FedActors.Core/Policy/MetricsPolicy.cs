@@ -35,6 +35,9 @@ public sealed record MetricsPolicy
     /// <summary>Returns this policy restricted to the metrics that the run is allowed to receive.</summary>
     public MetricsPolicy Within(SiteMetrics promised) => this with { Allowed = Allowed & promised };
 
+    /// <summary>A record's usual text in the invariant culture, because a node stores it with finished updates.</summary>
+    public override string ToString() => $"{nameof(MetricsPolicy)} {{ Allowed = {Allowed}, Bound = {Bound}, Noise = {Noise} }}";
+
     public bool Allows(SiteMetrics metric) => Allowed.HasFlag(metric);
 
     /// <summary>Returns the example count that the site may announce: the true count, or at most 1 if it is withheld.</summary>

@@ -123,7 +123,7 @@ public sealed record SitePolicy
         }
 
         return Dimensions.Count > 0 && !(dimension is { } known && Dimensions.Contains(known))
-            ? Refusal("models", terms, $"its model has {(dimension is null ? "an unknown number of" : $"{dimension}")} parameters", string.Join(", ", Dimensions))
+            ? Refusal("models", terms, $"its model has {(dimension is null ? "an unknown number of" : $"{dimension}")} parameters", InvariantText.Join(", ", Dimensions))
             : null;
     }
 

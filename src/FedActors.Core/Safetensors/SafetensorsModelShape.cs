@@ -38,8 +38,8 @@ internal static class SafetensorsModelShape
                 wanted.Remove(entry.Name, out TensorShape? tensor), $"tensor '{entry.Name}' is not part of the model, whose {expected.Tensors.Count} tensors have other names.");
             SafetensorsFault.ShapeMismatch.Require(
                 entry.Shape.SequenceEqual(tensor!.Dimensions.Select(size => (ulong)size)),
-                $"tensor '{entry.Name}' has the shape [{string.Join(", ", entry.Shape)}]; the model expects "
-                + $"[{string.Join(", ", tensor.Dimensions)}].");
+                $"tensor '{entry.Name}' has the shape [{InvariantText.Join(", ", entry.Shape)}]; the model expects "
+                + $"[{InvariantText.Join(", ", tensor.Dimensions)}].");
         }
 
         SafetensorsFault.ShapeMismatch.Require(

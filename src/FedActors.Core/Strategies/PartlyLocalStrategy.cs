@@ -97,5 +97,6 @@ internal static class LayerOrder
     public static string LayerOf(TensorShape tensor) => tensor.Name.LastIndexOf('.') is > 0 and var dot ? tensor.Name[..dot] : tensor.Name;
 
     /// <summary>Returns the number at the end of a layer's name, so that "fc10" sorts after "fc2".</summary>
-    private static int Number(string layer) => int.TryParse(layer.AsSpan(layer.AsSpan().LastIndexOfAnyExceptInRange('0', '9') + 1), out int number) ? number : -1;
+    private static int Number(string layer) => int.TryParse(layer.AsSpan(
+        layer.AsSpan().LastIndexOfAnyExceptInRange('0', '9') + 1), CultureInfo.InvariantCulture, out int number) ? number : -1;
 }

@@ -28,6 +28,12 @@ internal sealed class StrategyCatalogue
         ("fedbn", settings => new FedBn(settings)),
     ]);
 
+    /// <summary>
+    /// The catalogue of a process that only reads or submits a run. It has the built-in strategies, and lets a run name another,
+    /// which the seed node checks.
+    /// </summary>
+    public static StrategyCatalogue Open { get; } = new(BuiltIn._makers);
+
     /// <summary>All names, in the order in which they were added.</summary>
     public IReadOnlyList<string> Names => [.. _makers.Select(maker => maker.Name)];
 

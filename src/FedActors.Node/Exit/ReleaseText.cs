@@ -6,8 +6,9 @@ namespace FedActors.Node.Exit;
 internal static class ReleaseText
 {
     public static string Of(AggregatorMessage.Hello hello) => $"joined with weight {hello.Examples}"
-        + (hello.Capabilities?.ExamplesPerClass is { } counts ? $", rows by class {string.Join(", ", counts)}" : "")
-        + (hello.Capabilities?.Classes is { } classes ? $", the numbers of its classes ({string.Join(", ", classes)})" : "")
+        + (hello.Capabilities?.ExamplesPerClass is { } counts ? $", rows by class {InvariantText.Join(", ", counts)}" : "")
+        + (hello.Capabilities?.Classes is { } classes
+            ? $", the numbers of its classes ({InvariantText.Join(", ", classes)})" : "")
         + (hello.Capabilities?.Code is { } code ? $", code {code}" : "")
         + "; heartbeats repeat this information and add the machine's core count, memory and link speed, "
         + "whether a transfer is under way, and which changes to the run this site would refuse";

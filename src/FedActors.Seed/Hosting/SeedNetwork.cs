@@ -43,6 +43,7 @@ internal sealed class SeedNetwork : IDisposable
                 new PageEndpoint(new Page.PageSource(view, kit, time)).Map(app);
                 new CatalogueEndpoint(view, time).Map(app);
                 new FailureEndpoint(view).Map(app);
+                new ModelFileEndpoint(view).Map(app);
             },
             Limits = options.Limits,
             Metrics = _metrics,

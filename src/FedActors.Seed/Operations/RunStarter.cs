@@ -1,9 +1,11 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>Registers the queued and concurrent runs that operators start, within the limit on active runs.</summary>
+/// <param name="installed">The seed node's own options, which have its strategies and methods.</param>
 /// <param name="runsMax">The number of runs that may compute at once.</param>
 internal sealed class RunStarter(
-    SeedState state, RunCatalog runs, SiteDirectory sites, RunUploads uploads, MethodCatalogue methods, int runsMax, ILogger log)
+    SeedState state, RunCatalog runs, SiteDirectory sites, RunUploads uploads, FederationOptions installed, int runsMax,
+    ILogger log)
 {
     // Serialises the starts that compete for the last place.
     private readonly Lock _gate = new();
@@ -24,8 +26,9 @@ internal sealed class RunStarter(
         {
             run = StartedRuns.Check(
                 runs.Store.Blobs, settings, by, log,
-                study => new StudyStart(runs, roster).Complete(study with { Methods = methods }),
-                caller.SeesAll ? null : digest => isRestart || uploads.MayStartFrom(digest, caller.Identity));
+                study => new StudyStart(runs, roster).Complete(study with { Methods = installed.Methods }),
+                caller.SeesAll ? null : digest => isRestart || uploads.MayStartFrom(digest, caller.Identity),
+                installed.Strategy.Catalogue);
             if (caller.MayStartIn(run.Project))
             {
                 StoredProjects.Require(runs.Store, run, TimeProvider.System.GetUtcNow());

@@ -31,7 +31,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         _members = new MemberList(state, Catalog, participation, Sites.Presence);
         Expiries = new ExpiryWatch(kit);
         _uploads = new RunUploads(Catalog, Blobs);
-        _starter = new RunStarter(state, Catalog, Sites, _uploads, options.Federation.Methods, options.Limits.RunsMax, log);
+        _starter = new RunStarter(state, Catalog, Sites, _uploads, options.Federation, options.Limits.RunsMax, log);
         OwnRun = options.HasRun ? options.Federation : null;
         Sites.Presence.Connected = () => Leader?.PollNow();
     }

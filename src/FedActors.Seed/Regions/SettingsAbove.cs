@@ -37,7 +37,8 @@ internal static class SettingsAbove
                 path[..^1].Aggregate(settings, (section, inner) => section[inner]!)[path[^1]] = JsonNode.Parse(above[name]);
             }
 
-            FederationOptions read = FederationReader.ReadStored(settings.ToJsonString(), "the merged settings");
+            FederationOptions read =
+                FederationReader.ReadStored(settings.ToJsonString(), "the merged settings", own.Strategy.Catalogue);
             return own with { Strategy = read.Strategy, Run = read.Run };
         }
         catch (Exception error) when (error is HoconException or JsonException or ArgumentException)

@@ -7,11 +7,13 @@ internal static class StartedRuns
     /// <exception cref="MalformedInputException">The settings are invalid.</exception>
     /// <param name="completeStudy">Validates and completes a run of analyses.</param>
     /// <param name="mayStartFrom">Limits <c>model.from</c> to some stored models; null to allow any.</param>
+    /// <param name="strategies">The strategies that this seed node has installed; null for the built-in ones.</param>
     public static FederationOptions Check(
         IBlobStore blobs, string settings, string by, ILogger? log = null,
-        Func<FederationOptions, FederationOptions>? completeStudy = null, Func<Sha256Digest, bool>? mayStartFrom = null)
+        Func<FederationOptions, FederationOptions>? completeStudy = null, Func<Sha256Digest, bool>? mayStartFrom = null,
+        StrategyCatalogue? strategies = null)
     {
-        FederationOptions options = WithWeights(blobs, () => ReadSubmitted(settings, log, mayStartFrom));
+        FederationOptions options = WithWeights(blobs, () => ReadSubmitted(settings, log, mayStartFrom, strategies));
         string? flaw = options.Data.IsOfFiles
             ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} refers to files, which seed nodes do not "
                 + "have. Set data.source = declared, so that each node reads its own data."
@@ -81,11 +83,17 @@ internal static class StartedRuns
     public static FederationOptions OptionsOf(FederationStore store, RegisteredRun run) =>
         WithWeights(store.Blobs, () => FederationReader.ReadStored(run));
 
+    /// <summary>The options for leading a started run, with the strategies and methods of the seed node's own options.</summary>
+    /// <exception cref="MalformedInputException">The settings cannot be read, or the strategy is not installed.</exception>
+    public static FederationOptions ReadToLead(FederationStore store, RegisteredRun run, FederationOptions own) =>
+        WithWeights(store.Blobs, () => FederationReader.ReadStored(run, own.Strategy.Catalogue)) with { Methods = own.Methods };
+
     /// <summary>The section is not local, so reading it reaches nothing outside the text.</summary>
-    private static FederationOptions ReadSubmitted(string settings, ILogger? log, Func<Sha256Digest, bool>? mayStartFrom)
+    private static FederationOptions ReadSubmitted(
+        string settings, ILogger? log, Func<Sha256Digest, bool>? mayStartFrom, StrategyCatalogue? strategies)
     {
         var root = new ConfigSection(HoconDocument.ParseText(settings, "the run's configuration"));
-        FederationOptions options = FederationReader.ReadAlone(root);
+        FederationOptions options = FederationReader.ReadAlone(root, strategies);
         if (options.Model.From?.Digest is { } first && mayStartFrom?.Invoke(first) == false)
         {
             throw root.Error("model.from", "none of your runs or uploads has these weights. Name the file that has them.");

@@ -99,9 +99,9 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             ? Ended(earlier) : record;
         try
         {
-            FederationOptions options = isOwn
-                ? process : StartedRuns.OptionsOf(_store, record.Name) with { Methods = process.Methods };
-            RegisteredRun known = _store.Runs.Find(record.Name)!;
+            RegisteredRun known = _store.Runs.Find(record.Name)
+                ?? throw new MalformedInputException($"run {record.Name}", "the run is not in the store.");
+            FederationOptions options = isOwn ? process : StartedRuns.ReadToLead(_store, known, process);
             FederationOptions begun = known.HasBegun && options.Study is null ? TableTraining.AsBegun(options, known) : options;
             record = record with { Kind = record.End is null ? StartedRuns.KindOf(options) : record.Kind };
             record = (!isOwn || begun.Configuration == known.Configuration)

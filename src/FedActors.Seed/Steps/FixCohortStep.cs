@@ -170,7 +170,8 @@ internal sealed class FixCohortStep : IRunStep
         run.Log.Event(LogLevel.Information, "cohort",
             $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "with" : "without")} secure aggregation",
             ("run", run.Name), ("sites", sites), ("masked", study.IsMasked));
-        if (run.Options.Run.Sites.Count == 0 && string.Join(", ", Connected(run).Except(study.Sites).Order()) is { Length: > 0 } others)
+        if (run.Options.Run.Sites.Count == 0
+            && string.Join(", ", Connected(run).Except(study.Sites).Order(StringComparer.Ordinal)) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "cohort",
                 $"run {run.Name} has enough sites and begins without {others}. To wait for specific sites, list them in "

@@ -2,13 +2,13 @@ namespace FedActors.Seed.Tables;
 
 /// <summary>The code with which each site has taken part in a run, as its node reported it.</summary>
 /// <param name="Sites">The sites by their <see cref="RunCode.Label"/>, which is empty for sites that report no code.</param>
-internal sealed record SiteCodes(SortedDictionary<string, SortedSet<string>> Sites)
+internal sealed record SiteCodes(Dictionary<string, HashSet<string>> Sites)
 {
     private const string Kind = "site-codes";
     private const int NamedMax = 5, CodesMax = 100;
 
     /// <summary>The sites that have declined the run because their code differs, and have not joined since.</summary>
-    public SortedSet<string> Declined { get; init; } = [];
+    public HashSet<string> Declined { get; init; } = [];
 
     public static SiteCodes Load(FederationStore store, string run) =>
         store.HasDocuments && store.Documents.Find(Kind, run) is { } json
@@ -31,11 +31,12 @@ internal sealed record SiteCodes(SortedDictionary<string, SortedSet<string>> Sit
     public CodeWarning? WarningFor(ModelOptions run)
     {
         IGrouping<string, string>[] own = [.. Sites.Where(code => code.Key.Length > 0)
+            .OrderBy(code => code.Key, StringComparer.Ordinal)
             .SelectMany(code => code.Value, (code, site) => (Code: Distinguished(code.Key), Site: site))
             .GroupBy(each => each.Code, each => each.Site)];
         string codes = string.Join("; ", own.Take(NamedMax).Select(code => $"{code.Key} at {Some(code)}"))
             + (own.Length > NamedMax ? $"; and {own.Length - NamedMax} more" : "");
-        string? silent = Sites.TryGetValue("", out SortedSet<string>? sites) ? Some(sites) : null;
+        string? silent = Sites.TryGetValue("", out HashSet<string>? sites) ? Some(sites) : null;
         return own.Length > 0 && !run.IsKnownToSites
             ? new($"The run's model is built in, but sites train it with other code, a script or assembly of their own: {codes}",
                 "remove the model settings from those sites' node.conf")

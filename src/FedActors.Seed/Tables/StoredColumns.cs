@@ -5,7 +5,10 @@ internal static class StoredColumns
     /// <summary>Returns the schema that a run began with, whether configured or agreed.</summary>
     public static RunColumns SchemaOf(RegisteredRun run) =>
         OptionsOf(run) is { } options && FederatedTaskFactory.CardOf(options) is var card
-            ? new(card.Schema, ModelTerms.Of(options.Model) with { Loss = card.Architecture?.Loss }) { Code = card.Code }
+            ? new(card.Schema, ModelTerms.Of(options.Model) with { Loss = card.Architecture?.Loss })
+            {
+                Code = card.Code, Settings = card.Settings,
+            }
             : new(null, null);
 
     /// <summary>Returns the options with the words that the agreed schema has gained during training.</summary>

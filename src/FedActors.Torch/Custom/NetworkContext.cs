@@ -37,7 +37,7 @@ public sealed class NetworkContext
     {
         try
         {
-            return value.Deserialize<T>()!;
+            return value.Deserialize<T>(NetworkSettings.Json)!;
         }
         catch (JsonException)
         {

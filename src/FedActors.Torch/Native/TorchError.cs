@@ -11,6 +11,11 @@ internal static partial class TorchError
     /// <summary>Returns the operation that failed and the reason, without a final full stop.</summary>
     public static string Describe(Exception error)
     {
+        if (UserCodeError.AdviseOnPackage(error) is { } advice)
+        {
+            return advice;
+        }
+
         string text = error.Message.ReplaceLineEndings("\n");
         if (ScriptLine().Matches(text) is [.., var innermost])
         {

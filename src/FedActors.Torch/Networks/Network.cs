@@ -51,7 +51,8 @@ internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, D
             // A network that ends with squeeze() drops the dimensions of size 1.
             return output.dim() < 2 && Math.Min(rows, width) == 1 && output.numel() == rows * width ? output.reshape(rows, width)
                 : output.shape.SequenceEqual([rows, width]) ? output
-                : throw new ShareableException($"the network returns a tensor of shape [{string.Join(", ", output.shape)}] for "
+                : throw new ShareableException(
+                    $"the network returns a tensor of shape [{InvariantText.Join(", ", output.shape)}] for "
                     + $"{rows} examples; expected one row per example, with {width} {what}");
         },
     };

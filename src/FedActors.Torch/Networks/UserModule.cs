@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.Loader;
 using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
@@ -11,7 +10,7 @@ internal static class UserModule
     /// <exception cref="ArgumentException">There is no such class.</exception>
     public static Type Find(string path, string? name)
     {
-        Type[] modules = [.. Load(path).GetExportedTypes().Where(type =>
+        Type[] modules = [.. LoadPublicTypes(Path.GetFullPath(path)).Where(type =>
             type is { IsAbstract: false, ContainsGenericParameters: false }
             && type.IsAssignableTo(typeof(nn.Module<Tensor, Tensor>)))];
         string names = string.Join(", ", modules.Select(type => type.FullName).Order(StringComparer.Ordinal));
@@ -53,21 +52,19 @@ internal static class UserModule
         }
     }
 
-    private static Assembly Load(string path)
+    private static Type[] LoadPublicTypes(string path)
     {
         try
         {
-            // Resolve dependencies from the assembly's directory. TorchSharp resolves to the copy that is already loaded.
-            var resolver = new AssemblyDependencyResolver(path);
-            AssemblyLoadContext.Default.Resolving += (context, wanted) => resolver.ResolveAssemblyToPath(wanted) is { } found ? context.LoadFromAssemblyPath(found) : null;
-            AssemblyLoadContext.Default.ResolvingUnmanagedDll += (_, name) =>
-                resolver.ResolveUnmanagedDllToPath(name) is { } found ? NativeLibrary.Load(found) : 0;
-            return AssemblyLoadContext.Default.LoadFromAssemblyPath(path);
+            Type[] types = UserAssembly.LoadPublicTypes(path);
+
+            // This process serves only that network, which looks for its own files there.
+            AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", $"{Path.GetDirectoryName(path)}{Path.DirectorySeparatorChar}");
+            return types;
         }
-        catch (Exception error) when (error is IOException or BadImageFormatException or InvalidOperationException)
+        catch (MalformedInputException error)
         {
-            throw new ArgumentException(
-                $"{path} cannot be loaded as an assembly: {TorchError.Describe(error)}. Build your project and specify its .dll");
+            throw new ArgumentException(error.Message.TrimEnd('.'));
         }
     }
 }

@@ -20,5 +20,5 @@ internal static class Losses
 
     public static Tensor MeanOf(ICustomLoss custom, Tensor output, Tensor target) =>
         custom.Loss(output, target) is var loss && loss.numel() == 1 ? loss : throw new ShareableException(
-            $"Loss returns a tensor of shape [{string.Join(", ", loss.shape)}]; expected the batch's mean as one value");
+            $"Loss returns a tensor of shape [{InvariantText.Join(", ", loss.shape)}]; expected the batch's mean as one value");
 }

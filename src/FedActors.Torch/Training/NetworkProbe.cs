@@ -98,7 +98,7 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
         catch (Exception error) when (error is ExternalException or ArgumentException)
         {
             string examples = start.Features == 0 ? "the examples of its data set" : $"examples of {start.Features} features as "
-                + $"a tensor of shape [rows, {string.Join(", ", start.Picture ?? [start.Features])}]";
+                + $"a tensor of shape [rows, {InvariantText.Join(", ", start.Picture ?? [start.Features])}]";
             return $"the network does not accept {examples}: {TorchError.Describe(error)}";
         }
     }

@@ -14,36 +14,50 @@ internal static class FederationReader
     /// <summary>
     /// Reads a configuration that contains only a run. Simulator sections are skipped and unknown settings are rejected.
     /// </summary>
-    public static FederationOptions ReadAlone(ConfigSection root)
+    /// <param name="strategies">The strategies that the run may name without an assembly; null for the built-in ones.</param>
+    public static FederationOptions ReadAlone(ConfigSection root, StrategyCatalogue? strategies = null)
     {
-        FederationOptions options = Read(root);
+        FederationOptions usual = ChooseDefaults(root);
+        usual = usual with { Strategy = usual.Strategy with { Catalogue = strategies ?? StrategyCatalogue.BuiltIn } };
+        FederationOptions options = Read(root, usual, isNode: false);
         HostSettings.RejectUnknown(root);
         return options;
+    }
+
+    /// <summary>Reads a run that will be submitted to a cluster, which has its own strategies installed.</summary>
+    public static FederationOptions ReadForCluster(ConfigSection root)
+    {
+        FederationOptions options = ReadAlone(root, StrategyCatalogue.Open);
+        return options with { Strategy = options.Strategy.WithoutAssembly() };
     }
 
     /// <summary>
     /// Reads a run from text alone: this opens no file, loads no assembly, and uses neither includes nor the environment.
     /// </summary>
     /// <param name="source">The name of the source in error messages.</param>
-    public static FederationOptions ReadText(string text, string source) => ReadAlone(new(HoconDocument.ParseText(text, source)));
+    public static FederationOptions ReadText(string text, string source, StrategyCatalogue? strategies = null) =>
+        ReadAlone(new(HoconDocument.ParseText(text, source)), strategies ?? StrategyCatalogue.Open);
 
     /// <summary>
     /// Reads settings that <see cref="EffectiveConfiguration"/> has written, such as those in a store. A run from a host's own
     /// file loads its <c>strategy.assembly</c> again. A submitted run is read as by <see cref="ReadText"/>.
     /// </summary>
-    public static FederationOptions ReadStored(string text, string source)
+    /// <param name="strategies">The installed strategies, if this process is to lead the run.</param>
+    public static FederationOptions ReadStored(string text, string source, StrategyCatalogue? strategies = null)
     {
         HoconObject settings = HoconDocument.ParseText(text, source);
-        return ReadAlone(new(settings) { IsLocal = !new ConfigSection(settings).HasValue("run.started-by") });
+        bool isLocal = !new ConfigSection(settings).HasValue("run.started-by");
+        return ReadAlone(new(settings) { IsLocal = isLocal }, strategies ?? StrategyCatalogue.Open);
     }
 
-    /// <inheritdoc cref="ReadStored(string, string)"/>
-    public static FederationOptions ReadStored(RegisteredRun run) => ReadStored(run.Settings, $"settings of run {run.RunId}");
+    /// <inheritdoc cref="ReadStored(string, string, StrategyCatalogue)"/>
+    public static FederationOptions ReadStored(RegisteredRun run, StrategyCatalogue? strategies = null) =>
+        ReadStored(run.Settings, $"settings of run {run.RunId}", strategies);
 
     /// <summary>Reads the settings of a run. The caller then reads its own sections and rejects unknown settings.</summary>
     /// <param name="rules">If given, receives the conflicts of a training run, which the caller reports with its own.</param>
     public static FederationOptions Read(ConfigSection root, SettingRules? rules = null) =>
-        Read(root, StudyRun.IsIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false, rules);
+        Read(root, ChooseDefaults(root), isNode: false, rules);
 
     /// <summary>
     /// Reads an analysis run for a process that holds the tables of all sites. Every analysis method that the run uses must be
@@ -151,6 +165,9 @@ internal static class FederationReader
 
         return options;
     }
+
+    private static FederationOptions ChooseDefaults(ConfigSection root) =>
+        StudyRun.IsIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root);
 
     /// <summary>Caps the default cohort size at the number of sites.</summary>
     private static FederationOptions WithCohort(ConfigSection root, FederationOptions options) =>

@@ -97,9 +97,10 @@ internal static class SeedReader
     }
 
     public static bool DescribesRun(ConfigSection root) =>
-        ((string[])["name", "data", "model", "run", "training", "strategy", "aggregation", "privacy", "validation", "analysis",
-            "analyses"])
-            .Any(root.HasValue) || SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults).Upstream.Count > 0;
+        ((string[])["name", "data", "model", "run", "training", "aggregation", "privacy", "validation", "analysis", "analyses"])
+            .Any(root.HasValue)
+        || root.Section("strategy").Value.Fields.Keys.Any(setting => setting != "assembly")
+        || SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults).Upstream.Count > 0;
 }
 
 internal static class SeedSettings

@@ -12,7 +12,7 @@ internal static class HostFailure
         Console.Error.WriteLine($"fedactors: error: {MessageOf(cause)}");
         if (Environment.GetEnvironmentVariable("FEDACTORS_DEBUG") == "1")
         {
-            Console.Error.WriteLine(error);
+            Console.Error.WriteLine($"{error}");
         }
 
         return cause switch

@@ -1,4 +1,7 @@
+using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Hocon;
@@ -36,6 +39,36 @@ public sealed class StrategyAssemblyTests
         Assert.Equal(RunEndReason.RoundsDone, run.End.Reason);
         Assert.Single(run.Log.Rows.Select(row => row.EvaluatedLoss).Distinct());
     }
+
+    [Fact]
+    public void A_submitted_run_names_it_without_a_path_and_keeps_its_identity_where_it_is_not_installed()
+    {
+        FederationOptions seed = Texts.Options($"strategy.assembly = \"{Here}\"");
+        FederationOptions Submit(string strategy, StrategyCatalogue installed)
+        {
+            var file = ConfigurationLoader.Parse($"data.source = declared, strategy {{ {strategy} }}", "run.conf", []);
+            string sent = EffectiveConfiguration.Json(FederationReader.ReadForCluster(file));
+            return FederationReader.ReadAlone(new(HoconDocument.ParseText(sent, "the run")), installed);
+        }
+
+        FederationOptions named = Submit("name = damped, damped.share = 0.75", seed.Strategy.Catalogue);
+
+        Assert.IsType<Damped>(Assert.IsType<GuardedStrategy>(named.Strategy.Create(named.Run.Local)).Inner);
+        Assert.Equal(new StrategyTerms("damped", [new StrategySetting("share", 0.75)]), named.Run.Local.Strategy);
+        Assert.Equal(named.Configuration, FederationReader.ReadStored(EffectiveConfiguration.Json(named), "store").Configuration);
+        Assert.Equal(named.Configuration,
+            Submit($"assembly = \"{Here}\", name = damped, damped.share = 0.75", seed.Strategy.Catalogue).Configuration);
+        Assert.DoesNotContain("damped", EffectiveConfiguration.Json(Submit($"assembly = \"{Here}\"", seed.Strategy.Catalogue)));
+        Assert.Contains("share", Assert.Throws<HoconException>(
+            () => Submit("name = damped, damped.share = 7", seed.Strategy.Catalogue)).Message);
+        Assert.Contains("strategy.assembly in the seed node's", Assert.Throws<HoconException>(
+            () => Submit("name = damped", StrategyCatalogue.BuiltIn)).Message);
+    }
+
+    [Fact]
+    public void The_guard_passes_on_every_member_that_a_strategy_can_override() => Assert.DoesNotContain(
+        typeof(GuardedStrategy).GetMethods(), method => method is { IsVirtual: true, IsFinal: false }
+            && method.DeclaringType == typeof(Strategy));
 
     [Fact]
     public void Its_settings_are_checked_like_all_others() =>

@@ -80,7 +80,7 @@ public sealed class SubmittedRunTests : IDisposable
     [InlineData("include required(file(\"PLACE/named\"))", "cannot include files")]
     [InlineData("model.settings { include \"named.conf\" }", "cannot include files")]
     [InlineData("description = ${PATH}", "PATH")]
-    [InlineData("strategy.assembly = \"PLACE/named.conf\"", "put the run in the seed nodes' file")]
+    [InlineData("strategy.assembly = \"PLACE/named.conf\"", "set it in the file of every seed node")]
     [InlineData("analysis-assembly = \"PLACE/named.conf\"", "set it in the file of every seed node")]
     [InlineData("model.from = \"PLACE/named.conf\"", "`fedactors start`, which uploads the file")]
     [InlineData("model.whole = 0123", "only seed nodes write this setting")]
@@ -122,7 +122,7 @@ public sealed class SubmittedRunTests : IDisposable
         string Refusal(string text) => Assert.Throws<HoconException>(() => FederationReader.ReadStored(text, "store")).Problem;
 
         Assert.Contains("cannot be loaded as an assembly", Refusal(settings), StringComparison.Ordinal);
-        Assert.Contains("only for the run in their own", Refusal($"{settings}, run.started-by = anna"), StringComparison.Ordinal);
+        Assert.Contains("only from its own configuration", Refusal($"{settings}, run.started-by = anna"), StringComparison.Ordinal);
     }
 
     [Theory]

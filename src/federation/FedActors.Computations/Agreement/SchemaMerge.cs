@@ -69,8 +69,10 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             throw new AgreementException(
                 $"no feature column is left to predict \"{label.Name}\". Every column that all sites have was excluded: "
-                + $"{string.Join("; ", _notes.Where(note => shared.Any(note.StartsWith)))}. `fedactors data show FILE` shows "
+                + $"{string.Join("; ", _notes.Where(IsAboutShared))}. `fedactors data show FILE` shows "
                 + "how each column is read.");
+
+            bool IsAboutShared(string note) => shared.Any(name => note.StartsWith(name, StringComparison.Ordinal));
         }
 
         if (columns.Count == 0)

@@ -20,7 +20,8 @@ internal static partial class ValidationRuns
     /// </summary>
     public static (string Run, int? Fold, string Tag)? Of(string name) =>
         SubRun().Match(name) is not { Success: true, Groups: var parts } ? null
-        : (parts[1].Value, parts[2].Success ? int.Parse(parts[2].ValueSpan, provider: null) - 1 : null, parts[3].Value);
+        : (parts[1].Value, parts[2].Success
+            ? int.Parse(parts[2].ValueSpan, CultureInfo.InvariantCulture) - 1 : null, parts[3].Value);
 
     private static FederationOptions Named(FederationOptions main, string step)
     {

@@ -25,6 +25,7 @@ internal sealed record InputShape(int Features, int Classes, int Targets, IReadO
     }
 
     /// <summary>Stored runs contain this text, and seed nodes compare it.</summary>
-    public override string ToString() => (Picture is null ? $"{Features} features" : $"images of {string.Join(" x ", Picture)}")
+    public override string ToString() =>
+        (Picture is null ? $"{Features} features" : $"images of {InvariantText.Join(" x ", Picture)}")
         + (Classes == 0 ? " and a numeric label" : $" and {Classes} classes");
 }

@@ -24,6 +24,13 @@ internal sealed record StrategyOptions
 
     public StrategyTerms Terms => Settings.FirstOrDefault(terms => terms.Name == Name) ?? new StrategyTerms(Name, []);
 
+    /// <summary>Whether a run that others read may have a strategy's settings. They need not know the unselected ones.</summary>
+    public bool IsPortable(string strategy) => strategy == Name || StrategyCatalogue.BuiltIn.Names.Contains(strategy);
+
+    /// <summary>Returns the options as a cluster receives them, without what is installed only on this machine.</summary>
+    public StrategyOptions WithoutAssembly() =>
+        this with { Assembly = null, Settings = [.. Settings.Where(terms => IsPortable(terms.Name))] };
+
     public Strategy Create(LocalTraining local) => EvaluationOnly.IsAskedBy(local) ? new EvaluationOnly()
         : IsFedSgd ? new FedSgd(ServerLearningRate ?? local.LearningRate, Reduction)
         : Catalogue.Create(Terms, ServerLearningRate);

@@ -1,5 +1,3 @@
-using System.Runtime.Loader;
-
 namespace FedActors.Configuration.Reading;
 
 /// <summary>
@@ -28,23 +26,6 @@ internal sealed class LocalFile
             System.IO.Path.Combine(ConfigurationLoader.DirectoryOf(section.OriginOf(name)), written)),
     };
 
-    /// <summary>Loads the file as an assembly. Its code runs in this process with the process's full privileges.</summary>
-    /// <exception cref="MalformedInputException">The file does not exist or cannot be loaded.</exception>
-    public Type[] LoadPublicTypes()
-    {
-        if (!File.Exists(Path))
-        {
-            throw new MalformedInputException(Path, "the file does not exist. Build your project and specify its .dll.");
-        }
-
-        try
-        {
-            return AssemblyLoadContext.Default.LoadFromAssemblyPath(Path).GetExportedTypes();
-        }
-        catch (Exception error) when (error is IOException or BadImageFormatException or TypeLoadException)
-        {
-            throw new MalformedInputException(
-                Path, $"the file cannot be loaded as an assembly: {error.Message} Build your project and specify its .dll.");
-        }
-    }
+    /// <inheritdoc cref="UserAssembly.LoadPublicTypes"/>
+    public Type[] LoadPublicTypes() => UserAssembly.LoadPublicTypes(Path);
 }

@@ -26,7 +26,8 @@ internal static class SettingType
         "list of texts", (section, name, usual) => section.Strings(name, usual), value => ListOf(value, each => each), value => $"[{string.Join(", ", value.Select(Quoted))}]");
 
     public static SettingType<IReadOnlyList<int>> Wholes(int min, int max) => new(
-        $"list of whole numbers{Range(min, max)}", (section, name, usual) => section.Ints(name, usual, min, max), value => ListOf(value, each => each), value => $"[{string.Join(", ", value)}]");
+        $"list of whole numbers{Range(min, max)}", (section, name, usual) => section.Ints(name, usual, min, max), value =>
+            ListOf(value, each => each), value => $"[{InvariantText.Join(", ", value)}]");
 
     public static SettingType<int> Whole(int min = 0, int max = int.MaxValue) => new(
         $"whole number{Range(min, max)}", (section, name, usual) => section.Int(name, usual, min, max), value => value, value => $"{value}");
@@ -109,7 +110,7 @@ internal static class SettingType
             || (value is string text && section.Json(name) is not ['{', ..] && section.String(name, "") == text);
 
     public static string Kebab<T>(T choice)
-        where T : struct, Enum => Hyphenate(choice.ToString());
+        where T : struct, Enum => Hyphenate($"{choice}");
 
     /// <summary>Makes a shallow copy of a record, like a <c>with</c> expression.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "MemberwiseClone")]

@@ -56,7 +56,8 @@ internal static class AnalysisAssembly
         }
         catch (Exception error) when (error is ArgumentException or TargetInvocationException)
         {
-            throw new MalformedInputException(path, $"{type.FullName}: {error.GetBaseException().Message}");
+            throw new MalformedInputException(
+                path, $"{type.FullName}: {UserCodeError.AdviseOnPackage(error) ?? error.GetBaseException().Message}");
         }
     }
 }

@@ -25,7 +25,7 @@ internal static class DataSettings
         .Then((section, o) => o.Picture.Count == 0 ? o
             : PictureShape.Of(o.Picture) is { } picture && o.Picture.Aggregate(1L, (product, size) => product * size) <= FeaturesMax ? o with { Features = picture.Length }
             : throw section.Error("picture",
-                $"found [{string.Join(", ", o.Picture)}]; expected channels, height and width with a product of at most "
+                $"found [{InvariantText.Join(", ", o.Picture)}]; expected channels, height and width with a product of at most "
                 + $"{FeaturesMax}, for example [3, 32, 32]."))
         .Set("classes", Whole(0, ClassesMax), o => o.Classes, "The number of classes; 0 for regression.").CountsAlways()
         .Then((section, o) => o.Classes != 1
@@ -224,7 +224,8 @@ internal static class TextSettings
             + "speaker, for plays and chats in which each speech starts with the speaker's name.")
             .In(When("partition.kind", o => o.Partition.Kind, PartitionKind.Natural, PartitionKind.Continuous))
         .Set("encoding", TextOrNull, o => o.Encoding,
-            "The text encoding, such as windows-1250. null detects UTF-8 and UTF-16, and otherwise assumes windows-1252.")
+            "The text encoding, such as windows-1250. null detects UTF-8, UTF-16, GB18030, Big5, Shift JIS, EUC-KR and "
+            + "windows-1251, and otherwise assumes windows-1252.")
         .Set("test-share", Number(0, below: 1), o => o.TestShare, "The fraction of examples held out for testing.");
 }
 

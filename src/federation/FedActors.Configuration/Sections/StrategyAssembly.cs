@@ -34,7 +34,7 @@ internal static class StrategyAssembly
 
             try
             {
-                catalogue = catalogue.With(name, settings => (Strategy)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [settings], null));
+                catalogue = catalogue.With(name, settings => Create(constructor, settings, path));
             }
             catch (ArgumentException error)
             {
@@ -43,5 +43,21 @@ internal static class StrategyAssembly
         }
 
         return catalogue;
+    }
+
+    private static Strategy Create(ConstructorInfo constructor, IStrategySettings settings, string path)
+    {
+        try
+        {
+            return new GuardedStrategy((Strategy)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [settings], null));
+        }
+        catch (Exception error) when (error is not (HoconException or OutOfMemoryException) && !IsOfTask(error))
+        {
+            throw new MalformedInputException(
+                path, $"{constructor.DeclaringType!.FullName} cannot be created: {UserCodeError.Describe(error)}.");
+        }
+
+        // A site declines a task whose settings the strategy rejects.
+        bool IsOfTask(Exception error) => error is ArgumentException && settings is TermsSettings;
     }
 }

@@ -48,39 +48,47 @@ internal static class StrategySettings
             + "the gradients. All other strategies support only mean.")
             .CountsAlways().In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
-            "The path of a .dll that contains your own strategies (docs/STRATEGIES.md). Its code runs on the seed node and on "
-            + "the nodes, so each participating node must also set strategy.assembly.")
+            "The path of a .dll that contains your own strategies (docs/STRATEGIES.md). It installs them in the process that "
+            + "reads this file, so set it in the file of every seed node and node. A run that is started there needs "
+            + "only the name.")
             .CountsNever().In(Everywhere)
         .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 
+    /// <param name="options">Its catalogue has the strategies that this process has installed.</param>
     private static StrategyOptions ReadStrategies(ConfigSection section, StrategyOptions options)
     {
-        StrategyCatalogue catalogue = StrategyCatalogue.BuiltIn;
         if (options.Assembly is not null)
         {
-            var file = LocalFile.Of(section, "assembly", "this setting refers to executable code, which seed nodes load only "
-                + "for the run in their own configuration. Use a built-in strategy, or put the run in the seed nodes' file.");
-            options = options with { Assembly = file.Path };
-            try
-            {
-                catalogue = StrategyAssembly.Load(file, catalogue);
-            }
-            catch (MalformedInputException error)
-            {
-                throw section.Error("assembly", error.Message);
-            }
+            options = LoadAssembly(section, options);
         }
 
-        string[] names = [.. catalogue.Names, StrategyOptions.FedSgdName];
-        return names.Contains(options.Name)
-            ? options with
-            {
-                Catalogue = catalogue,
-                Settings = [.. catalogue.Names.Select(name => TermsOf(catalogue, new SectionSettings(section, name), name)).Where(terms => terms.Settings.Count > 0)],
-            }
-            : throw section.Error("name",
-                $"found \"{options.Name}\"; expected one of {string.Join(", ", names)}, or your own strategy from "
-                + "strategy.assembly.");
+        string[] names = [.. options.Catalogue.Names, StrategyOptions.FedSgdName];
+        if (!names.Contains(options.Name))
+        {
+            options = options.Catalogue == StrategyCatalogue.Open
+                ? options with { Catalogue = RemoteStrategy.AddToCatalogue(section, options.Name) }
+                : throw section.Error("name", $"found \"{options.Name}\"; expected one of {string.Join(", ", names)}, or your "
+                    + $"own strategy from strategy.assembly{(section.IsLocal ? "" : " in the seed node's configuration")}.");
+        }
+
+        StrategyTerms[] all = [.. options.Catalogue.Names
+            .Where(name => options.Assembly is not null || options.IsPortable(name))
+            .Select(name => TermsOf(options.Catalogue, new SectionSettings(section, name), name))];
+        return options with { Settings = [.. all.Where(terms => terms.Settings.Count > 0)] };
+    }
+
+    private static StrategyOptions LoadAssembly(ConfigSection section, StrategyOptions options)
+    {
+        var file = LocalFile.Of(section, "assembly", "this setting refers to executable code, which a seed node loads only from "
+            + "its own configuration. Remove it from the run, and set it in the file of every seed node and node.");
+        try
+        {
+            return options with { Assembly = file.Path, Catalogue = StrategyAssembly.Load(file, StrategyCatalogue.BuiltIn) };
+        }
+        catch (MalformedInputException error)
+        {
+            throw section.Error("assembly", error.Message);
+        }
     }
 
     /// <summary>The run identity includes only the settings of the selected strategy.</summary>

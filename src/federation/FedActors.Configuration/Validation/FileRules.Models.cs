@@ -137,7 +137,8 @@ internal sealed partial class FileRules
                 "found no hidden layer; an mlp needs at least one, for example hidden = [200, 200]. For a model without hidden "
                 + "layers, use softmax, logistic or linear.")
             .Refuse("model.groups that does not divide every layer", isUneven,
-                $"found {groups}, but the hidden layers have {string.Join(", ", Model.Hidden)} units; expected a number that "
+                $"found {groups}, but the hidden layers have {InvariantText.Join(", ", Model.Hidden)} units; "
+                + "expected a number that "
                 + "divides the size of every layer.");
         rules.With("Batch normalisation", Model.Normalisation == Normalisation.Batch)
             .Refuse("model.normalisation = batch with fedsgd or perfedavg", options.Strategy.IsFedSgd || Name == "perfedavg",

@@ -22,7 +22,7 @@ internal static class PacedRun
     public static bool CanCarry(FederationOptions options) =>
         options.Run is { Freedom: not PacingFreedom.Wait, IsEvaluation: false }
         && (options.Run with { Late = LateUpdatePolicy.Carry }).AddRules(new()).Conflicts.All(rule => rule.Setting != "run.late")
-        && options.Strategy.Create(options.Run.Local).WeightOf(2) > 1;
+        && options.Strategy.Create(options.Run.Local) is var strategy and not RemoteStrategy && strategy.WeightOf(2) > 1;
 
     // The values are only looked at. Reading them would make the simulator's other settings count as unknown.
     private static bool HasSimulatedLimits(ConfigSection root) =>

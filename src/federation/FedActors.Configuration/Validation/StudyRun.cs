@@ -63,7 +63,7 @@ internal static class StudyRun
         {
             MasksByDefault = !root.HasValue("aggregation.encryption"),
             Model = usual.Model,
-            Strategy = usual.Strategy,
+            Strategy = usual.Strategy with { Catalogue = options.Strategy.Catalogue },
             SyntheticTraining = false,
             IsAutomatic = false,
             Chosen = [],

@@ -101,7 +101,7 @@ internal sealed class LifecycleChecker(LifecycleCluster cluster)
             LifecycleState.Waiting => !lane.Steer!.HoldsPlace,
             LifecycleState.Queued or LifecycleState.Paused => lane.Steer is { HoldsPlace: false, Wish: not RunWish.Run },
             _ => true,
-        }, $"{Text(run.Record)}, but it has {lane.Steer}");
+        }, $"{Text(run.Record)}, but it has the wish {lane.Steer?.Wish} and HoldsPlace = {lane.Steer?.HoldsPlace}");
         Require("declined-site-never-counts",
             lane.Steer!.Expected <= _roster.Connected.Count(site => !_objections.Contains((run.Name, site)))
             && _objections.All(objection => objection.Run != run.Name || run.Record.Excluded.Contains(objection.Site)),

@@ -34,8 +34,8 @@ internal sealed record LifecycleWorld(
         return seed % 4 == 0 ? CodeWorlds.AddTo(world, random) : world;
     }
 
-    public string Describe() => string.Join<object>(
-        '\n', [$"places: {Places}; at the sites: {string.Join(", ", SitePlaces)}", .. Versions, .. Runs, .. Faults]);
+    public string Describe() => InvariantText.Join<object>(
+        '\n', [$"places: {Places}; at the sites: {InvariantText.Join(", ", SitePlaces)}", .. Versions, .. Runs, .. Faults]);
 
     private static PlannedRun DrawRun(SeededRandom random, string name, int sites)
     {
@@ -80,7 +80,7 @@ internal sealed record PlannedRun(
     public override string ToString() =>
         $"{AtSeconds:0.000} s: {Record.Name}, {(Record.IsConcurrent ? "concurrent" : "queued")} {Record.Kind}, {Rounds} rounds, "
         + $"minimum {Plan.SitesMin}, listed [{string.Join(' ', Plan.Sites)}], wait-max [{Plan.WaitMax}], "
-        + $"version [{Version}], code [{Code}], "
+        + $"version [{Version}], code [{Code?.Digest}], signer [{Code?.Signer}], "
         + $"population [{Plan.Population}], sites [{string.Join(' ', Stances.Select(site => $"{site.Decision}{site.Cause}"))}]";
 }
 

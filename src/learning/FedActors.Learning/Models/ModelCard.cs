@@ -7,7 +7,7 @@ namespace FedActors.Learning.Models;
 /// </summary>
 internal sealed record ModelCard
 {
-    private const string CodeNote = "code", PartialNote = "partial";
+    private const string CodeNote = "code", PartialNote = "partial", SettingsNote = "fedactors.settings";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
 
     public string? RunId { get; init; }
@@ -19,6 +19,11 @@ internal sealed record ModelCard
 
     /// <summary>Why the run was cut short: wait-expired or unmaskings-spent. Null if the model is no partial result.</summary>
     public string? Partial { get; init; }
+
+    /// <summary>
+    /// The run's <c>model.settings</c> as a JSON object. Null for a built-in model, and in the files of earlier releases.
+    /// </summary>
+    public string? Settings { get; init; }
 
     /// <summary>The model's architecture; null if the file does not record it.</summary>
     public ModelArchitecture? Architecture { get; init; }
@@ -33,9 +38,10 @@ internal sealed record ModelCard
         (string Name, string? Value)[] notes =
         [
             (RunNote, RunId),
-            (RoundNote, Round?.ToString()),
+            (RoundNote, Round?.ToString(CultureInfo.InvariantCulture)),
             (CodeNote, Code),
             (PartialNote, Partial),
+            (SettingsNote, Settings),
             (ArchitectureNote, Architecture?.ToJson()),
             (SchemaNote, Schema is null ? null : SchemaJson.Write(Schema)),
         ];
@@ -50,7 +56,8 @@ internal sealed record ModelCard
         RunId = notes.GetValueOrDefault(RunNote),
         Code = notes.GetValueOrDefault(CodeNote),
         Partial = notes.GetValueOrDefault(PartialNote),
-        Round = int.TryParse(notes.GetValueOrDefault(RoundNote), out int round) ? round : null,
+        Settings = notes.TryGetValue(SettingsNote, out string? settings) ? RequireObject(settings, source) : null,
+        Round = int.TryParse(notes.GetValueOrDefault(RoundNote), CultureInfo.InvariantCulture, out int round) ? round : null,
         Architecture = notes.TryGetValue(ArchitectureNote, out string? architecture) ? ModelArchitecture.Read(architecture, source) : null,
         Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,
     };
@@ -85,7 +92,8 @@ internal sealed record ModelCard
     /// <summary>
     /// Whether a metadata entry is machine-readable JSON that belongs to the model card, as opposed to text for users.
     /// </summary>
-    public static bool IsOnCard(string note) => note is ArchitectureNote or SchemaNote || TensorRoles.IsNote(note);
+    public static bool IsOnCard(string note) =>
+        note is ArchitectureNote or SchemaNote or SettingsNote || TensorRoles.IsNote(note);
 
     /// <summary>Atomically copies a model file, replacing its metadata with this model card.</summary>
     /// <param name="model">A safetensors file.</param>
@@ -93,5 +101,17 @@ internal sealed record ModelCard
     {
         using var file = new FileStream(model, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
         DurableFile.Replace(destination, copy => SafetensorsNotes.Rewrite(file, copy, ToNotes(), model), isDurable: false);
+    }
+
+    private static string RequireObject(string json, string source)
+    {
+        try
+        {
+            return JsonElement.Parse(json).ValueKind == JsonValueKind.Object ? json : throw new JsonException("It is no object.");
+        }
+        catch (JsonException error)
+        {
+            throw new MalformedInputException(source, $"the note {SettingsNote} is damaged: {error.Message}");
+        }
     }
 }

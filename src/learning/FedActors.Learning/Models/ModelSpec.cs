@@ -33,7 +33,7 @@ internal sealed class ModelSpec
         {
             throw new ArgumentException(
                 $"Each hidden layer's size must be divisible by the number of groups, {groups}; the hidden sizes are "
-                + $"[{string.Join(", ", sizes[1..^1])}].", nameof(groups));
+                + $"[{InvariantText.Join(", ", sizes[1..^1])}].", nameof(groups));
         }
 
         _sizes = sizes;

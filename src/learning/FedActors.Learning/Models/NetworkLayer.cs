@@ -24,7 +24,8 @@ internal abstract record NetworkLayer
             $"found the layer \"{text}\"; expected {Wanted}. A convolution window must be square, with an odd width."),
     };
 
-    private static int Size(string text) => text.All(char.IsAsciiDigit) && int.TryParse(text, out int size) && size <= SizeMax ? size : 0;
+    private static int Size(string text) => text.All(char.IsAsciiDigit)
+        && int.TryParse(text, CultureInfo.InvariantCulture, out int size) && size <= SizeMax ? size : 0;
 
     /// <summary>
     /// A convolution followed by ReLU. With zero padding the image keeps its size. Without padding, the height and width shrink

@@ -117,6 +117,7 @@ internal sealed class WeightsFile
     private IReadOnlyList<string> NamesOf(string name) => Roles?.NamesOf(name) ?? [name];
 
     private MalformedInputException Misfit(string name, IReadOnlyList<int> dimensions, string found) => new(Path,
-        $"the run's model has {name}[{string.Join(", ", dimensions)}]; the file has {found}. Use weights from a model with the "
+        $"the run's model has {name}[{InvariantText.Join(", ", dimensions)}]; the file has {found}. "
+        + "Use weights from a model with the "
         + "same model settings, columns and classes.");
 }

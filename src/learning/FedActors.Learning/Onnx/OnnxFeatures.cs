@@ -110,7 +110,8 @@ internal static class WordPattern
         for (int i = 0; i < key.Length; i++)
         {
             bool isBetween = key[i] == ' ' && i > 0 && i + 1 < key.Length && char.IsLetterOrDigit(key[i - 1]) && char.IsLetterOrDigit(key[i + 1]);
-            pattern.Append(isBetween ? $"[{Space}_.-]+" : char.IsAscii(key[i]) && !char.IsAsciiLetterOrDigit(key[i]) ? $@"\x{{{(int)key[i]:X}}}" : key[i]);
+            pattern.Append(isBetween ? $"[{Space}_.-]+" : char.IsAscii(key[i]) && !char.IsAsciiLetterOrDigit(key[i])
+                ? $@"\x{{{(int)key[i]:X}}}" : $"{key[i]}");
         }
 
         // Accept a trailing ".0", which programs add to whole numbers in columns with missing values.

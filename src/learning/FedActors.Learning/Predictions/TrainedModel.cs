@@ -39,7 +39,7 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
             if (tensors.Shape.Find(wanted.Name) is not { } found || !found.Dimensions.SequenceEqual(wanted.Dimensions))
             {
                 throw new MalformedInputException(source,
-                    $"the model needs a tensor {wanted.Name}[{string.Join(", ", wanted.Dimensions)}], which is missing.");
+                    $"the model needs a tensor {wanted.Name}[{InvariantText.Join(", ", wanted.Dimensions)}], which is missing.");
             }
 
             tensors[found].CopyTo(model[wanted]);

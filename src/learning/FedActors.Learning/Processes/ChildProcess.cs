@@ -47,7 +47,8 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
     {
         if (OperatingSystem.IsLinux())
         {
-            return long.Parse(File.ReadAllText($"/proc/{Id}/statm").Split(' ')[1]) * Environment.SystemPageSize;
+            return long.Parse(
+                File.ReadAllText($"/proc/{Id}/statm").Split(' ')[1], CultureInfo.InvariantCulture) * Environment.SystemPageSize;
         }
 
         process.Refresh();
@@ -61,7 +62,8 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
         {
             return !OperatingSystem.IsLinux() ? MemoryHeld() : File.ReadLines($"/proc/{Id}/smaps_rollup")
                 .Where(line => line.StartsWith("Private_Dirty:", StringComparison.Ordinal))
-                .Sum(line => long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]) << 10);
+                .Sum(line =>
+                    long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) << 10);
         }
         catch (Exception error) when (error is IOException or InvalidOperationException)
         {
@@ -86,7 +88,8 @@ internal sealed class ForkedProcess(Process process, Stream input, Stream output
     public override bool HasExited => Status() is null or ["Z" or "X", ..];
 
     // If the process no longer exists, report it as killed, because a forked trainer is killed when its parent exits.
-    public override int ExitCode => (Status() is { Length: > WaitStatus } fields ? int.Parse(fields[WaitStatus]) : Killed) is var status
+    public override int ExitCode => (Status() is { Length: > WaitStatus } fields
+        ? int.Parse(fields[WaitStatus], CultureInfo.InvariantCulture) : Killed) is var status
         && (status & 0x7f) != 0 ? 128 + (status & 0x7f) : status >> 8;
 
     /// <param name="fork">

@@ -53,7 +53,8 @@ internal sealed unsafe class SharedVectors : IDisposable
 
     /// <summary>Maps the memory that the node gave this confined process. Returns null if there is none.</summary>
     public static SharedVectors? Inherited() =>
-        int.TryParse(Environment.GetEnvironmentVariable(SandboxLauncher.SharedVariable), out int file)
+        int.TryParse(
+            Environment.GetEnvironmentVariable(SandboxLauncher.SharedVariable), CultureInfo.InvariantCulture, out int file)
             ? new SharedVectors(Map(Linux.Own(file))) : null;
 
     public void Dispose()

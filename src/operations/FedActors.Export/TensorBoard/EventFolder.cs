@@ -89,7 +89,8 @@ internal sealed class EventFolder
     private string NameOfNext()
     {
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-        long last = FilesIn(_path).Select(file => long.TryParse(Path.GetFileName(file).Split('.').ElementAtOrDefault(3), out long begun) ? begun : 0).DefaultIfEmpty().Max();
+        long last = FilesIn(_path).Select(file => long.TryParse(Path.GetFileName(file).Split('.').ElementAtOrDefault(3),
+            CultureInfo.InvariantCulture, out long begun) ? begun : 0).DefaultIfEmpty().Max();
         return $"events.out.tfevents.{Math.Max(now, last + 1)}.{Environment.MachineName}.{Environment.ProcessId}.0{Run}";
     }
 

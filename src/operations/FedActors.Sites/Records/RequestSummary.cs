@@ -100,7 +100,7 @@ internal static class RequestSummary
             : $"{(method.Automatic is null ? "" : "between one gradient step and ")}"
                 + $"{Figures.Count(method.Epochs, "epoch")} of local training";
         string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
-            ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
+            ? $" (hidden layers: {InvariantText.Join(", ", hidden)})" : "";
         if (method.IsEvaluation)
         {
             return $"evaluates an existing model of kind {SettingType.Kebab(method.Model.Kind)}{layers} on the test rows; "

@@ -8,6 +8,9 @@ internal sealed record RunColumns(Schema? Schema, ModelTerms? Model)
     /// <summary>The digest of the run's code; null if it names none.</summary>
     public string? Code { get; init; }
 
+    /// <summary>The run's <c>model.settings</c> as JSON text; null for a built-in model.</summary>
+    public string? Settings { get; init; }
+
     /// <summary>The words that the schema has gained during training, which the models of earlier rounds lack.</summary>
     public IReadOnlyList<AddedWord>? Added { get; init; }
 }

@@ -101,7 +101,8 @@ internal sealed record SignedRequest(string Federation, string Project, string B
             .Where(setting => setting.Key is not ("from" or "count"))
             .SelectMany(setting => setting.Value, (each, value) => (each.Key, value));
         static long? CountOf(StudyPlan plan) => !plan.Analyses[0].Settings.TryGetValue("count", out IReadOnlyList<string>? count)
-            ? new ModelOptions().Trees.Count : count is [var text] && long.TryParse(text, out long number) ? number : null;
+            ? new ModelOptions().Trees.Count : count is [var text]
+                && long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
         return asked.TrainsTrees && Run.Study is { TrainsTrees: true } signed && Others(asked).SequenceEqual(Others(signed))
             && CountOf(asked) <= CountOf(signed);
     }
