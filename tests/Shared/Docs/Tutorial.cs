@@ -40,10 +40,10 @@ internal static class Tutorial
     /// <summary>Runs the commands and returns their output. Fails at the first command that fails.</summary>
     /// <param name="commands">The script.</param>
     /// <param name="start">Supplies the working directory and the environment.</param>
-    public static async Task<string> RunAsync(string commands, ProcessStartInfo start)
+    public static async Task<string> RunAsync(string commands, ProcessStartInfo start, int secondsMax = 400)
     {
         (start.FileName, start.RedirectStandardOutput) = ("timeout", true);
-        Array.ForEach(["400", "bash", "-c", Prologue + commands], start.ArgumentList.Add);
+        Array.ForEach([$"{secondsMax}", "bash", "-c", Prologue + commands], start.ArgumentList.Add);
         using Process process = Process.Start(start)!;
         string output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);
