@@ -94,6 +94,15 @@ class SandboxTests(InFolder):
         self.assertFalse(Path("outside").exists())
         self.assertEqual(0, self.init("second", "--model", "train.py", "--set", "trainer.sandbox.kind=none").returncode)
 
+    def test_the_trial_reads_what_the_sites_let_code_read(self) -> None:
+        shared = Path("shared.txt").resolve()
+        shared.write_text("text")
+        Path("train.py").write_text(f"open({str(shared)!r})\n{LOOP}")
+
+        allowed = self.init("first", "--model", "train.py", "--set", f'trainer.sandbox.files=["{shared}"]')
+
+        self.assertEqual(0, allowed.returncode, allowed.stderr)
+
     def test_no_process_outlives_a_host_that_is_killed(self) -> None:
         Path("train.py").write_text(WAITING)
         Path("run.conf").write_text(

@@ -55,8 +55,8 @@ internal static class NetworkPredictions
             return run;
         }
 
-        ErrorLine.Warn([$"the code gets the model.settings that the model file records, not those of the configuration: "
-            + $"{trained}. To override one, set it in trainer.settings."]);
+        ErrorLine.Warn([$"the code gets the model.settings that the model file records: {trained}. To override one, set it in "
+            + "trainer.settings."]);
         return run with { Model = run.Model with { Settings = trained } };
     }
 

@@ -122,6 +122,12 @@ internal static class HoconDocument
     /// <summary>Messages quote an assignment, whose value may be an address of the form SCHEME://USER:PASSWORD@HOST.</summary>
     private static string HidePassword(string assignment)
     {
+        // A proxy's address that is refused can have its password anywhere.
+        if (assignment.Split('=', 2) is [var path, _] && path.Contains("proxy", StringComparison.Ordinal))
+        {
+            return $"{path}=***";
+        }
+
         int scheme = assignment.IndexOf("://", StringComparison.Ordinal), at = assignment.LastIndexOf('@');
         int colon = assignment.IndexOf(':', scheme + 1);
         return colon >= 0 && colon < at ? $"{assignment[..colon]}:***{assignment[at..]}" : assignment;

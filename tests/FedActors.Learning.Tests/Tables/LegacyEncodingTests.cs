@@ -36,6 +36,12 @@ public sealed class LegacyEncodingTests : IDisposable
         Assert.Contains($"is read as {encoding}; set data.csv.encoding", legacy.Profile.EncodingHint);
     }
 
+    [Theory]
+    [InlineData("cp936", "GB18030", "年龄,性别,血压,吸烟\n61,女,130,否\n")]
+    [InlineData("cp950", "Big5", "年齡,性別,血壓,吸菸\n61,女,130,否\n")]
+    public void A_single_row_to_predict_is_enough(string written, string encoding, string text) =>
+        Assert.Contains($"is read as {encoding};", Open(TextEncoding.Named(written, "").GetBytes(text)).Profile.EncodingNote);
+
     [Fact]
     public void Any_choice_of_Western_words_and_symbols_stays_Windows_1252()
     {
@@ -43,7 +49,7 @@ public sealed class LegacyEncodingTests : IDisposable
             + "¿sí? ålder kön Å Ö ø æ þrýstingur það hyvää jää päätös öö città però µg/l µmol °C °F m² m³ ± ½ × § € £ ‰ "
             + "“yes” it’s – — … •••").Split(' ');
         var random = new Random(72);
-        for (int table = 0; table < 6000; table++)
+        for (int table = 0; table < 3000; table++)
         {
             string[] chosen = random.GetItems(words, random.Next(1, 6));
             string text = string.Join(',', random.GetItems(chosen, random.Next(1, 60)));

@@ -211,7 +211,15 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         string Setting(CategoryClusters odd) =>
             $"{_spellings} = {{ {(column is null ? "" : $"{Quoted(column)} {{ ")}{string.Join(", ", odd.Words.Take(5).Select(word => $"\"{word}\" = ..."))} {(column is null ? "" : "} ")}}}";
         return $"set at {string.Join(", and at ", byUse.Skip(1).Take(5).Select(odd => $"{Names(odd.Sites)}: {Setting(odd)}"))}, "
-            + $"replacing the dots with {string.Join(" or ", byUse[0].Words.Take(5).Select(word => $"\"{word}\""))}";
+            + $"replacing the dots with {string.Join(" or ", byUse[0].Words.Take(5).Select(word => $"\"{word}\""))}"
+            + (SeemGarbled(clusters) ? ". If the words are garbled at a site, set its data.csv.encoding instead" : "");
+    }
+
+    /// <summary>Whether some sites have Latin-1 symbols where others have letters of another script.</summary>
+    private static bool SeemGarbled(IReadOnlyList<CategoryClusters> clusters)
+    {
+        string letters = string.Concat(clusters.SelectMany(cluster => cluster.Words));
+        return letters.Any(letter => letter is >= '\u0080' and <= '\u00FF') && letters.Any(letter => letter >= '\u0370');
     }
 
     /// <summary>Groups the sites' columns by normalised name, in order of first appearance.</summary>

@@ -70,7 +70,7 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
         {
             Archive.ExtractTo(copy);
             model = Archive.Over(model, copy);
-            trainer = trainer with { CarriedFolder = copy, IsOwnTrial = true };
+            trainer = trainer with { CarriedFolder = copy, IsOwnTrial = true, Sandbox = run.Trainer.Sandbox };
         }
         else
         {

@@ -8,7 +8,7 @@ namespace FedActors.Data.Streams;
 /// </summary>
 internal static class LegacyEncoding
 {
-    private const int WordsMax = 2000, WordBytesMax = 200;
+    private const int WordsMax = 2000, WordBytesMax = 200, Repetitions = 100;
 
     private static readonly DecoderFallback Damage = new DecoderReplacementFallback("\uFFFD");
 
@@ -24,9 +24,10 @@ internal static class LegacyEncoding
     {
         List<byte[]> words = CollectWords(text);
 
-        // Repeated values distort the frequencies, but the detector says nothing about very short texts.
+        // Frequent values distort the letter frequencies, so each word counts once. The detector needs a text of some length.
         byte[][] distinct = [.. words.DistinctBy(Encoding.Latin1.GetString)];
-        return Propose(distinct).Concat(Propose(words)).FirstOrDefault(encoding => HasOwnScript(distinct, encoding));
+        IEnumerable<byte[]> repeated = Enumerable.Repeat(distinct, Repetitions).SelectMany(all => all).Take(WordsMax);
+        return Propose(distinct).Concat(Propose(repeated)).FirstOrDefault(encoding => HasOwnScript(distinct, encoding));
     }
 
     /// <summary>Returns the name that the setting accepts for an encoding that was not configured.</summary>

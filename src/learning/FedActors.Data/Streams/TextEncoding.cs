@@ -30,13 +30,18 @@ internal static class TextEncoding
     {
         try
         {
-            return CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
+            // Python and Excel know Windows' code pages as cp932 and so on, and .NET has such names for only some.
+            string digits = name.Replace("cp", "", StringComparison.OrdinalIgnoreCase);
+            bool isNumbered = ushort.TryParse(digits, CultureInfo.InvariantCulture, out ushort page);
+            return CodePagesEncodingProvider.Instance.GetEncoding(name)
+                ?? (isNumbered && page > 0 ? CodePagesEncodingProvider.Instance.GetEncoding(page) : null)
+                ?? Encoding.GetEncoding(name);
         }
         catch (ArgumentException)
         {
             throw new MalformedInputException(source,
                 $"data.csv.encoding is \"{name}\", which is not a known encoding. Expected a name such as utf-8, windows-1252 "
-                + "or iso-8859-2.");
+                + "or iso-8859-2, or a code page such as cp932.");
         }
     }
 

@@ -97,6 +97,11 @@ internal sealed class SeedProxy
             return null;
         }
 
+        if (address.Scheme is not ("http" or "https" or "socks4" or "socks4a" or "socks5" or "socks5h"))
+        {
+            return null;
+        }
+
         bool hasPort = !address.IsDefaultPort || written.TrimEnd('/').EndsWith($":{address.Port}", StringComparison.Ordinal);
         return new UriBuilder(address)
         {

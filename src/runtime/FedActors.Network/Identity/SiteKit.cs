@@ -206,10 +206,10 @@ internal sealed class SiteKit
         {
             return PrivateKeys.Join(certificate, key);
         }
-        catch (CryptographicException error) when (!PrivateKeys.AreSupported())
+        catch (CryptographicException) when (!PrivateKeys.AreSupported())
         {
-            throw new MalformedInputException(path, $"this system cannot use elliptic-curve keys: {error.Message.TrimEnd('.')}. "
-                + "Check its cryptography policy, and that this account has a user profile.");
+            throw new MalformedInputException(path, "this system cannot create or import elliptic-curve keys. Check its "
+                + "cryptography policy, and that this account has a user profile.");
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
