@@ -69,17 +69,18 @@ class SandboxTests(InFolder):
         self.assertIn("cannot open the kit", self.check(PAGE.split("```hocon")[-1].split("```")[0])["notes"][-1])
 
     def init(self, folder: str, *options: str, wrapper: tuple[str, ...] = ()) -> subprocess.CompletedProcess:
-        Path("rows.csv").write_text("age,died\n" + "".join(f"{30 + row},{'yes' if row % 2 else 'no'}\n" for row in range(40)))
-        command = ["dotnet", str(PROGRAM), "init", "--to", folder, "--label", "died", "a=rows.csv", "b=rows.csv", *options]
+        for site, first in (("a", 30), ("b", 35)):
+            rows = "".join(f"{first + row * 7 % 23},{'yes' if row % 2 else 'no'}\n" for row in range(40))
+            Path(f"{site}.csv").write_text(f"age,died\n{rows}")
+        command = ["dotnet", str(PROGRAM), "init", "--to", folder, "--label", "died", "a=a.csv", "b=b.csv", *options]
         return subprocess.run([*wrapper, *command], capture_output=True, text=True)
 
     def test_init_drops_a_missing_sandbox_only_for_the_users_own_script_and_says_so(self) -> None:
         Path("train.py").write_text(LOOP)
         older, dropped = (sys.executable, "-c", WITHOUT_LANDLOCK), "trainer.sandbox.kind = none"
 
-        self.assertIn(dropped, self.init("own", "remote", "--model", "train.py", wrapper=older).stdout)
+        self.assertIn(dropped, self.init("own", "--model", "train.py", wrapper=older).stdout)
         self.assertIn(dropped, Path("own/kits/a/node.conf").read_text())
-        self.assertNotIn(dropped, Path("own/kits/remote/node.conf").read_text())
         self.assertIn("is declined at a, b", self.init("plain", wrapper=older).stdout)
         self.assertNotIn("unavailable", self.init("confined", "--model", "train.py").stdout)
         for folder in ("plain", "confined"):

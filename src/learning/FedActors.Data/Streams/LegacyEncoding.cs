@@ -79,7 +79,7 @@ internal static class LegacyEncoding
     /// <summary>Western text in a wrong encoding has foreign letters inside Latin words, or single ones for its symbols.</summary>
     private static bool HasOwnScript(byte[][] words, Encoding encoding)
     {
-        int own = 0, mixed = 0;
+        int own = 0, mixed = 0, ownLetters = 0;
         foreach (byte[] word in words)
         {
             string text = encoding.GetString(word);
@@ -92,9 +92,11 @@ internal static class LegacyEncoding
             else if (!isSymbol)
             {
                 own++;
+                ownLetters += letters;
             }
         }
 
-        return own > mixed;
+        // Two accented letters, as in the Estonian öö, are also one Chinese character.
+        return own > mixed && ownLetters > 1;
     }
 }

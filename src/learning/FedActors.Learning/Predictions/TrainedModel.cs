@@ -31,6 +31,19 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     /// <exception cref="MalformedInputException">The tensors do not form a model that this release can run.</exception>
     public static TrainedModel Of(ModelVector tensors, ModelCard card, string source)
     {
+        try
+        {
+            return Arrange(tensors, card, source);
+        }
+        catch (MalformedInputException) when (card is { Architecture: null, Settings: not null })
+        {
+            throw new MalformedInputException(source, "it holds the weights of your own script or module, which FedActors cannot "
+                + "run or convert without that code. Load them into your network, and export that (docs/PREDICTIONS.md).");
+        }
+    }
+
+    private static TrainedModel Arrange(ModelVector tensors, ModelCard card, string source)
+    {
         ModelArchitecture architecture = card.Architecture ?? Guess(ModelArchitecture.SizesOf(tensors.Shape, source), card.Schema, source);
         ModelSpec spec = architecture.SpecOf(tensors.Shape, source);
         var model = new ModelVector(spec.Shape);
