@@ -109,6 +109,7 @@ internal static class OwnCode
             .Select(names => $"Left out, because {names.Key}: {Cells.List([.. names])}.")
             .Concat(named is [] ? [] : [$"Left out, although the code names them: {string.Join(", ", named)}."]);
         return omitted is [] && named is [] ? null
-            : $"{string.Join(' ', sentences)} If the sites need one and may see it, add --set 'model.files=[NAME]'.";
+            : $"{string.Join(' ', sentences)} If the sites need one and may see it, add it to model.files, as in "
+                + "--set 'model.files=[NAME]'.";
     }
 }

@@ -93,6 +93,18 @@ public sealed class CodePackerTests : IDisposable
         Assert.Empty(CodePacker.ListOmissions(model));
     }
 
+    [Theory]
+    [InlineData("local.py", "net.py train.py")]
+    [InlineData("*", "local.py net.py train.py")]
+    public void The_rules_of_the_repository_apply_unless_they_ignore_the_whole_project(string rule, string packed)
+    {
+        Write(".gitignore", rule);
+        Array.ForEach([".git/HEAD", "project/net.py", "project/local.py"], name => Write(name, ""));
+        Write("project/train.py", "import net, local");
+
+        Assert.Equal(packed, Names(Model with { Script = _directory["project/train.py"] }));
+    }
+
     [Fact]
     public void Random_gitignore_files_exclude_what_Git_excludes()
     {

@@ -6,10 +6,21 @@ namespace FedActors.Federation.Code;
 /// Applies .gitignore files as Git does, also where Git is not installed or the folder is no repository. It reads those in and
 /// below a folder, and those above it within its repository.
 /// </summary>
-internal sealed class GitIgnore(string folder)
+internal sealed class GitIgnore
 {
-    private readonly string _top = FindRepository(folder) ?? folder;
+    private readonly string _folder, _top;
     private readonly Dictionary<string, Rule[]> _rules = [];
+
+    public GitIgnore(string folder)
+    {
+        (_folder, _top) = (folder, FindRepository(folder) ?? folder);
+
+        // A folder that the repository ignores as a whole is no part of it, as in a home folder whose only rule is "*".
+        if (IsExcludedBelow(_top, folder))
+        {
+            _top = folder;
+        }
+    }
 
     /// <summary>Whether a rule names this file or folder itself. The folders above it are not judged.</summary>
     public bool Names(string path)
@@ -34,7 +45,7 @@ internal sealed class GitIgnore(string folder)
     }
 
     /// <summary>Whether a rule names the file, or a folder between it and the folder of this instance.</summary>
-    public bool Excludes(string path) => path.Length > folder.Length && (Names(path) || Excludes(Path.GetDirectoryName(path)!));
+    public bool Excludes(string path) => IsExcludedBelow(_folder, path);
 
     private static string? FindRepository(string? folder) =>
         folder is null || Path.Exists(Path.Combine(folder, ".git")) ? folder : FindRepository(Path.GetDirectoryName(folder));
@@ -88,6 +99,9 @@ internal sealed class GitIgnore(string folder)
 
         return regex.ToString();
     }
+
+    private bool IsExcludedBelow(string top, string path) =>
+        path.Length > top.Length && (Names(path) || IsExcludedBelow(top, Path.GetDirectoryName(path)!));
 
     private Rule[] ReadRules(string parent)
     {
