@@ -22,8 +22,8 @@ internal static class InitSandbox
         ILookup<bool, string> drops = plan.Sites.ToLookup(site => DropsSandbox(plan, site), site => site.Name);
         string dropped = !drops[true].Any() ? "" : " Your code therefore runs with your own rights at "
             + $"{string.Join(", ", drops[true])}, whose node.conf has trainer.sandbox.kind = none.";
-        string kept = !drops[false].Any() ? "" : $" Code that a run brings is declined at {string.Join(", ", drops[false])}, until "
-            + "node.conf sets trainer.sandbox.kind to wrapper or none.";
+        string kept = !drops[false].Any() ? "" : $" Code that a run brings is declined at {string.Join(", ", drops[false])}, "
+            + "until node.conf sets trainer.sandbox.kind to wrapper or none.";
         return $"On this machine the sandbox is unavailable: {obstacle}.{dropped}{kept}";
     }
 

@@ -71,6 +71,8 @@ internal static class StrategySettings
                     + $"own strategy from strategy.assembly{(section.IsLocal ? "" : " in the seed node's configuration")}.");
         }
 
+        // Only the reader's own caller may allow a stand-in, so the options do not pass that on.
+        options = options.Catalogue == StrategyCatalogue.Open ? options with { Catalogue = StrategyCatalogue.BuiltIn } : options;
         StrategyTerms[] all = [.. options.Catalogue.Names
             .Where(name => options.Assembly is not null || options.IsPortable(name))
             .Select(name => TermsOf(options.Catalogue, new SectionSettings(section, name), name))];
