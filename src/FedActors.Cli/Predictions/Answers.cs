@@ -155,9 +155,14 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
     }
 
     /// <summary>Formats a text cell, with a leading apostrophe if a spreadsheet would evaluate it as a formula.</summary>
-    private string Text(string cell) =>
-        cell.Length > 0 && Formulas.Contains(cell[0]) && !double.TryParse(hasDecimalCommas
-            ? cell.Replace(',', '.') : cell, CultureInfo.InvariantCulture, out _) ? Quoted($"'{cell}") : Quoted(cell);
+    private string Text(string cell)
+    {
+        bool isFormula = cell.Length > 0 && Formulas.Contains(cell[0]) && !IsNumber(cell);
+        return Quoted(isFormula ? $"'{cell}" : cell);
+    }
+
+    private bool IsNumber(string cell) =>
+        double.TryParse(hasDecimalCommas ? cell.Replace(',', '.') : cell, CultureInfo.InvariantCulture, out _);
 
     private string Quoted(string cell) =>
         cell.AsSpan().ContainsAny("\"\r\n") || cell.Contains(_delimiter, StringComparison.Ordinal) ? $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : cell;

@@ -122,9 +122,13 @@ public sealed record SitePolicy
                 + $"{task.Model}", string.Join(", ", Models));
         }
 
-        return Dimensions.Count > 0 && !(dimension is { } known && Dimensions.Contains(known))
-            ? Refusal("models", terms, $"its model has {(dimension is null ? "an unknown number of" : $"{dimension}")} parameters", InvariantText.Join(", ", Dimensions))
-            : null;
+        if (Dimensions.Count == 0 || (dimension is { } known && Dimensions.Contains(known)))
+        {
+            return null;
+        }
+
+        string count = dimension is null ? "an unknown number of" : $"{dimension}";
+        return Refusal("models", terms, $"its model has {count} parameters", InvariantText.Join(", ", Dimensions));
     }
 
     /// <summary>

@@ -21,8 +21,13 @@ internal static partial class StudyNumbers
     public static string Count(long count) => Math.Abs(count) < 10_000 ? $"{count}" : $"{count:#,0}";
 
     /// <summary>Formats a p-value. Small values get three decimals, to show whether they are above or below 0.05.</summary>
-    public static string PValue(double p) => p < 0.001 ? "<0.001" : p > 0.99
-        ? ">0.99" : p.ToString(p < 0.1 ? "0.000" : "0.00", CultureInfo.InvariantCulture);
+    public static string PValue(double p) => p switch
+    {
+        < 0.001 => "<0.001",
+        > 0.99 => ">0.99",
+        < 0.1 => p.ToString("0.000", CultureInfo.InvariantCulture),
+        _ => p.ToString("0.00", CultureInfo.InvariantCulture),
+    };
 
     /// <summary>
     /// Formats an estimate as <c>1.52 (1.10 to 2.09)</c>, with enough decimals to show two digits of the interval's width.

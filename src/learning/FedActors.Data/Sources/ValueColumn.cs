@@ -23,6 +23,14 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
         return this with { Values = values, Words = [.. positions.Keys.Select(WordFor)] };
     }
 
-    private string WordFor(double value) => Profile.Kind != ColumnKind.Date ? $"{value:R}"
-        : DateTime.UnixEpoch.AddDays(value).ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", CultureInfo.InvariantCulture);
+    private string WordFor(double value)
+    {
+        if (Profile.Kind != ColumnKind.Date)
+        {
+            return $"{value:R}";
+        }
+
+        string format = double.IsInteger(value) ? "yyyy-MM-dd" : "s";
+        return DateTime.UnixEpoch.AddDays(value).ToString(format, CultureInfo.InvariantCulture);
+    }
 }

@@ -61,13 +61,28 @@ internal sealed record SandboxOptions
     /// <summary>Returns why this machine cannot run the built-in sandbox, without a final full stop, or null if it can.</summary>
     public string? MissingFeature()
     {
+        if (!SystemCalls.AreKnown)
+        {
+            return "it needs Linux on x64 or Arm64";
+        }
+
+        if (LandlockVersion < 1)
+        {
+            return "it needs Landlock. Use a kernel that has it, with landlock in the boot parameter lsm";
+        }
+
+        if (!SeccompFilter.IsSupported)
+        {
+            return "it needs seccomp with user notifications, which are forbidden or already in use";
+        }
+
         const string Yama = "/proc/sys/kernel/yama/ptrace_scope";
-        return !SystemCalls.AreKnown ? "it needs Linux on x64 or Arm64"
-            : LandlockVersion < 1 ? "it needs Landlock. Use a kernel that has it, with landlock in the boot parameter lsm"
-            : !SeccompFilter.IsSupported ? "it needs seccomp with user notifications, which are forbidden or already in use"
-            : File.Exists(Yama)
-                && int.Parse(File.ReadAllText(Yama), CultureInfo.InvariantCulture) > (Environment.IsPrivilegedProcess ? 2 : 1)
-                ? "the node may not inspect its own child processes. Set kernel.yama.ptrace_scope to 1"
-            : null;
+        int highestScope = Environment.IsPrivilegedProcess ? 2 : 1;
+        if (File.Exists(Yama) && int.Parse(File.ReadAllText(Yama), CultureInfo.InvariantCulture) > highestScope)
+        {
+            return "the node may not inspect its own child processes. Set kernel.yama.ptrace_scope to 1";
+        }
+
+        return null;
     }
 }
