@@ -83,14 +83,15 @@ internal sealed class TestMetrics
             return [Mean(0) * bound * bound, Mean(1) * bound, variance > 0 ? 1 - (Mean(0) / variance) : 0];
         }
 
-        (double Correct, double Predicted, double Actual)[] all = [.. Enumerable.Range(0, _classes)
-            .Select(level => ClassesAt + (3 * level)).Select(at => ((double)sums[at], (double)sums[at + 1], (double)sums[at + 2]))];
-        (double Correct, double Predicted, double Actual)[] scored = _classes == 2 ? all[1..] : [.. all.Where(each => each.Actual > 0)];
+        ClassMetrics[] all = [.. Enumerable.Range(0, _classes).Select(level => ReadClass(sums, level))];
+        ClassMetrics[] scored = _classes == 2 ? all[1..] : [.. all.Where(each => each.Examples > 0)];
         double[] metrics =
         [
-            Mean(0) * LossMax, all.Sum(each => each.Correct) / rows, scored.Average(each => each.Correct / Math.Max(1, each.Predicted)),
-            scored.Average(each => each.Correct / Math.Max(1, each.Actual)),
-            scored.Average(each => 2 * each.Correct / Math.Max(1, each.Predicted + each.Actual)),
+            Mean(0) * LossMax,
+            all.Sum(each => each.Found) / rows,
+            scored.Average(each => each.Precision ?? 0),
+            scored.Average(each => each.Recall ?? 0),
+            scored.Average(each => each.F1 ?? 0),
         ];
         return _curves == 0 ? metrics : [.. metrics, Enumerable.Range(0, _curves).Select(curve => Auc(sums, curve)).Average()
             ?? throw new AnalysisException("the AUC needs test rows of at least two classes. Raise data.csv.test-share.")];
@@ -148,15 +149,15 @@ internal sealed class TestMetrics
         }
     }
 
+    private static ClassMetrics ReadClass(long[] sums, int level)
+    {
+        int at = ClassesAt + (3 * level);
+        return new ClassMetrics { Class = level, Found = sums[at], Predicted = sums[at + 1], Examples = sums[at + 2] };
+    }
+
     private double? Auc(long[] sums, int curve)
     {
-        double negatives = 0, positives = 0, concordant = 0;
-        for (int bin = 0, at = CurvesAt + (2 * curve * LogitBins); bin < LogitBins; bin++, at += 2)
-        {
-            concordant += sums[at + 1] * (negatives + (sums[at] / 2.0));
-            (negatives, positives) = (negatives + sums[at], positives + sums[at + 1]);
-        }
-
-        return negatives > 0 && positives > 0 ? concordant / (negatives * positives) : null;
+        long[][] bins = [.. sums.Skip(CurvesAt + (2 * curve * LogitBins)).Take(2 * LogitBins).Chunk(2)];
+        return RocArea.Compute<long>(cases: [.. bins.Select(bin => bin[1])], others: [.. bins.Select(bin => bin[0])]);
     }
 }

@@ -42,9 +42,8 @@ internal sealed class NoisyScores(TreeProblem problem)
             return null;
         }
 
-        double Score(double[] cells) => !isBinary ? cells[0] / cells.Sum()
-            : Enumerable.Range(0, Bins).Sum(bin => cells[Bins + bin] * (cells[..bin].Sum() + (cells[bin] / 2)))
-                / cells[..Bins].Sum() / cells[Bins..].Sum();
+        double Score(double[] cells) =>
+            isBinary ? RocArea.Compute<double>(cells.AsSpan(Bins), cells.AsSpan(0, Bins))!.Value : cells[0] / cells.Sum();
         double score = Score(sums.Values);
         double Slope(int cell) => Score([.. sums.Values.Select((count, at) => at == cell ? count + 1 : count)]) - score;
         double margin = Distributions.Normal95

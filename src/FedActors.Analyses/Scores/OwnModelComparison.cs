@@ -154,7 +154,9 @@ internal static class OwnModelComparison
                 (casesAbove, othersBelow) = (casesAbove - tiedCases, othersBelow + tiedOthers);
             }
 
-            double auc = placements.Where((_, row) => rows.Outcomes[row] == 1).Average();
+            ILookup<bool, double> scores =
+                Enumerable.Range(0, rows.Rows).ToLookup(row => rows.Outcomes[row] == 1, row => rows.Values[row]);
+            double auc = RocArea.ComputeFromScores(cases: scores[true], others: scores[false])!.Value;
             double Scale(int row) => Math.Sqrt(rows.Outcomes[row] == 1 ? cases * (cases - 1) : others * (others - 1));
             return new("auc", "AUC", 1, auc, [.. placements.Select((placement, row) => (placement - auc) / Scale(row))])
             {

@@ -81,24 +81,22 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
     /// <summary>Returns the AUC of counts in ascending bins and its variance, which is NaN if a class has one row.</summary>
     public static (double Auc, double Variance)? DeLong(long[] caseBins, long[] otherBins)
     {
-        double cases = caseBins.Sum(), others = otherBins.Sum(), casesAbove = cases, othersBelow = 0;
-        double sum = 0, squaresOfCases = 0, squaresOfOthers = 0;
-        if (cases == 0 || others == 0)
+        if (RocArea.Compute<long>(caseBins, otherBins) is not { } auc)
         {
             return null;
         }
 
+        double cases = caseBins.Sum(), others = otherBins.Sum(), casesAbove = cases, othersBelow = 0;
+        double squaresOfCases = 0, squaresOfOthers = 0;
         foreach ((long own, long other) in caseBins.Zip(otherBins))
         {
             casesAbove -= own;
             double ofCase = (othersBelow + (other / 2.0)) / others, ofOther = (casesAbove + (own / 2.0)) / cases;
-            sum += own * (othersBelow + (other / 2.0));
             squaresOfCases += own * ofCase * ofCase;
             squaresOfOthers += other * ofOther * ofOther;
             othersBelow += other;
         }
 
-        double auc = sum / cases / others;
         double variance = (((squaresOfCases / cases) - (auc * auc)) / (cases - 1))
             + (((squaresOfOthers / others) - (auc * auc)) / (others - 1));
         return (auc, cases < 2 || others < 2 ? double.NaN : variance);

@@ -140,19 +140,8 @@ internal sealed record ModelMetrics
         };
     }
 
-    /// <summary>Computes the AUC as the Mann-Whitney statistic. Two examples in the same bin count as a tie.</summary>
-    private static double? AucOf(ScoreCounts counts, int scored)
-    {
-        ReadOnlySpan<long> own = counts.HistogramOf(scored, isOfClass: true), others = counts.HistogramOf(scored, isOfClass: false);
-        double pairs = (double)ScoreCounts.Sum(own) * ScoreCounts.Sum(others), won = 0, below = 0;
-        for (int bin = 0; bin < own.Length; bin++)
-        {
-            won += own[bin] * (below + (others[bin] / 2.0));
-            below += others[bin];
-        }
-
-        return pairs == 0 ? null : won / pairs;
-    }
+    private static double? AucOf(ScoreCounts counts, int scored) =>
+        RocArea.Compute(counts.HistogramOf(scored, isOfClass: true), counts.HistogramOf(scored, isOfClass: false));
 
     private static double CalibrationOf(ScoreCounts counts)
     {

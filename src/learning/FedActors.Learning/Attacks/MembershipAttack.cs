@@ -57,7 +57,6 @@ internal sealed record MembershipResult(double Auc, IReadOnlyList<double> Found)
     {
         ArgumentOutOfRangeException.ThrowIfZero(members.Length);
         ArgumentOutOfRangeException.ThrowIfZero(others.Length);
-        double wins = 0;
         var found = new double[others.Length + 1];
         double[] sorted = others.ToArray();
         Array.Sort(sorted, (left, right) => right.CompareTo(left));
@@ -65,13 +64,12 @@ internal sealed record MembershipResult(double Auc, IReadOnlyList<double> Found)
         {
             for (int k = 0; k < sorted.Length; k++)
             {
-                wins += member > sorted[k] ? 1 : member == sorted[k] ? 0.5 : 0;
                 found[k] += member > sorted[k] ? 1.0 / members.Length : 0;
             }
         }
 
         found[^1] = 1;
-        return new MembershipResult(wins / ((double)members.Length * others.Length), found);
+        return new MembershipResult(RocArea.ComputeFromScores(members.ToArray(), sorted)!.Value, found);
     }
 }
 
