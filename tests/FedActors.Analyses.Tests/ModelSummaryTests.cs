@@ -1,6 +1,7 @@
 using FedActors.Analyses.Scores;
 using FedActors.Analyses.TreeModels;
 using FedActors.Analyses.Trees;
+using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 
 namespace FedActors.Analyses.Tests;

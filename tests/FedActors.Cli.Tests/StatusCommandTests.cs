@@ -1,7 +1,10 @@
 using FedActors.Cli.Cluster;
 using FedActors.Cli.Commands;
 using FedActors.Cli.Screens;
+using FedActors.Core.Findings;
+using FedActors.Core.Lifecycle;
 using FedActors.Core.Metrics;
+using FedActors.Core.Rounds;
 using FedActors.Network.Admin;
 
 namespace FedActors.Cli.Tests;
@@ -12,7 +15,7 @@ public sealed class StatusCommandTests
 
     private static readonly SeedStatus Leading = new(
         "seed-1", "fedactors 1", Now.AddSeconds(-5), "leading", 3, "seed-1", "https://seed-1:7443", 1, 2, new StoreStatus("postgresql", true, null, null),
-        new RunStatus("trial", "run", "waiting", 7, 10, null, null, null, Detail: "waiting for nodes: 1 of 2 can take part"), [], ["seed-2", "seed-3"]);
+        new RunStatus("trial", RunWish.Run, RunPhase.Waiting, 7, 10, null, null, null, Detail: "waiting for nodes: 1 of 2 can take part"), [], ["seed-2", "seed-3"]);
 
     [Fact]
     public void A_leader_tells_what_its_run_waits_for_and_who_stands_by() => Assert.Equal(
@@ -24,7 +27,7 @@ public sealed class StatusCommandTests
             "standing by: seed-2, seed-3",
             "store: postgresql, reachable",
         ],
-        StatusCommand.Lines(Leading, Now));
+        SeedStatusText.Render(Leading, Now));
 
     [Fact]
     public void Concurrent_runs_follow_the_queue_each_with_what_it_waits_for() => Assert.Equal(
@@ -36,7 +39,7 @@ public sealed class StatusCommandTests
             "  an operator has paused the run",
             "1 node connected; run trial has 2 sites",
         ],
-        StatusCommand.Lines(WithConcurrent(Leading.Run!), Now)[1..7]);
+        SeedStatusText.Render(WithConcurrent(Leading.Run!), Now)[1..7]);
 
     [Fact]
     public void A_command_without_a_run_names_those_under_way_once_the_run_of_the_queue_has_ended()
@@ -44,7 +47,7 @@ public sealed class StatusCommandTests
         Assert.Null(RunText.OthersUnderWay(WithConcurrent(Leading.Run!)));
         Assert.Equal(
             "--run was not given, so this command applies to run trial, which has ended. Still active: quick; select one with --run.",
-            RunText.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = "ended" })));
+            RunText.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = RunPhase.Ended })));
     }
 
     [Fact]
@@ -60,7 +63,7 @@ public sealed class StatusCommandTests
     public void The_cluster_tells_who_is_away_and_where_the_aggregator_is()
     {
         SeedStatus status = Leading with { Cluster = [new("seed-1", "seed", "up"), new("seed-2", "seed", "up"), new("lyon", "centre", "up"), new("wien", "centre", "away")] };
-        Assert.Contains("cluster: 2 seed nodes up, 1 site up, 1 site away; the aggregator is at seed-1", StatusCommand.Lines(status, Now));
+        Assert.Contains("cluster: 2 seed nodes up, 1 site up, 1 site away; the aggregator is at seed-1", SeedStatusText.Render(status, Now));
         Assert.Equal("seed nodes: seed-1 up, is the leader and hosts the aggregator; seed-2 up", ClusterText.Seeds(status));
         Assert.Null(ClusterText.Seeds(Leading));
         Assert.Equal("not yet in any run: wien away", ClusterText.Newcomers(status, ["lyon"]));
@@ -70,15 +73,15 @@ public sealed class StatusCommandTests
     [Fact]
     public void That_nobody_stands_by_is_said_where_somebody_could()
     {
-        Assert.Contains(StatusCommand.Lines(Leading with { StandingBy = [] }, Now), line => line.StartsWith("no standby", StringComparison.Ordinal));
-        Assert.DoesNotContain(StatusCommand.Lines(Leading with { StandingBy = [], Store = new StoreStatus("sqlite", true, null, null) }, Now), line => line.Contains("stands by", StringComparison.Ordinal));
+        Assert.Contains(SeedStatusText.Render(Leading with { StandingBy = [] }, Now), line => line.StartsWith("no standby", StringComparison.Ordinal));
+        Assert.DoesNotContain(SeedStatusText.Render(Leading with { StandingBy = [], Store = new StoreStatus("sqlite", true, null, null) }, Now), line => line.Contains("stands by", StringComparison.Ordinal));
     }
 
     [Fact]
     public void Where_the_sites_keep_the_test_rows_their_own_figure_stands_for_the_model()
     {
         var centres = new CentresSummary { Centres = 2, TookPart = 2, CountedLeast = 7, CountedMost = 7, MeasuredOn = "test", Metrics = new ModelMetrics { Examples = 96, Accuracy = 0.875 } };
-        List<string> lines = StatusCommand.Lines(Leading, Now, centres);
+        List<string> lines = SeedStatusText.Render(Leading, Now, centres);
         Assert.Contains("run trial: waiting, 7 of 10 rounds committed, accuracy 87.5 % on 96 test rows of 2 sites, the last model", lines);
         Assert.Contains("sites: 2 of 2 sites took part, each 7 times", lines);
         Assert.EndsWith("on 96 test rows of 2 sites, the model of round 7", RunLine(centres with { MetricsCentres = 2, MetricsRound = 7 }));
@@ -86,14 +89,14 @@ public sealed class StatusCommandTests
             "on 96 test rows of 1 of 2 sites (bonn), the model of round 6 (`model export` returns the model of round 7)",
             RunLine(centres with { MetricsCentres = 1, MetricsSites = ["bonn"], MetricsRound = 6, ExportedRound = 7 }));
 
-        static string RunLine(CentresSummary centres) => StatusCommand.Lines(Leading, Now, centres)[1];
+        static string RunLine(CentresSummary centres) => SeedStatusText.Render(Leading, Now, centres)[1];
     }
 
     [Fact]
     public void What_is_wrong_with_the_store_is_said_once()
     {
         SeedStatus away = Leading with { Store = new StoreStatus("postgresql", false, "no route", Now), Alarms = ["the store does not answer: no route", "the certificate ends"] };
-        List<string> lines = StatusCommand.Lines(away, Now);
+        List<string> lines = SeedStatusText.Render(away, Now);
         Assert.Single(lines, line => line.Contains("no route", StringComparison.Ordinal));
         Assert.Equal("alarm: the certificate ends", lines[^1]);
     }
@@ -104,8 +107,8 @@ public sealed class StatusCommandTests
         Runs =
         [
             queue,
-            new RunStatus("done", "run", "ended", 3, 3, null, null, null, Detail: "it has ended") { IsConcurrent = true },
-            new RunStatus("quick", "pause", "paused", 1, 3, null, null, null, Detail: "an operator has paused the run") { IsConcurrent = true },
+            new RunStatus("done", RunWish.Run, RunPhase.Ended, 3, 3, null, null, null, Detail: "it has ended") { IsConcurrent = true },
+            new RunStatus("quick", RunWish.Pause, RunPhase.Paused, 1, 3, null, null, null, Detail: "an operator has paused the run") { IsConcurrent = true },
         ],
     };
 }

@@ -1,6 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
+using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;

@@ -101,7 +101,7 @@ internal sealed class ChurnTrial : IDisposable
         SimulationResult result = ScenarioRun.Run(scenario, log, CancellationToken.None, surveysCentres: false);
         if (protects && !settings.Contains(Noise))
         {
-            Accusations.Add(log.CollectFindings(scenario.Run, site => $"s{site}").OfType<Finding.FaultyUpdates>().Any());
+            Accusations.Add(Finding.FaultyUpdates.Find(log.GatherEvidence(scenario.Run)).Any());
         }
 
         return result.Model is { } model ? 100 * _task.Evaluator!.Evaluate(model.Memory).Accuracy!.Value : 0;

@@ -2,6 +2,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Scores;
 using FedActors.Analyses.Validation;
 using FedActors.Bench.Harness;
+using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 using MathNet.Numerics.Distributions;
 

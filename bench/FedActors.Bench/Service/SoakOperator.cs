@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
+using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
@@ -59,14 +60,14 @@ internal sealed class SoakOperator(SoakCluster cluster, SeedClient client)
         }
         else if (run == SoakRun.Rejected)
         {
-            await AwaitAsync(name, status => status.WaitsFor?.Reason == "approval");
+            await AwaitAsync(name, status => status.WaitsFor?.Reason == WaitReason.Approval);
             cluster.Reject(name);
         }
 
         RunStatus ended = await AwaitAsync(name);
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         Check(name, $"outcome ({ended.Detail})", run.Outcome, ended.Outcome);
-        if (ended.Outcome == "finished")
+        if (ended.Outcome == RunOutcome.Finished)
         {
             string result = await RetryAsync(() => ResultAsync(ended));
             Check(name, "result", _firstResults.GetOrAdd(run, result), result);

@@ -1,7 +1,9 @@
+using FedActors.Core.Lifecycle;
+
 namespace FedActors.Bench.Service;
 
 /// <summary>A kind of run in the soak test, with the outcome that it must have.</summary>
-internal sealed record SoakRun(string Name, string Settings, string Outcome = "finished")
+internal sealed record SoakRun(string Name, string Settings, RunOutcome Outcome = RunOutcome.Finished)
 {
     // Every round needs all sites, so that a kill cannot change the model.
     private const string Training = """
@@ -28,18 +30,18 @@ internal sealed record SoakRun(string Name, string Settings, string Outcome = "f
     public static SoakRun[] Long { get; } =
         [new("long-training", $"{Training}, run.rounds = 60"), new("long-trees", $"{Trees}, model.trees.count = 15")];
 
-    public static SoakRun Stopped { get; } = new("stopped", $"{Training}, run.rounds = 1000000", "stopped");
+    public static SoakRun Stopped { get; } = new("stopped", $"{Training}, run.rounds = 1000000", RunOutcome.Stopped);
 
-    public static SoakRun Rejected { get; } = new("rejected", $"{Glm}, data.set = guarded", "declined");
+    public static SoakRun Rejected { get; } = new("rejected", $"{Glm}, data.set = guarded", RunOutcome.Declined);
 
     public static SoakRun[] Faulty { get; } =
     [
-        new("wrong-label", $"{Training}, data.label = deid", "failed"),
-        new("forbidden", $"{Trees}, aggregation.encryption = none", "declined"),
+        new("wrong-label", $"{Training}, data.label = deid", RunOutcome.Failed),
+        new("forbidden", $"{Trees}, aggregation.encryption = none", RunOutcome.Declined),
         Stopped,
-        new("wrong-set", $"{Glm}, data.set = gaurded", "failed"),
+        new("wrong-set", $"{Glm}, data.set = gaurded", RunOutcome.Failed),
         Rejected,
-        new("diverging", $"{Training}, training.learning-rate = 1e30, run.attempts-max = 1", "failed"),
-        new("unknown-site", $"{Glm}, run {{ sites = [node-0, node-1, nobody], wait-max = 1 s }}", "expired"),
+        new("diverging", $"{Training}, training.learning-rate = 1e30, run.attempts-max = 1", RunOutcome.Failed),
+        new("unknown-site", $"{Glm}, run {{ sites = [node-0, node-1, nobody], wait-max = 1 s }}", RunOutcome.Expired),
     ];
 }

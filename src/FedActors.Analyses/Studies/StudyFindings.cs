@@ -9,9 +9,9 @@ internal static class StudyFindings
         if (result.Training is { Summary: { } summary } training)
         {
             ValidationResult? test = findings is [] && result.Validation is [var first, ..] ? first : null;
-            string? worst =
-                LabelCheck.DescribeWorstSite(test?.All.Accuracy?.Estimate, test?.Sites?.Min(site => site.Accuracy?.Estimate));
-            summary = ModelSummary.AddFindings(summary with { SiteWarning = worst }, [.. study.Findings ?? [], .. findings])!;
+            double? worst = test?.Sites?.Min(site => site.Accuracy?.Estimate);
+            Finding[] badlyServed = Finding.SiteBadlyServed.Compare(test?.All.Accuracy?.Estimate, worst, canLimitWeight: false);
+            summary = ModelSummary.AddFindings(summary, [.. study.Findings ?? [], .. findings, .. badlyServed]);
             return result with { Training = training with { Summary = summary } };
         }
 

@@ -36,11 +36,11 @@ internal static class ClusterResults
             // A seed node of an earlier release answers at once.
             Thread.Sleep(status.Lifecycle is null ? OutagePause : TimeSpan.Zero);
             bool isStalled = status.Detail is not null
-                && (status.Lifecycle != "running" || status.IsFailing || status.Phase == "collecting");
-            return (status.Phase == "ended" ? status : null,
+                && (status.Lifecycle != LifecycleKind.Running || status.IsFailing || status.Phase == RunPhase.Collecting);
+            return (status.Phase == RunPhase.Ended ? status : null,
                 isStalled ? $"run {run}: {RunText.Explain(status, status.Detail!, status.Next)}" : null);
         }, CancellationToken.None, advice);
-        return ended is { Outcome: "finished" } or { Partial: not null } or { Outcome: null, IsFailing: false, Wish: not "stop" }
+        return ended is { Outcome: RunOutcome.Finished } or { Partial: not null } or { Outcome: null, IsFailing: false, Wish: not RunWish.Stop }
             ? ended : throw new RunEndedException(ended);
     }
 

@@ -5,7 +5,7 @@ internal static class RunText
 {
     /// <summary>Returns why a run is waiting or how it ended, since when, and what to do.</summary>
     public static string Explain(RunLife run, string detail, string? next) => detail
-        + (run is { Lifecycle: "waiting" or "paused", Since: { } since }
+        + (run is { Lifecycle: LifecycleKind.Waiting or LifecycleKind.Paused, Since: { } since }
             ? $" (since {since.ToLocalTime():yyyy-MM-dd HH:mm:ss})" : "")
         + (run.WaitEnds is { } ends ? $". The wait runs out at {ends.ToLocalTime():yyyy-MM-dd HH:mm:ss} (run.wait-max)" : "")
         + (next is null ? "" : $". What to do: {next}");
@@ -15,12 +15,12 @@ internal static class RunText
     /// active; otherwise null.
     /// </summary>
     public static string? OthersUnderWay(SeedStatus status) =>
-        status.Run is { Phase: "ended" } present && status.Concurrent.Where(run => run.Phase != "ended").ToArray() is [_, ..] others
+        status.Run is { Phase: RunPhase.Ended } present && status.Concurrent.Where(run => run.Phase != RunPhase.Ended).ToArray() is [_, ..] others
             ? $"--run was not given, so this command applies to run {present.RunId}, which has ended. Still active: "
                 + $"{string.Join(", ", others.Select(run => run.RunId))}; select one with --run."
-            : status.Run is { Lifecycle: "waiting" or "paused" } first
+            : status.Run is { Lifecycle: LifecycleKind.Waiting or LifecycleKind.Paused } first
                 && status.Concurrent.FirstOrDefault(run => !run.IsConcurrent) is { } passing
-            ? $"--run was not given, so this command applies to run {first.RunId}, which is {first.Lifecycle}, and not to run {passing.RunId}."
+            ? $"--run was not given, so this command applies to run {first.RunId}, which is {RunFilter.WordFor(first.Lifecycle)}, and not to run {passing.RunId}."
             : null;
 
     /// <summary>

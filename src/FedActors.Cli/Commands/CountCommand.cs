@@ -29,7 +29,7 @@ internal static class CountCommand
         {
             ClusterResults.AwaitEnd(cluster, started.RunId);
         }
-        catch (RunEndedException error) when (error.Run.IsDeclined || error.Run.Outcome == "failed")
+        catch (RunEndedException error) when (error.Run.IsDeclined || error.Run.Outcome == RunOutcome.Failed)
         {
             if (error.Run.IsDeclined)
             {

@@ -69,16 +69,17 @@ internal static class ResultsCommand
     /// <param name="written">The files that were written.</param>
     /// <param name="summary">The test scores of a cross-validated network.</param>
     public static void Print(
-        ParseResult parsed, StoredStudy study, string[] written, string? outcome = null, ModelSummary? summary = null)
+        ParseResult parsed, StoredStudy study, string[] written, RunOutcome? outcome = null, ModelSummary? summary = null)
     {
-        outcome ??= study.Facts.Partial is null ? null : RunFilter.WordFor(RunOutcome.Expired);
+        outcome ??= study.Facts.Partial is null ? null : RunOutcome.Expired;
         JsonObject Json()
         {
             JsonObject json = StudyJson.ToObject(study.Result);
             json.Insert(0, "run", study.Facts.Run);
             return json.And("validation", study.Result.IsOfTraining ? json["analysis"]!["validation"]!.DeepClone() : null)
                 .And("summary", TrainedResult.ToJson(summary))
-                .And("outcome", outcome).And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
+                .And("outcome", RunFilter.WordFor(outcome))
+                .And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
                 .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
         }
 

@@ -91,8 +91,8 @@ internal static class RunsCommand
         {
             table.Add(
             [
-                run.RunId, $"{run.Committed}", run.Wish,
-                (run.Lifecycle ?? run.State ?? "-") + (run.Partial is null ? "" : " (partial)")
+                run.RunId, $"{run.Committed}", RunFilter.WordFor(run.Wish),
+                (RunFilter.WordFor(run.Lifecycle) ?? RunFilter.WordFor(run.State) ?? "-") + (run.Partial is null ? "" : " (partial)")
                     + (run.IsDeleted ? " (deleted)" : ""),
                 run.IsConcurrent ? "yes" : "-", run.Kind ?? "-", run.Owner ?? "-", ClusterTables.Moment(run.CreatedAt),
                 run.Configuration[..Math.Min(12, run.Configuration.Length)],
@@ -101,7 +101,7 @@ internal static class RunsCommand
         }
 
         table.WriteOr(otherwise);
-        foreach (RunRow run in runs.Where(run => run is { Detail: not null, State: not "ended" }))
+        foreach (RunRow run in runs.Where(run => run is { Detail: not null, State: not RunPhase.Ended }))
         {
             Console.Out.WriteLine(Screen.Printable($"{run.RunId}: {RunText.Explain(run, run.Detail!, run.Next)}"));
         }

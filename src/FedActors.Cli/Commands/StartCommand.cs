@@ -128,7 +128,7 @@ internal static class StartCommand
         else
         {
             Console.Out.WriteLine(Screen.Printable(string.Join(
-                '\n', StatusCommand.RunLines(ended, centres: null, best: null).Concat(ParticipationReport.Lines(shares))
+                '\n', new RunStatusText(ended).Render().Concat(ParticipationReport.Lines(shares))
                     .Concat(StudyText.Lines(ended.Summary)))));
         }
     }

@@ -28,7 +28,7 @@ internal static class SteerCommand
             return;
         }
 
-        bool isHalted = connection.Ask(client => client.StatusOfAsync(run)).Phase is "ended" or "paused";
+        bool isHalted = connection.Ask(client => client.StatusOfAsync(run)).Phase is RunPhase.Ended or RunPhase.Paused;
         Console.Out.WriteLine(Screen.Printable(
             $"run {run} now has {all}{(isHalted ? $"; to continue it: {CommandText.Of("resume", "--run", run)}" : "")}"));
         if (all.Note is { } note)

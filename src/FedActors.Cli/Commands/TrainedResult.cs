@@ -38,7 +38,7 @@ internal sealed record TrainedResult(RunStatus Run, ModelSummary Summary)
     /// <param name="report">The directory for the report, or null.</param>
     public void Print(ParseResult parsed, string? directory, string? report)
     {
-        JsonObject json = new JsonObject().And("run", Run.RunId).And("outcome", Run.Outcome).And("rounds", Run.Committed)
+        JsonObject json = new JsonObject().And("run", Run.RunId).And("outcome", RunFilter.WordFor(Run.Outcome)).And("rounds", Run.Committed)
             .And("partial", Run.Partial).And("summary", ToJson(Summary));
         string title = ResultDocument.Text(Run.RunId);
         (string, string)[] files =

@@ -46,7 +46,7 @@ internal sealed class DemoCluster : IDisposable
     {
         _mayEnd = true;
         Await("the run to stop", seed => seed.WishAsync(DemoFederation.Run, RunWish.Stop, _stop));
-        return Await("the run to end", () => _endDetail, detail => detail is not null && Run is { Phase: "ended" })!;
+        return Await("the run to end", () => _endDetail, detail => detail is not null && Run is { Phase: RunPhase.Ended })!;
     }
 
     /// <summary>Repeats a request until the seed node gives an answer that shows the event.</summary>
@@ -79,7 +79,7 @@ internal sealed class DemoCluster : IDisposable
             }
 
             // The visitor may pause the run on the dashboard.
-            (Run is { Phase: "paused" } ? waited.Stop : (Action)waited.Start)();
+            (Run is { Phase: RunPhase.Paused } ? waited.Stop : (Action)waited.Start)();
             if (!isAnnounced && waited.Elapsed > QuietWait)
             {
                 isAnnounced = true;
@@ -120,7 +120,7 @@ internal sealed class DemoCluster : IDisposable
     {
         RunStatus? run = Connection.AskAny(seed => seed.StatusAsync(_stop)).Run;
         Run = run?.Committed >= Round ? run : Run;
-        return run is { Phase: "ended" } && (run.IsFailing || !_mayEnd)
+        return run is { Phase: RunPhase.Ended } && (run.IsFailing || !_mayEnd)
             ? throw Failure($"run {run.RunId} did not reach the end of the demo, because {run.Detail}")
             : run is not null;
     }

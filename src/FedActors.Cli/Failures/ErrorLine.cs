@@ -89,7 +89,12 @@ internal sealed class RunEndedException(RunStatus run) : Exception($"run {run.Ru
     public RunStatus Run => run;
 
     public int Code =>
-        run.Outcome switch { "declined" => ExitCode.Declined, "expired" => ExitCode.Expired, _ => ExitCode.BadInput };
+        run.Outcome switch
+        {
+            RunOutcome.Declined => ExitCode.Declined,
+            RunOutcome.Expired => ExitCode.Expired,
+            _ => ExitCode.BadInput,
+        };
 }
 
 /// <summary>Thrown after a command has printed and saved a partial result, so that no script takes it for complete.</summary>

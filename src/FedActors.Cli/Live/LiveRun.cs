@@ -77,10 +77,10 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
             }
 
             if (processes.IsRunning(Seed) && Follow(connection) is { } run
-                && (run.Phase == "ended" || _waiting.Elapsed > StuckAfter))
+                && (run.Phase == RunPhase.Ended || _waiting.Elapsed > StuckAfter))
             {
                 Save(connection, run);
-                return run.Phase == "ended" ? null : $"stuck: {run.Detail}";
+                return run.Phase == RunPhase.Ended ? null : $"stuck: {run.Detail}";
             }
         }
     }
@@ -134,12 +134,12 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
         try
         {
             RunStatus? run = connection.Status().Run;
-            if (run is { Phase: not "ended" } && (run is { Round: not null } or { Committed: > 0 } || _clock.IsRunning))
+            if (run is { Phase: not RunPhase.Ended } && (run is { Round: not null } or { Committed: > 0 } || _clock.IsRunning))
             {
                 _clock.Start();
                 Steer(connection, run);
                 DrawDropouts(run.Committed);
-                bool isHopeless = run.Lifecycle == "waiting" && !run.IsFailing
+                bool isHopeless = run.Lifecycle == LifecycleKind.Waiting && !run.IsFailing
                     && !_downtimes.Exists(down => down.Period.Until > _clock.Elapsed)
                     && _links.Values.All(link => link.Cut == LinkDirection.None);
                 (isHopeless ? _waiting.Start : (Action)_waiting.Reset)();

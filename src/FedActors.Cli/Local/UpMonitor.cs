@@ -100,12 +100,12 @@ internal sealed class UpMonitor(
             Observe(connection.Ask(client => client.StatusOfAsync(gone)), exits);
         }
 
-        foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
+        foreach (RunRow row in stored.Where(row => row.State is RunPhase.Ended or RunPhase.Failed && !led.ContainsKey(row.RunId)))
         {
             // A short queued run can start and end between two polls, so also check runs that no poll has seen. Skip runs that
             // an earlier invocation of this command has already handled.
             bool isOld =
-                !_seen.Contains(row.RunId) && (row is { Outcome: not "finished" } or { IsDeleted: true }
+                !_seen.Contains(row.RunId) && (row is { Outcome: not RunOutcome.Finished } or { IsDeleted: true }
                 ? row.Since < status.StartedAt : Directory.Exists(federation.ResultsOf(row.RunId)));
             if (!isOld && !_finished.Contains(row.RunId))
             {
@@ -113,10 +113,10 @@ internal sealed class UpMonitor(
             }
         }
 
-        _seen.UnionWith(stored.Where(row => row.State is not ("ended" or "failed")).Select(row => row.RunId));
+        _seen.UnionWith(stored.Where(row => row.State is not (RunPhase.Ended or RunPhase.Failed)).Select(row => row.RunId));
         led.Values.ToList().ForEach(run => Observe(run, exits));
-        return stored.Length > 0 && led.Values.All(run => run.Phase == "ended")
-            && stored.All(row => row.State is "ended" or "failed");
+        return stored.Length > 0 && led.Values.All(run => run.Phase == RunPhase.Ended)
+            && stored.All(row => row.State is RunPhase.Ended or RunPhase.Failed);
     }
 
     /// <summary>
@@ -126,7 +126,7 @@ internal sealed class UpMonitor(
     private bool Begin(SeedStatus status, bool exits)
     {
         bool resumes = exits
-            && status.Run is { Owner: null, Phase: "ended", IsFailing: true, IsDeleted: false, Wish: not "stop" } run
+            && status.Run is { Owner: null, Phase: RunPhase.Ended, IsFailing: true, IsDeleted: false, Wish: not RunWish.Stop } run
             && run.Since < status.StartedAt && !progress.IsRunFileChanged;
         if (resumes)
         {
@@ -159,13 +159,13 @@ internal sealed class UpMonitor(
     private void Observe(RunStatus run, bool exits)
     {
         // This command has started every node, so the seed node's advice to start them does not apply.
-        string? next = run.WaitsFor is { Reason: "sites" or "newcomers" } wait && wait.Parties.All(federation.Sites.Contains)
+        string? next = run.WaitsFor is { Reason: WaitReason.Sites or WaitReason.Newcomers } wait && wait.Parties.All(federation.Sites.Contains)
             ? $"the nodes are already started; if the wait lasts, read their logs in {federation.Logs}, and see "
                 + CommandText.Of("status", "--run", run.RunId, "--kit", federation.OperatorKit)
             : run.Next;
-        bool isStalled = run is { Lifecycle: "waiting" or "paused", Detail: not null };
+        bool isStalled = run is { Lifecycle: LifecycleKind.Waiting or LifecycleKind.Paused, Detail: not null };
         ShowWait(run.RunId, isStalled ? $"run {run.RunId}: {RunText.Explain(run, run.Detail!, next)}" : null);
-        if (run.Phase != "ended")
+        if (run.Phase != RunPhase.Ended)
         {
             _finished.Remove(run.RunId);
         }

@@ -11,7 +11,7 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         CentresSummary? scores =
             run is { IsStudy: false, Committed: > 0 } ? ClusterResults.AwaitScores(connection, run.RunId, stop) : null;
         RunStatus shown = run.IsFailing ? run : run with { Next = null };
-        Print(["", .. StatusCommand.RunLines(shown, scores, StatusCommand.BestOf(connection, run, scores))]);
+        Print(["", .. new RunStatusText(shown, scores, StatusCommand.BestOf(connection, run, scores)).Render()]);
         try
         {
             if (run is { IsDeleted: false, Committed: > 0 } and ({ IsFailing: false } or { Partial: not null }))
@@ -24,7 +24,7 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         {
             ErrorLine.Warn([partial.Message]);
         }
-        catch (Exception error) when ((isStaying || run.Outcome != "finished")
+        catch (Exception error) when ((isStaying || run.Outcome != RunOutcome.Finished)
             && error is not (NoSeedException or ProblemException { Problem.Retryable: true }))
         {
             // The result of one run must not end the federation.

@@ -34,7 +34,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         bool isMeasured = kept?.Value is not null || by == ModelMeasure.Loss || (by is null or ModelMeasure.Accuracy && end.Accuracy is not null);
         CentresSummary? centres = end.Committed > 0 && !isMeasured ? Judged(run, end.Committed, stop) : null;
         TrialResult result = TrialResult.Of(
-            trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean, end.Loss, centres?.Metrics, by, seconds, end.Committed < rounds ? end.Detail ?? end.Phase : "rounds-done");
+            trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean, end.Loss, centres?.Metrics, by, seconds, end.Committed < rounds ? end.Detail ?? RunFilter.WordFor(end.Phase) : "rounds-done");
         if (end.Partial is not null)
         {
             // A trial that was cut short is not comparable with the others.
@@ -78,14 +78,14 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
             {
                 SeedStatus status = connection.Ask(client => client.StatusAsync());
                 RunStatus? own = status.Runs is null ? status.Run : connection.Ask(client => client.StatusOfAsync(run));
-                if (own is { Phase: "ended" } present && present.RunId == run)
+                if (own is { Phase: RunPhase.Ended } present && present.RunId == run)
                 {
                     return present;
                 }
 
                 seen = Environment.TickCount64;
                 WarnOfChance(status, options);
-                string? what = WaitOf(own is { Lifecycle: not (null or "queued") } ? own : status.Run, run);
+                string? what = WaitOf(own is { Lifecycle: not (null or LifecycleKind.Queued) } ? own : status.Run, run);
                 wait = what == wait.What ? wait : (what, seen, false);
                 if (what is not null && !wait.IsSaid && seen - wait.Since >= QuietMax.TotalMilliseconds)
                 {
@@ -104,10 +104,10 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
     /// <summary>Returns the reason why a trial is not training, or null if it is.</summary>
     private string? WaitOf(RunStatus? present, string run) => present switch
     {
-        null or { Phase: "ended" } => null,
+        null or { Phase: RunPhase.Ended } => null,
         _ when present.RunId != run => $"the trial begins when run {present.RunId} has ended; to end that run now: "
             + $"{CommandText.Of("stop", "--kit", kit, "--run", present.RunId)}",
-        { Phase: "waiting" or "paused" } => $"run {run}: {(present.Detail ?? present.Phase).TrimEnd('.')}. {present.Next}".TrimEnd(),
+        { Phase: RunPhase.Waiting or RunPhase.Paused } => $"run {run}: {(present.Detail ?? RunFilter.WordFor(present.Phase)).TrimEnd('.')}. {present.Next}".TrimEnd(),
         _ => null,
     };
 

@@ -8,45 +8,6 @@ internal static class SiteScoreText
     public static string Headline(double? accuracy, double? loss, bool isOfCentres, string? on = null) =>
         $"{Figures.Quality(accuracy, loss, ", ")}{(isOfCentres ? " (mean of the sites' own models; the global model has untrained layers)" : on is null ? "" : $" on {on}")}";
 
-    /// <summary>
-    /// Describes a cluster run's scores, with the model and rows that they refer to. Returns null if nothing was measured.
-    /// </summary>
-    /// <param name="best">
-    /// The round that produced the exported model, if the seed node has evaluated that model and it is not from the last round.
-    /// </param>
-    public static string? Quality(RunStatus run, CentresSummary? centres, RoundRow? best)
-    {
-        if (best is not null)
-        {
-            return $"{Headline(best.EvaluatedAccuracy, best.EvaluatedLoss, isOfCentres: false, "test rows")}, the model of round {best.Round}";
-        }
-
-        if (centres is { IsOfCentresOnly: true } && run.Accuracy is null)
-        {
-            return Headline(centres.PersonalAccuracy?.Mean, centres.PersonalLoss?.Mean, isOfCentres: true);
-        }
-
-        // Once a run has ended, the exported model's test score is more informative than the last round's training score.
-        if (centres?.Summary is { Unavailable: null } summary && run.MeasuredOn != "test")
-        {
-            string scores = centres.Metrics is { MeanAbsoluteError: not null } errors ? MetricText.Line(errors)
-                : SummaryText.Headline(summary);
-            return $"{scores} on {SummaryText.Basis(summary)}, {MetricText.Model(centres.ExportedRound ?? run.Committed)}";
-        }
-
-        if (centres is { Metrics: { } metrics, Summary: null, IsScoring: false }
-            && (run.Accuracy is null || run is { Phase: "ended", MeasuredOn: not "test" }))
-        {
-            return $"{(metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}" : MetricText.Line(metrics))} on {JudgedOn(centres, metrics)}";
-        }
-
-        // Sites evaluate the model that a round starts from, and measure the training loss during the round.
-        string model = run.MeasuredOn is null ? $"during round {run.Committed}"
-            : MetricText.Model(run.Committed - (run.MeasuredOn == "test" ? 0 : 1), run.Phase == "ended" ? centres?.ExportedRound : null);
-        return run.Loss is null ? null
-            : $"{Headline(run.Accuracy, run.Loss, isOfCentres: false, MetricText.Rows(run.MeasuredOn ?? "train", null))}, {model}";
-    }
-
     /// <summary>Describes the rows and the model that a cluster's pooled scores were measured on.</summary>
     public static string JudgedOn(CentresSummary centres, ModelMetrics metrics) =>
         $"{MetricText.Coverage(centres, metrics)}, {MetricText.Model(centres)}";

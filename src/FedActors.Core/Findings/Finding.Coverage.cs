@@ -7,10 +7,32 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(FewRounds), "few-rounds")]
 internal abstract partial record Finding
 {
+    private static IEnumerable<Finding> CheckCoverage(ModelEvidence evidence) =>
+    [
+        .. SitesDeparted.Find(evidence),
+        .. ModelPredatesJoin.Find(evidence),
+        .. FewRounds.Find(evidence),
+        .. ScoreIncomplete.Find(evidence),
+    ];
+
     /// <summary>Sites that trained the model, but were absent when the run ended.</summary>
     /// <param name="Since">The first round that they missed.</param>
     public sealed record SitesDeparted(IReadOnlyList<string> Sites, int Since, int ExportedRound) : Finding
     {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            if (evidence.Control is null)
+            {
+                yield break;
+            }
+
+            foreach (IGrouping<int, MissingSite> together in evidence.ListDeparted().GroupBy(site => site.Since))
+            {
+                string[] names = [.. together.Select(site => evidence.NameSite(site.Site))];
+                yield return new SitesDeparted(names, Since: together.Key, evidence.ExportedRound);
+            }
+        }
+
         public override string Describe()
         {
             string absence = $"the rounds from {Since} on lack {string.Join(", ", Sites)}.";
@@ -23,6 +45,14 @@ internal abstract partial record Finding
     /// <summary>No model beat the best one after a site had joined or returned.</summary>
     public sealed record ModelPredatesJoin(int JoinedRound, int ExportedRound) : Finding
     {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            if (evidence.Control?.JoinedAt is { } joined && evidence.ExportedRound < joined)
+            {
+                yield return new ModelPredatesJoin(joined, evidence.ExportedRound);
+            }
+        }
+
         public override string Describe() =>
             $"a site joined or caught up in round {JoinedRound}, but the earlier model of round {ExportedRound} stayed the best. "
             + "To train with all sites from the start, repeat the run while they are connected.";
@@ -31,6 +61,36 @@ internal abstract partial record Finding
     /// <summary>Sites and classes on whose rows the model was not scored. It does not say which site holds a class.</summary>
     public sealed record ScoreIncomplete(IReadOnlyList<string> Sites, IReadOnlyList<string> Classes) : Finding
     {
+        /// <summary>A cluster's score comes from the sites that are present at the end.</summary>
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            int? omittedCount = evidence.Sites.TookPart - evidence.Sites.MetricsCentres;
+            if (evidence.Last is not { } last || omittedCount is null or <= 0)
+            {
+                yield break;
+            }
+
+            string[] sites = ListOmittedSites(evidence.Sites, last);
+            if (sites.Length > omittedCount)
+            {
+                // Some of these sites have been scored after all, and it is unknown which.
+                sites = [];
+            }
+
+            IEnumerable<int> classes = ListUnscoredClasses(evidence.Sites, last);
+            if (sites.Length > 0)
+            {
+                // Beside an absent site's name, a class shows its holder. Only a site that has listed its classes allows that.
+                classes = classes.Intersect(last.Control?.Classes ?? []);
+            }
+
+            string[] labels = [.. classes.Select(label => evidence.Classes?.ElementAtOrDefault(label) ?? $"{label}")];
+            if (sites.Length + labels.Length > 0)
+            {
+                yield return new ScoreIncomplete(sites, labels);
+            }
+        }
+
         public override string Describe()
         {
             string sites = $"omits the test rows of {string.Join(", ", Sites)}";
@@ -43,11 +103,46 @@ internal abstract partial record Finding
             };
             return $"the score {gaps}. The model can be better or worse on such rows.";
         }
+
+        private static string[] ListOmittedSites(CentresSummary scores, RoundRecord last)
+        {
+            IEnumerable<CentreRow> trainers = scores.Rows.Where(site => site.Counted > 0);
+            if (scores.MetricsSites is { } scored)
+            {
+                return [.. trainers.Select(site => site.Name!).Where(name => !scored.Contains(name))];
+            }
+
+            // A masked total does not list its sites, but it lacks those that have left.
+            return [.. trainers.Where(site => !last.Cohort.Contains(new ClientId(site.Centre))).Select(site => site.Name!)];
+        }
+
+        private static IEnumerable<int> ListUnscoredClasses(CentresSummary scores, RoundRecord last)
+        {
+            if (scores.Metrics?.Classes is { } classes)
+            {
+                return classes.Where(each => each.Examples == 0).Select(each => each.Class);
+            }
+
+            return last.Control?.Protection?.Classes ?? [];
+        }
     }
 
     /// <summary>The stated rounds were too few for the method that automatic training prefers.</summary>
     public sealed record FewRounds(int Rounds, int RoundsMin) : Finding
     {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            if (evidence is not { Control: { Seen.Count: > 1 } control, Last: { } last })
+            {
+                yield break;
+            }
+
+            if (new AutomaticRound(evidence.Run, control, last.Round.Value).RoundsNeeded is { } needed)
+            {
+                yield return new FewRounds(evidence.Run.RoundsMax, needed);
+            }
+        }
+
         public override string Describe() =>
             $"with run.rounds = {Rounds}, each site had to train further on its own in a round, which can neglect small or "
             + $"unlike sites. Remove run.rounds, or state at least {RoundsMin}.";

@@ -4,16 +4,23 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(PartialResult), "partial-result")]
 internal abstract partial record Finding
 {
+    private static IEnumerable<Finding> CheckEnding(ModelEvidence evidence) => [.. PartialResult.Find(evidence)];
+
     /// <summary>The bound on waiting or spent unmaskings ended the run before its work was done.</summary>
-    /// <param name="Cause">Either wait-expired or unmaskings-spent.</param>
-    public sealed record PartialResult(string Cause, int Rounds) : Finding
+    public sealed record PartialResult(
+        [property: JsonConverter(typeof(RecordConverters.Word<RunEndReason>))] RunEndReason Cause, int Rounds) : Finding
     {
-        public static Finding[] Collect(RunEndReason? reason, int rounds) =>
-            reason is { } cause && cause.IsCutShort() && rounds > 0 ? [new PartialResult(RunFilter.WordFor(cause), rounds)] : [];
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            if (evidence is { PartialCause: { } cause, Last: { } last })
+            {
+                yield return new PartialResult(cause, last.Round.Value);
+            }
+        }
 
         public override string Describe()
         {
-            bool isSpent = Cause == RunFilter.WordFor(RunEndReason.UnmaskingsSpent);
+            bool isSpent = Cause == RunEndReason.UnmaskingsSpent;
             return $"this is a partial result: the run ended after round {Rounds}, because "
                 + (isSpent ? "the sites would unmask no further sum." : "it stopped waiting for absent sites.");
         }

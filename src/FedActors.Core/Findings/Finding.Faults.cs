@@ -6,9 +6,36 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(OtherUnits), "other-units")]
 internal abstract partial record Finding
 {
+    private static IEnumerable<Finding> CheckSites(ModelEvidence evidence) =>
+    [
+        .. FaultyUpdates.Find(evidence),
+        .. ReversedLabel.Find(evidence),
+        .. SiteBadlyServed.Find(evidence),
+    ];
+
     /// <summary>A site whose node has held back its trainer's updates.</summary>
     public sealed record FaultyUpdates(string Site, int Updates, int FirstRound) : Finding
     {
+        // A site that was never excluded is named if it has this many faults, and one in so many rounds.
+        private const int FaultsMin = 2, RoundsPerFault = 10;
+
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            if (evidence.Last is not { Control.Updates.Suspects: var suspects } last)
+            {
+                yield break;
+            }
+
+            foreach (SuspectSite site in suspects)
+            {
+                bool isFrequent = site.Faults >= FaultsMin && site.Faults * RoundsPerFault >= last.Round.Value;
+                if (site.WasExcluded || isFrequent)
+                {
+                    yield return new FaultyUpdates(evidence.NameSite(site.Site), site.Faults, site.FirstRound);
+                }
+            }
+        }
+
         public override string Describe() =>
             $"the trainer of {Site} is probably broken: from round {FirstRound} on, {Updates} of its updates were far larger "
             + "than the other sites' and did not fit its own rows. They were held back, so the model may lack what only that site "
@@ -18,9 +45,42 @@ internal abstract partial record Finding
     /// <summary>A site at which the model predicts the opposite of the label.</summary>
     public sealed record ReversedLabel(string Site) : Finding
     {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            bool hasTwoClasses = (evidence.Classes?.Count ?? evidence.Sites.Metrics?.Classes?.Count) == 2;
+            CentreRow[] scored = hasTwoClasses ? [.. evidence.FinalScores] : [];
+            IEnumerable<string> reversed = scored
+                .Where(site => LabelCheck.IsReversed(LabelCheck.MeasureSkill(site.Metrics), scored.Length))
+                .Select(site => evidence.NameSite(site.Centre));
+            return LabelCheck.Find(reversed.Concat(evidence.ReversedSites), LabelCheck.MeasureSkill(evidence.Sites.Metrics));
+        }
+
         public override string Describe() =>
             $"the label may be reversed at {Site}: the model is clearly worse than guessing there. Check that all sites code "
             + "the label in the same way, correct the table, and start the run again.";
+    }
+
+    /// <summary>The pooled accuracy hides a site at which the model fails. JSON has its sentence as <c>siteWarning</c>.</summary>
+    /// <param name="AccuracyMax">The accuracy at the worst site or, under masks, a bound on it.</param>
+    /// <param name="CanLimitWeight">Whether <c>run.examples-max</c> applies to the model.</param>
+    public sealed record SiteBadlyServed(double AccuracyMax, bool CanLimitWeight) : Finding
+    {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            double? pooled = evidence.Sites.Metrics?.Accuracy ?? evidence.Summary?.Find(SummaryMetric.Accuracy)?.Estimate;
+            double? maskedBound = evidence.Sites.WorstFrom + (1.0 / ScoreDigits.Steps);
+            double? worst = maskedBound ?? evidence.FinalScores.Min(site => site.Accuracy);
+            return evidence.HasRealSites ? Compare(pooled, worst, canLimitWeight: true) : [];
+        }
+
+        /// <summary>Warns of an accuracy below half of the pooled one, as a site has if several classes are swapped.</summary>
+        public static Finding[] Compare(double? pooled, double? worst, bool canLimitWeight) =>
+            worst is { } accuracy && 2 * accuracy < pooled ? [new SiteBadlyServed(accuracy, canLimitWeight)] : [];
+
+        public override string Describe() =>
+            $"at one or more sites, the model is right for at most {Figures.Percent(AccuracyMax)} of the rows. Check that all "
+            + "sites mean the same by their columns."
+            + (CanLimitWeight ? " If a large site holds other classes than the rest, limit its weight with run.examples-max." : "");
     }
 
     /// <summary>A numeric column or label whose values at some sites have another order of magnitude.</summary>

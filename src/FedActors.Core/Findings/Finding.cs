@@ -2,14 +2,28 @@ namespace FedActors.Core.Findings;
 
 /// <summary>
 /// A warning about a run, with its facts. One rule raises each kind and one sentence renders it, for <c>run</c>,
-/// <c>simulate</c> and clusters alike. Each file of this folder declares the kinds of one subject, with their names in JSON.
+/// <c>simulate</c> and clusters alike.
 /// </summary>
+/// <remarks>
+/// Each <c>Finding.*.cs</c> file holds one subject. To add a warning, declare its record, its rule and its name in JSON in that
+/// file, and add the rule to the file's list. The terminal, the JSON, the report and the dashboard then show it.
+/// </remarks>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]
 internal abstract partial record Finding
 {
     private Finding()
     {
     }
+
+    /// <summary>Applies every rule to the model that a training run exports.</summary>
+    public static Finding[] FindAll(ModelEvidence evidence) =>
+    [
+        .. CheckEnding(evidence),
+        .. CheckCoverage(evidence),
+        .. evidence.OnData,
+        .. CheckSites(evidence),
+        .. CheckTraining(evidence),
+    ];
 
     /// <summary>Returns the warning, which starts in lower case and ends with a full stop.</summary>
     public abstract string Describe();

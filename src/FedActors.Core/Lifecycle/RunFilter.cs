@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace FedActors.Core.Lifecycle;
 
 /// <summary>Selects a page of stored runs: the newest that match, in the order of submission.</summary>
@@ -29,14 +31,8 @@ internal sealed record RunFilter
 
     public bool HasSubRuns { get; init; }
 
-    public static string WordFor(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");
+    [return: NotNullIfNotNull(nameof(value))]
+    public static string? WordFor(Enum? value) => value is null ? null : JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");
 
-    public static string WordFor(LifecycleState state) => state switch
-    {
-        LifecycleState.Ended end => WordFor(end.Outcome),
-        LifecycleState.Waiting => "waiting",
-        LifecycleState.Running => "running",
-        LifecycleState.Paused => "paused",
-        _ => "queued",
-    };
+    public static string WordFor(LifecycleState state) => WordFor(state.Classify());
 }

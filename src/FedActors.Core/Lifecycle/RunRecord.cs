@@ -51,6 +51,13 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     [JsonIgnore]
     public LifecycleState.Ended? End => State as LifecycleState.Ended;
 
+    /// <summary>Returns why the run's model is a partial result, or null if it is not. An unfinished analysis has none.</summary>
+    public RunEndReason? FindPartialCause(int committed)
+    {
+        bool hasModel = Kind is RunKind.Training or RunKind.Trees && committed > 0;
+        return hasModel && End is { HasNoTrees: false } end && end.Reason.IsCutShort() ? end.Reason : null;
+    }
+
     /// <summary>The only transition out of an ended state. Returns null if the cause does not apply to the outcome.</summary>
     public RunRecord? Reopen(ReopenCause cause, string? by, Instant now) => End is { } end && !IsDeleted && cause switch
     {

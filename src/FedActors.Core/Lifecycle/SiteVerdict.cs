@@ -13,6 +13,10 @@ internal sealed record SiteVerdict(string Site, Acceptance Decision, DeclineCaus
     [JsonIgnore]
     public bool IsFinal =>
         Decision == Acceptance.Declined && Cause is not (null or DeclineCause.Busy or DeclineCause.Unavailable);
+
+    /// <summary>Whether the site will join without anybody's help, when it has read its data or has a free place.</summary>
+    [JsonIgnore]
+    public bool IsComing => Decision == Acceptance.Considering || Cause == DeclineCause.Busy;
 }
 
 /// <summary>The state of a site's decision on a run.</summary>

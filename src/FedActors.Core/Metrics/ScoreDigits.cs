@@ -33,6 +33,9 @@ public static class ScoreDigits
         return HeadLength + Enumerable.Range(0, counts.Sums.Length).Sum(at => DigitsAt(counts, at));
     }
 
+    /// <summary>Returns the step in which an accuracy or R2 lies, which is all that a masked sum discloses of it.</summary>
+    public static int FindStep(double score) => Math.Clamp((int)(score * Steps), 0, Steps - 1);
+
     /// <summary>Encodes one site's counts.</summary>
     public static void Write(ScoreCounts counts, bool tellsStep, Span<float> part)
     {
@@ -40,7 +43,7 @@ public static class ScoreDigits
         (part[0], part[1], part[2]) = (1, counts.Classes, counts.Outputs);
         if (tellsStep && ModelMetrics.Of(counts) is var metrics && (metrics.Accuracy ?? metrics.R2) is { } score)
         {
-            part[3 + Math.Clamp((int)(score * Steps), 0, Steps - 1)] = 1;
+            part[3 + FindStep(score)] = 1;
         }
 
         int next = HeadLength;

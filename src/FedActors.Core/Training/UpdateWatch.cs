@@ -8,9 +8,6 @@ internal static class UpdateWatch
 {
     private const int StrikesToExclude = 3, StrikesMax = 6, SuspectsMax = 200;
 
-    // A site that was never excluded is named if it has this many faults, and one in so many rounds.
-    private const int FaultsMin = 2, RoundsPerFault = 10;
-
     // Among four sites, the mean norm is this multiple of the geometric mean if one update is 37 times the others.
     private const double ExcessMax = 4;
 
@@ -86,12 +83,6 @@ internal static class UpdateWatch
             rows is { } count ? 1L << Math.ILogB(count) : past.Rows);
         return plan with { Control = control with { Updates = history } };
     }
-
-    /// <summary>Names the sites whose faulty updates were no isolated events.</summary>
-    public static IEnumerable<Finding> FindFaults(RoundRecord last, Func<int, string> nameOf) =>
-        from site in last.Control?.Updates?.Suspects ?? []
-        where site.WasExcluded || (site.Faults >= FaultsMin && site.Faults * RoundsPerFault >= last.Round.Value)
-        select new Finding.FaultyUpdates(nameOf(site.Site), site.Faults, site.FirstRound);
 
     private static SuspectSite[] FollowSuspects(
         IReadOnlyList<SuspectSite> known, RoundRecord record, IReadOnlyList<UpdateNote> notes)

@@ -15,7 +15,8 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
         state.Find(run) is { OpenlySampledRun: not null } led ? led.Sessions?.NameOf(client) : null;
 
     public IReadOnlyList<ListedRun> Runs() =>
-        [.. catalog.Rows(new RunFilter()).Select(row => new ListedRun(row.RunId, row.State ?? "waiting", row.Committed))];
+        [.. catalog.Rows(new RunFilter()).Select(
+            row => new ListedRun(row.RunId, RunFilter.WordFor(row.State ?? RunPhase.Waiting), row.Committed))];
 
     public IEnumerable<ModelCommitted> Commits(string run, int afterRound, int countMax) =>
         catalog.RecordOf(run) is { Parent: not null } ? []

@@ -1,5 +1,7 @@
 using FedActors.Core.Projects;
 
+using System.Diagnostics.CodeAnalysis;
+
 namespace FedActors.Seed.Operations;
 
 /// <summary>What the sender of one request may see. Projects are read for each request, so a change applies at once.</summary>
@@ -61,11 +63,11 @@ internal sealed class Caller(PeerIdentity who, SeedState state, RunCatalog runs)
         };
     }
 
-    public RunStatus? Filter(RunStatus? run) => WaitsForHiddenRun(run) && RunAdvice.HiddenHolder is var (detail, next, wait)
-        ? run! with { Detail = detail, Next = next, WaitsFor = wait } : run;
+    public RunStatus? Filter(RunStatus? run) => WaitsForHiddenRun(run)
+        ? run with { Detail = BudgetHeld.Cause, Next = BudgetHeld.Next.Render(run.RunId), WaitsFor = UnnamedWait } : run;
 
-    public RunRow? Filter(RunRow? run) => WaitsForHiddenRun(run) && RunAdvice.HiddenHolder is var (detail, next, wait)
-        ? run! with { Detail = detail, Next = next, WaitsFor = wait } : run;
+    public RunRow? Filter(RunRow? run) => WaitsForHiddenRun(run)
+        ? run with { Detail = BudgetHeld.Cause, Next = BudgetHeld.Next.Render(run.RunId), WaitsFor = UnnamedWait } : run;
 
     public MemberRow Filter(MemberRow site) => SeesAll ? site : site with
     {
@@ -73,8 +75,12 @@ internal sealed class Caller(PeerIdentity who, SeedState state, RunCatalog runs)
         ConcurrentRuns = site.ConcurrentRuns?.Where(run => Sees(run.RunId)).ToArray() is [_, ..] seen ? seen : null,
     };
 
-    private bool WaitsForHiddenRun(RunLife? run) =>
-        run?.WaitsFor is { } wait && wait.Reason == RunAdvice.HiddenHolder.Wait.Reason && !wait.Parties.All(Sees);
+    private static RunNotice BudgetHeld => new RunNotice.BudgetHeld();
+
+    private static RunWait UnnamedWait => new(WaitReason.PrivacyBudget, Parties: []);
+
+    private bool WaitsForHiddenRun([NotNullWhen(true)] RunLife? run) =>
+        run?.WaitsFor is { Reason: WaitReason.PrivacyBudget } wait && !wait.Parties.All(Sees);
 
     private SiteDecisions? LiveDecisions(string run) =>
         state.Find(run) is { HasEnded: false } active && active.Record?.End is null ? active.Decisions : null;

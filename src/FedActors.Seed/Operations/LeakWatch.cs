@@ -1,39 +1,27 @@
 using FedActors.Learning.Models;
+using FedActors.Learning.Predictions;
 
 namespace FedActors.Seed.Operations;
 
-/// <summary>
-/// Checks whether a run warrants a <see cref="LeakWarning"/>. Only data in the store are used, so sites disclose nothing
-/// further. Thread-safe.
-/// </summary>
+/// <summary>Keeps a seed node from repeating the work and the log lines of <see cref="LeakCheck"/>. Thread-safe.</summary>
 internal sealed class LeakWatch(ILogger log)
 {
     private readonly Lock _gate = new();
     private readonly HashSet<(string Run, string Fix)> _logged = [];
-    private (Sha256Digest Record, ModelMetrics? Metrics, int? Round, LeakWarning? Warning) _last;
+    private (Sha256Digest Record, ColumnReliance? Reliance) _measured;
 
-    /// <param name="last">The run's last committed round.</param>
-    /// <param name="pooled">The metrics pooled over the sites' test rows, or null if there are none.</param>
-    /// <param name="round">The round of the model that the pooled metrics refer to.</param>
-    public LeakWarning? Of(RegisteredRun run, RoundRecord last, ModelMetrics? pooled, int? round, FederationStore store)
+    /// <summary>Measures the columns on which the exported model relies, once for each committed round.</summary>
+    public ColumnReliance? MeasureReliance(RoundRecord last, ModelCard card, FederationStore store)
     {
         lock (_gate)
         {
-            if ((_last.Record, _last.Metrics, _last.Round) == (last.Hash, pooled?.Whole, round))
+            if (_measured.Record != last.Hash)
             {
-                return _last.Warning;
+                Sha256Digest model = last.Best?.Model ?? last.NextModel;
+                _measured = (last.Hash, LeakCheck.MeasureReliance(card, () => StoredColumns.Read(store, model)));
             }
 
-            ModelCard card = StoredColumns.OptionsOf(run) is { } options
-                ? FederatedTaskFactory.CardOf(StoredColumns.Grow(options, last.Added)) : new ModelCard();
-            ModelVector? Model() => StoredColumns.Read(store, last.Best?.Model ?? last.NextModel);
-
-            // Fall back to the training metrics unless an AUC or R2 value based on enough test rows is available.
-            LeakWarning? warning = pooled is null ? null : LeakCheck.Of(pooled, "test", round ?? 0, card, Model);
-            warning ??= pooled is { Examples: >= LeakCheck.RowsMin } && (pooled.Auc ?? pooled.R2) is not null
-                ? null : LeakCheck.Of(last, card, Model);
-            _last = (last.Hash, pooled?.Whole, round, warning);
-            return warning;
+            return _measured.Reliance;
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         RunRecord? record = runs.RecordOf(run);
         IReadOnlyList<RegisteredSite> sites = runs.Store.Sites.All();
         DateTimeOffset until = record?.End is null ? DateTimeOffset.MaxValue : RunLife.Moment(record.Since);
-        string? command = record?.End is null or { IsResumable: true } ? RunAdvice.SteerCommand(run) : null;
+        string? command = record?.End is null or { IsResumable: true } ? new NextStep.Steer().Render(run) : null;
         IReadOnlyList<string> excluded = record?.Excluded ?? [];
 
         // A site that declined its very first run has never had a session, so it gets a negative number here.

@@ -36,7 +36,10 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     public RunRow RowOf(string run) => RowOf(new RunEntry(Find(run)!, RecordOf(run), Store.LastEntry(run)?.Round.Value ?? 0));
 
     /// <summary>Returns a run's status from memory or else from the store. Null if there is no such run.</summary>
-    public RunStatus? StatusOf(string run) => state.Find(run)?.Status() ?? Load(run)?.Status();
+    public RunStatus? StatusOf(string run) => FindSnapshot(run)?.RenderStatus();
+
+    /// <inheritdoc cref="StatusOf"/>
+    public RunSnapshot? FindSnapshot(string run) => state.Find(run)?.TakeSnapshot() ?? Load(run)?.TakeSnapshot();
 
     /// <summary>Reads a run's progress from the store. Null if there is no such run.</summary>
     public RunProgress? Load(string run)
@@ -54,7 +57,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         progress.Resume(default, StoredEnds.LastOf(Store, run), known.Wish);
         if (progress.Record?.End is { } end)
         {
-            progress.End(StoredEnds.AtLastRound(Store, run, end.Reason, RunAdvice.DetailOf(end)));
+            progress.End(StoredEnds.AtLastRound(Store, run, end.Reason, LifecycleText.ExplainEnd(end)));
         }
 
         return progress;
@@ -71,33 +74,47 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     public RunRow RowOf(RunEntry entry)
     {
         RegisteredRun run = entry.Run;
-        var row = new RunRow(run.RunId, RunFilter.WordFor(run.Wish), entry.Committed, run.CreatedAt, $"{run.Configuration}",
-            $"{run.InitialModel}");
+        var row = new RunRow(run.RunId, run.Wish, entry.Committed, run.CreatedAt, $"{run.Configuration}", $"{run.InitialModel}");
         if (entry.Record is not { } record)
         {
             return row;
         }
 
         row = RunLife.Add(row, record, row.Committed) with { IsConcurrent = record.IsConcurrent };
-        RunStatus? status = record.State is LifecycleState.Waiting or LifecycleState.Paused
-            ? StatusOf(run.RunId) : state.Find(run.RunId)?.Status();
-        return record.State switch
+        if (!state.IsLeading || record.Parent is not null)
         {
-            _ when !state.IsLeading || record.Parent is not null => row,
-            LifecycleState.Ended end =>
-                row with { State = end.IsResumable ? "failed" : "ended", Detail = RunAdvice.CauseOf(record, row.Committed) },
-            _ => row with
-            {
-                State = record is { IsConcurrent: false, Address: RunAddress.None } ? "queued"
-                    : status is { Phase: not "ended" } ? status.Phase : "waiting",
-                Detail = status?.Detail,
-                Next = status?.Next,
-                WaitsFor = status?.WaitsFor ?? row.WaitsFor,
-            },
+            return row;
+        }
+
+        if (record.End is { } end)
+        {
+            RunPhase phase = end.IsResumable ? RunPhase.Failed : RunPhase.Ended;
+            return row with { State = phase, Detail = LifecycleText.DescribeOutcome(record, row.Committed) };
+        }
+
+        bool isHalted = record.State is LifecycleState.Waiting or LifecycleState.Paused;
+        RunStatus? status = isHalted ? StatusOf(run.RunId) : state.Find(run.RunId)?.Status();
+        return row with
+        {
+            State = ChoosePhase(record, status),
+            Detail = status?.Detail,
+            Next = status?.Next,
+            WaitsFor = status?.WaitsFor ?? row.WaitsFor,
         };
     }
 
     /// <summary>Returns a run's options, or null if there is no such run.</summary>
     public FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
         : Find(run) is { } known ? StartedRuns.OptionsOf(Store, known) : null;
+
+    private static RunPhase ChoosePhase(RunRecord active, RunStatus? status)
+    {
+        if (active is { IsConcurrent: false, Address: RunAddress.None })
+        {
+            return RunPhase.Queued;
+        }
+
+        // A run that has been reopened can still have the status of its earlier end.
+        return status is { Phase: not RunPhase.Ended } ? status.Phase : RunPhase.Waiting;
+    }
 }

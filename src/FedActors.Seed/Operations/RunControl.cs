@@ -41,7 +41,7 @@ internal sealed class RunControl(
 
         RunRow? started = StartAgain(known, order, by, out problem);
         bool endsWait = problem is { Reason: Reasons.BadSettings } && parent is null && order.With is null
-            && runs.StatusOf(run) is { } status && !order.Without.Except(RunAdvice.FindAbsent(status)).Any();
+            && runs.FindSnapshot(run)?.BuildView() is { } view && !order.Without.Except(view.State.Absent).Any();
         return endsWait ? EndWait(run, by, problem!, out problem) : started;
     }
 
@@ -125,7 +125,7 @@ internal sealed class RunControl(
             ? "A region's quorum cannot change during a run, because the quorum limits what the parent run can learn about "
                 + "individual sites."
             : options.Study is not null ? new StudyStart(runs, sites.Roster()).QuorumRefusal(known, options, change)
-            : FewerSites.Refusal(options.Run, runs.Store.Steering.Of(run), change);
+            : FewerSites.FindRefusal(options.Run, runs.Store.Steering.Of(run), change);
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
@@ -219,7 +219,7 @@ internal sealed class RunControl(
         {
             null => Problems.NotLeading(state),
             { Parent: { } main } => Problems.BadSettings($"{run} is a step of run {main}; delete that run."),
-            { End: null } => Problems.BadSettings($"Run {run} has not ended. {RunAdvice.For(run, "`fedactors stop --yes` ends it.")}"),
+            { End: null } => Problems.BadSettings($"Run {run} has not ended. `{new NextStep.Stop().Render(run)}` ends it."),
             _ => AtLeader(run, keeper => keeper.Delete(run, by)),
         };
         if (record is null || problem is not null)
@@ -264,10 +264,10 @@ internal sealed class RunControl(
         }
 
         string how = isStopped && record?.End?.Outcome != RunOutcome.Stopped
-            ? "it was stopped by an operator" : RunAdvice.DetailOf(record!.End!);
-        string advice = isResumable ? RunAdvice.For(run.RunId, "`fedactors resume` continues it")
-            : (isStopped ? null : RunAdvice.Further(record!))
-                ?? "It cannot be resumed; to start another run, change the name in the run file";
+            ? "it was stopped by an operator" : LifecycleText.ExplainEnd(record!.End!);
+        string? further = isStopped ? null : EndAdvice.DescribeFurtherTraining(record!);
+        string advice = isResumable ? $"`{new NextStep.Resume().Render(run.RunId)}` continues it"
+            : further ?? "It cannot be resumed; to start another run, change the name in the run file";
         IEnumerable<string> seen = runs.Active().Select(other => other.Name).Except([run.RunId]).Where(Caller.Sees);
         string others = string.Join(", ", seen.Take(20)) is { Length: > 0 } active
             ? $" Active runs: {active}; select one with --run." : "";

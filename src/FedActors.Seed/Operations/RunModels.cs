@@ -14,7 +14,7 @@ internal sealed class RunModels(RunCatalog runs)
         return place with
         {
             LastCounted = site is { } client ? ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value : null,
-            Partial = runs.RecordOf(run) is { } record ? RunLife.FindPartialCause(record, place.LastRound ?? place.Round) : null,
+            Partial = runs.RecordOf(run) is { } record ? RunLife.NamePartialCause(record, place.LastRound ?? place.Round) : null,
         };
     }
 

@@ -7,14 +7,17 @@ internal static class SteeringCheck
     /// <param name="led">The run's progress; null if it is not offered to sites.</param>
     public static string? Refusal(FederationOptions options, Steering earlier, Steering change, RunProgress? led)
     {
+        if (options.Study is not null)
+        {
+            return "The run was not changed: analyses and trees wait for every site. "
+                + $"`{new NextStep.ResumeWithout(["SITE"]).Render(options.Name)}` continues without one.";
+        }
+
         SettingRules rules = SteeringRules.AddEffects(
             new(), change.ApplyTo(earlier.ApplyTo(options.Run)), change, led?.HasRounds == true,
             led?.SitesWith(site => site.UploadsMin > change.UploadsMin) ?? []);
-        string? refusal = options.Study is not null
-            ? "The run was not changed: analyses and trees wait for every site. `fedactors resume --without SITE` continues "
-                + "without one."
-            : FewerSites.Refusal(options.Run, earlier, change with { Pacing = change.Pacing!.After(earlier.Pacing) }, rules);
-        return refusal is null ? null : RunAdvice.For(options.Name, refusal);
+        Steering total = change with { Pacing = change.Pacing!.After(earlier.Pacing) };
+        return FewerSites.FindRefusal(options.Run, earlier, total, rules);
     }
 
     /// <summary>Says how the steered run differs from one that began with the same deadline; null if it does not.</summary>

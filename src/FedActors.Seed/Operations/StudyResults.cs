@@ -107,7 +107,7 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
         string? detail = status?.Detail?.TrimEnd('.');
         string? end = run.Study is null && runs.Journal().Last(run.Name) is not null
             ? "its cross-validation folds were not scored; see the event \"validation\" in the leader's log"
-            : status is { Phase: "ended" } ? detail
+            : status is { Phase: RunPhase.Ended } ? detail
             : null;
         return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
             : new Problem(409, Reasons.NoResult,

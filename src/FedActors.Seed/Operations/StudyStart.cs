@@ -33,22 +33,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         FederationOptions run = StartedRuns.OptionsOf(runs.Store, known);
         IReadOnlyList<string> sites = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
         string[] left = [.. sites.Except(without)];
-        string? error = run.Study is null ? "it trains a model, so --without only ends a wait for that site after the first "
-            + "round. To continue with fewer sites, use `fedactors resume --members-min N`."
-            : run.Study.Privacy is not null ? "other sites would spend its epsilon again. Start a new run with run.sites."
-            : sites.Count == 0 ? "its list of sites is not final yet. Use `fedactors resume --members-min N` to let the run "
-                + "begin with N sites."
-            : without.Except(sites).FirstOrDefault() is { } other ? $"{other} is not one of its sites, which are "
-                + $"{string.Join(", ", sites)}."
-            : left.Length == 0 ? "no site would be left."
-            : led is { HasEnded: false, HasRounds: true }
-                && led.SitesWith(site => site.RefusesChangedSites).Intersect(left).ToArray() is [_, ..] refusing
-                ? $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums "
-                    + $"would reveal the contribution of {string.Join(" and ", without)}. Each of them must add "
-                    + "\"changed-sites\" to node.policy.permissions and restart its node."
-                    + (run.Study.TrainsTrees ? RunAdvice.For(
-                        run.Name, " `fedactors model export --to model.safetensors` saves the trees grown so far.") : "") : null;
-        if (error is not null)
+        if (FindRestartRefusal(run, sites, without, led) is { } error)
         {
             throw new MalformedInputException($"run {known.RunId}", error);
         }
@@ -93,5 +78,48 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
                 + $"sites, but revoking {string.Join(", ", roster.Revoked.Order(StringComparer.Ordinal))} has left {roster.Valid.Count()}. "
                 + "Add a site, or let the seed node see each site's sums with --set aggregation.encryption=none.");
         }
+    }
+
+    private static string? FindRestartRefusal(
+        FederationOptions run, IReadOnlyList<string> sites, IReadOnlyList<string> without, RunProgress? led)
+    {
+        if (run.Study is null)
+        {
+            return "it trains a model, so --without only ends a wait for that site after the first round. To continue with "
+                + "fewer sites, use `fedactors resume --members-min N`.";
+        }
+
+        if (run.Study.Privacy is not null)
+        {
+            return "other sites would spend its epsilon again. Start a new run with run.sites.";
+        }
+
+        if (sites.Count == 0)
+        {
+            return "its list of sites is not final yet. Use `fedactors resume --members-min N` to let the run begin with N sites.";
+        }
+
+        if (without.Except(sites).FirstOrDefault() is { } other)
+        {
+            return $"{other} is not one of its sites, which are {string.Join(", ", sites)}.";
+        }
+
+        if (sites.All(without.Contains))
+        {
+            return "no site would be left.";
+        }
+
+        string[] strict = led is { HasEnded: false, HasRounds: true } ? led.SitesWith(site => site.RefusesChangedSites) : [];
+        string[] refusing = [.. strict.Intersect(sites).Except(without)];
+        if (refusing is [])
+        {
+            return null;
+        }
+
+        string export =
+            run.Study.TrainsTrees ? $" `{new NextStep.ExportModel().Render(run.Name)}` saves the trees grown so far." : "";
+        return $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would "
+            + $"reveal the contribution of {string.Join(" and ", without)}. Each of them must add \"changed-sites\" to "
+            + $"node.policy.permissions and restart its node.{export}";
     }
 }

@@ -42,7 +42,7 @@ internal sealed class InactiveRuns(RunCatalog catalog)
     }
 
     public static RunStatus StatusOf(RunProgress run) =>
-        run.Record?.State is LifecycleState.Queued ? run.Status()! with { Phase = "queued", Next = null } : run.Status()!;
+        run.Record?.State is LifecycleState.Queued ? run.Status()! with { Phase = RunPhase.Queued, Next = null } : run.Status()!;
 
     /// <summary>Reads the active and the newest runs. A full list is reused for a while if no run is active or new.</summary>
     private Listing List()
@@ -68,13 +68,19 @@ internal sealed class InactiveRuns(RunCatalog catalog)
         int rounds = settings.RootElement.TryGetProperty("run", out JsonElement run)
             && run.TryGetProperty("rounds", out JsonElement value)
             ? value.GetInt32() : 0;
-        string state = RunFilter.WordFor(record.State);
-        return new PageRun(
-            record.Name, RunFilter.WordFor(entry.Run.Wish), record.End is null ? state : "ended", entry.Committed, rounds,
-            record.End is { IsResumable: true }, record.IsConcurrent)
+        RunPhase phase = record.State switch
         {
-            Outcome = record.End is null ? null : state,
-            Partial = RunLife.FindPartialCause(record, entry.Committed),
+            LifecycleState.Queued => RunPhase.Queued,
+            LifecycleState.Waiting => RunPhase.Waiting,
+            LifecycleState.Paused => RunPhase.Paused,
+            LifecycleState.Ended => RunPhase.Ended,
+            _ => RunPhase.Collecting,
+        };
+        return new PageRun(
+            record.Name, entry.Run.Wish, phase, entry.Committed, rounds, record.End is { IsResumable: true }, record.IsConcurrent)
+        {
+            Outcome = record.End?.Outcome,
+            Partial = RunLife.NamePartialCause(record, entry.Committed),
         };
     }
 
@@ -97,8 +103,8 @@ internal sealed class InactiveRuns(RunCatalog catalog)
         [
             .. active.UnionBy(Runs, run => run.RunId)
                 .Select(run => CreatedAt.TryGetValue(run.RunId, out DateTimeOffset at) ? run with { CreatedAt = at } : run)
-                .OrderBy(run => run.Phase switch { "ended" => 2, "queued" => 1, _ => 0 })
-                .ThenByDescending(run => run.Phase == "ended" ? run.CreatedAt ?? DateTimeOffset.MaxValue : default),
+                .OrderBy(run => run.Phase switch { RunPhase.Ended => 2, RunPhase.Queued => 1, _ => 0 })
+                .ThenByDescending(run => run.Phase == RunPhase.Ended ? run.CreatedAt ?? DateTimeOffset.MaxValue : default),
         ];
     }
 }

@@ -3,7 +3,8 @@ namespace FedActors.Seed.Page;
 /// <summary>One entry in the dashboard's list of runs.</summary>
 /// <param name="Phase">The phase of <see cref="RunStatus"/>, or <c>queued</c>.</param>
 internal sealed record PageRun(
-    string RunId, string Wish, string Phase, int Committed, int RoundsMax, bool IsFailing, bool IsConcurrent)
+    string RunId, [property: JsonConverter(typeof(RecordConverters.Word<RunWish>))] RunWish Wish, RunPhase Phase,
+    int Committed, int RoundsMax, bool IsFailing, bool IsConcurrent)
 {
     /// <summary>Whether this is the queue's current run, which the dashboard shows by default.</summary>
     public bool IsCurrent { get; init; }
@@ -12,7 +13,8 @@ internal sealed record PageRun(
     public DateTimeOffset? CreatedAt { get; init; }
 
     /// <inheritdoc cref="RunLife.Outcome"/>
-    public string? Outcome { get; init; }
+    [JsonConverter(typeof(RecordConverters.Word<RunOutcome>))]
+    public RunOutcome? Outcome { get; init; }
 
     /// <inheritdoc cref="RunLife.Partial"/>
     public string? Partial { get; init; }

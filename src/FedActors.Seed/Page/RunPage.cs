@@ -175,7 +175,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     /// <summary>Returns the sites' evaluations of the exported model, or null if the run has not ended.</summary>
     private CentresSummary? ResultOf(SeedStatus status)
     {
-        if (status.Run is not { Phase: "ended" } run)
+        if (status.Run is not { Phase: RunPhase.Ended } run)
         {
             _measuredAt = null;
             return null;

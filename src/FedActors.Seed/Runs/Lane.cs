@@ -40,7 +40,7 @@ internal sealed class Lane
     /// <summary>Tells the nodes at this address that a run has ended.</summary>
     public void AnnounceEnd(string run, LifecycleState.Ended end)
     {
-        string detail = end.IsResumable ? RunNotice.Ended.DescribeForSites(end.Reason) : RunAdvice.DetailOf(end);
+        string detail = end.IsResumable ? LifecycleText.DescribeFailureForSites(end.Reason) : LifecycleText.ExplainEnd(end);
         Tables.Judge(new RunBrief(run, RunStage.Ended) { Detail = $"the run has ended: {detail}", Outcome = end.Outcome });
 
         // Nodes without a table poll for the next run at this interval. Nodes with a table are notified immediately.

@@ -213,7 +213,7 @@ internal sealed class RunScope
             ShowStored(StoredEnds.LastOf(Store, Name), Store.Runs.Find(Name)?.Wish ?? RunWish.Run);
         }
 
-        RunEnd end = StoredEnds.AtLastRound(Store, Name, ended.Reason, RunAdvice.DetailOf(ended));
+        RunEnd end = StoredEnds.AtLastRound(Store, Name, ended.Reason, LifecycleText.ExplainEnd(ended));
         ReportEnd(end, StoredEnds.TreesOf(Store, Options, end));
     }
 
@@ -232,10 +232,10 @@ internal sealed class RunScope
         string made = end.Model == default ? ""
             : Options.Study is null ? $"; {rounds}model {end.Model}"
             : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows the results" : "";
-        string partial = RunLife.IsPartial(Record, end.CommittedRounds) ? " with a partial result" : "";
+        string partial = Record.FindPartialCause(end.CommittedRounds) is null ? "" : " with a partial result";
         string how = isFailed ? "has failed" : $"has ended{partial}";
         Log.Event(Record.End!.IsResumable ? LogLevel.Error : LogLevel.Information, "run-ended",
-            $"the run {how}: {end.Detail.TrimEnd('.')}{made}{RunAdvice.DescribeRefit(Record.End)}",
+            $"the run {how}: {end.Detail.TrimEnd('.')}{made}{LifecycleText.DescribeRefit(Record.End)}",
             ("rounds", end.CommittedRounds), ("model", (trees?.Model ?? end.Model).ToString()), ("reason", end.Reason.ToString()),
             ("detail", end.Detail),
             ("outcome", RunFilter.WordFor(Record.State)));
@@ -247,7 +247,7 @@ internal sealed class RunScope
     {
         long began = TimeProvider.System.GetTimestamp();
         var heard = new ChangeWatch(Lane.Tables.Heard);
-        while ((!_evaluating.All(Lane.Tables.Judged.ContainsKey) || Lane.Tables.Decisions.Sentences().Count > 0)
+        while ((!_evaluating.All(Lane.Tables.Judged.ContainsKey) || Lane.Tables.Decisions.ListUndecided().Length > 0)
             && EvaluationMax - TimeProvider.System.GetElapsedTime(began) is { Ticks: > 0 } left)
         {
             await heard.WaitAsync(left, Term.Over);
@@ -312,7 +312,8 @@ internal sealed class RunScope
     private void OnDecision(SiteVerdict verdict)
     {
         _tell(new LifecycleInput.SiteDecided(Name, verdict));
-        if (verdict.Objects && Progress.Decisions!.Matters(verdict.Site) && SiteDecisions.SentenceOf(verdict) is var sentence)
+        if (verdict.Objects && Progress.Decisions!.Matters(verdict.Site)
+            && LifecycleText.DescribeVerdict(verdict) is var sentence)
         {
             Log.Event(LogLevel.Warning, "decision", sentence, ("node", verdict.Site), ("reason", sentence));
         }

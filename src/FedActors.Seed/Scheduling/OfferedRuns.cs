@@ -41,7 +41,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         if (record.State is LifecycleState.Waiting wait && wait.For != (before.State as LifecycleState.Waiting)?.For)
         {
             _log.Event(LogLevel.Information, wait.For == WaitReason.PrivacyBudget ? "waiting" : "run-waiting",
-                $"run {record.Name} is waiting for {RunAdvice.Whom(wait)}", ("run", record.Name),
+                $"run {record.Name} is waiting for {LifecycleText.NameAwaited(wait)}", ("run", record.Name),
                 ("for", RunFilter.WordFor(wait.For)),
                 ("after", string.Join(", ", wait.Parties)), ("population", run.Plan.Options.Run.Privacy?.Population));
         }
@@ -116,10 +116,10 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         run.Scope?.Progress.Exports.End(ExportOutcome.Stopped, model: "");
         _seed.State.Forget(run.Record.Name);
         (RunRecord record, LifecycleState.Ended end) = (run.Record, run.Record.End!);
-        RunEnd last = StoredEnds.AtLastRound(_seed.Store, record.Name, end.Reason, RunAdvice.DetailOf(end));
+        RunEnd last = StoredEnds.AtLastRound(_seed.Store, record.Name, end.Reason, LifecycleText.ExplainEnd(end));
         _log.Event(end.IsResumable ? LogLevel.Error : LogLevel.Information,
             end.Outcome == RunOutcome.Stopped && !record.IsConcurrent ? "run-dropped" : "run-ended",
-            $"run {record.Name}: {RunAdvice.CauseOf(record, last.CommittedRounds)}",
+            $"run {record.Name}: {LifecycleText.DescribeOutcome(record, last.CommittedRounds)}",
             ("run", record.Name), ("rounds", last.CommittedRounds),
             ("model", $"{last.Model}"), ("reason", $"{end.Reason}"), ("detail", last.Detail), ("outcome", RunFilter.WordFor(end)));
     }

@@ -22,8 +22,26 @@ internal sealed class ScoreWait
         _isEvaluating = () => !HasAsked && TimeProvider.System.GetElapsedTime(began) < ReportsMax && !haveEvaluated();
     }
 
-    /// <summary>Whether the run has not released its sites yet, so that their scores may still be summed.</summary>
-    public bool HoldsSites => _isEvaluating is null;
+    /// <param name="hasSessions">Whether sites can be connected to the run.</param>
+    public ScoreExpectation Expect(bool hasSessions)
+    {
+        if (_isEvaluating is not { } isEvaluating)
+        {
+            return hasSessions ? ScoreExpectation.MaskedSum : ScoreExpectation.Nothing;
+        }
 
-    public bool ExpectsReports => _isEvaluating?.Invoke() == true;
+        return isEvaluating() ? ScoreExpectation.Reports : ScoreExpectation.Nothing;
+    }
+}
+
+/// <summary>The test scores that can still arrive.</summary>
+internal enum ScoreExpectation
+{
+    Nothing,
+
+    /// <summary>The run has not released its sites yet, so their scores may still be summed.</summary>
+    MaskedSum,
+
+    /// <summary>The released sites are evaluating the model, and report singly.</summary>
+    Reports,
 }

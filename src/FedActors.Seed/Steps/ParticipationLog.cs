@@ -14,7 +14,7 @@ internal sealed class ParticipationLog(RunScope run)
     public void Check(FleetEstimate fleet)
     {
         // The log already reports joins, departures and refusals.
-        foreach (SiteShare site in LeftOut(fleet, RunAdvice.SteerCommand(run.Name))
+        foreach (SiteShare site in LeftOut(fleet, new NextStep.Steer().Render(run.Name))
             .Where(site => site.Missed > 1 && fleet.Sites[site.Centre].Late > site.Counted && _warned.Count < WarnedMax && _warned.Add(site.Centre)))
         {
             Warn(site);
@@ -22,7 +22,7 @@ internal sealed class ParticipationLog(RunScope run)
     }
 
     public void End(FleetEstimate fleet, bool isResumable) =>
-        LeftOut(fleet, isResumable ? RunAdvice.SteerCommand(run.Name) : null).Take(WarnedMax).ToList().ForEach(Warn);
+        LeftOut(fleet, isResumable ? new NextStep.Steer().Render(run.Name) : null).Take(WarnedMax).ToList().ForEach(Warn);
 
     private IEnumerable<SiteShare> LeftOut(FleetEstimate fleet, string? command) => ParticipationReport.Findings(
         new ParticipationReport(fleet, run.Progress.Run, NameOf) { SteerCommand = command, Excluded = run.Record.Excluded }

@@ -17,7 +17,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 
     public static void LogWait(RunScope run, RunNotice notice)
     {
-        string next = RunAdvice.For(run.Name, notice.Next);
+        string next = notice.Next.Render(run.Name);
         run.Log.Event(LogLevel.Warning, "waiting", $"run {run.Name}: {notice.Cause.TrimEnd('.')}. What to do: {next}",
             ("run", run.Name), ("reason", notice.Cause));
     }

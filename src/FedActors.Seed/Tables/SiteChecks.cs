@@ -41,13 +41,6 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
 
     public Finding[] FindOtherUnits(Schema? schema) =>
         UnitCheck.Find(Magnitudes.Select(site => (site.Key, site.Value)), schema?.Columns.Select(column => column.Name) ?? []);
-
-    public Finding[] CollectFindings(Schema? schema, CentresSummary sites, Func<int, string> nameOf)
-    {
-        bool hasTwoClasses = (schema?.Label.Classes.Count ?? sites.Metrics?.Classes?.Count) == 2;
-        CentreRow[] final = [.. sites.Rows.Where(row => hasTwoClasses && row.Round == sites.ExportedRound)];
-        return [.. FindOtherUnits(schema), .. LabelCheck.Find(sites with { Rows = final }, nameOf, Reversed)];
-    }
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, GenerationMode = JsonSourceGenerationMode.Metadata)]

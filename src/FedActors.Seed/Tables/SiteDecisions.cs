@@ -7,7 +7,7 @@ namespace FedActors.Seed.Tables;
 internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excluded = null, IEnumerable<string>? accepted = null)
 {
     // A reason can list the settings that the run needs.
-    private const int NamedMax = 5, ReasonLengthMax = 1000;
+    private const int ReasonLengthMax = 1000;
 
     // The leader stores each change of a decision, so one site must not change faster than the store writes.
     private const int ChangesPerSecond = 2, ChangesAtOnce = 50;
@@ -36,23 +36,10 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
     public Action? Cleared { get; init; }
 
     /// <summary>The sites that are waiting for manual approval or have declined the run.</summary>
-    public IEnumerable<string> Objecting => Current().Where(verdict => verdict.Objects).Select(verdict => verdict.Site);
-
-    /// <summary>The sites that will join without anybody's help, when they have read their data or have a free place.</summary>
-    public string[] Coming => [.. Current()
-        .Where(verdict => verdict is { Decision: Acceptance.Considering } or { Cause: DeclineCause.Busy })
-        .Select(verdict => verdict.Site)];
+    public IEnumerable<string> Objecting => ListUndecided().Where(verdict => verdict.Objects).Select(verdict => verdict.Site);
 
     /// <summary>The sites that waiting would not bring back.</summary>
-    public IEnumerable<string> Lost => Current().Where(verdict => verdict.IsFinal).Select(verdict => verdict.Site);
-
-    public static string SentenceOf(SiteVerdict verdict) => verdict switch
-    {
-        { Cause: DeclineCause.Revoked } => $"the certificate of {verdict.Site} is revoked",
-        { Decision: Acceptance.Waiting } => $"{verdict.Site} has not approved the run yet",
-        { Decision: Acceptance.Declined } => $"{verdict.Site} has declined the run: {verdict.Text}",
-        _ => $"{verdict.Site} is preparing for the run",
-    };
+    public IEnumerable<string> Lost => ListUndecided().Where(verdict => verdict.IsFinal).Select(verdict => verdict.Site);
 
     /// <summary>Whether the run's project leaves the site out. Such a site counts as declining, whatever it claims.</summary>
     public bool IsOutsider(string site) => Subject.IsBinding && Subject.Project?.HasSite(site) != true;
@@ -118,21 +105,11 @@ internal sealed class SiteDecisions(TimeProvider time, IEnumerable<string>? excl
 
     public bool Matters(string site) => _only is [] || _only.Contains(site);
 
-    /// <summary>Whether a site has declined the run and no other site is still deciding.</summary>
-    public bool IsDeclined() => Current() is { Length: > 0 } all && all.All(verdict => verdict.Decision == Acceptance.Declined);
-
     public string[] With(Acceptance decision) =>
-        [.. Current().Where(verdict => verdict.Decision == decision).Select(verdict => verdict.Site)];
+        [.. ListUndecided().Where(verdict => verdict.Decision == decision).Select(verdict => verdict.Site)];
 
-    /// <summary>Returns a sentence for each site that has not accepted the run. Sites awaiting approval come first.</summary>
-    public IReadOnlyList<string> Sentences()
-    {
-        SiteVerdict[] all = [.. Current().OrderBy(verdict => verdict.Decision != Acceptance.Waiting)];
-        string[] more = all.Length > NamedMax ? [$"{all.Length - NamedMax} more sites are not taking part yet"] : [];
-        return [.. all.Take(NamedMax).Select(SentenceOf), .. more];
-    }
-
-    private SiteVerdict[] Current() => _gate.Read<SiteVerdict[]>(() => [.. _said.Values
+    /// <summary>Returns the decisions of the connected sites that have not accepted the run.</summary>
+    public SiteVerdict[] ListUndecided() => _gate.Read<SiteVerdict[]>(() => [.. _said.Values
         .Where(said => said.Verdict.Decision != Acceptance.Accepted && Matters(said.Verdict.Site)
             && time.GetElapsedTime(said.At) < GoneAfter)
         .Select(said => said.Verdict)]);

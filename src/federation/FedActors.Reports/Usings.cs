@@ -7,3 +7,4 @@ global using FedActors.Reports.Studies;
 global using FedActors.Reports.Summaries;
 global using FedActors.Reports.Sweeps;
 global using FedActors.Reports.Timeline;
+global using FedActors.Reports.Views;

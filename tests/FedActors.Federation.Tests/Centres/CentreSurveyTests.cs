@@ -1,4 +1,5 @@
 using FedActors.Configuration.Options;
+using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;

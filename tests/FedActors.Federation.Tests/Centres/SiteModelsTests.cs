@@ -1,5 +1,6 @@
 using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
+using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Protocol;

@@ -6,6 +6,7 @@ using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;
 using FedActors.Reports.Summaries;
+using FedActors.Reports.Views;
 
 namespace FedActors.Federation.Tests.Reports;
 
@@ -57,8 +58,8 @@ public sealed class LeakCheckTests : IDisposable
         RunSummary summary =
             new UnscoredRun(options.Run, task, log, end, log.Summarise("t", options.Run, end, 0, 1), model).Score();
         RoundRecord last = journal.Last(options.Run.RunId)!;
-        return (summary.Leak,
-            LeakCheck.Of(last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) }, task.Card, () => model));
+        var check = new LeakCheck(task.Card, () => LeakCheck.MeasureReliance(task.Card, () => model));
+        return (summary.Leak, check.Find(measured: null, last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) }));
 
         string Row(int row)
         {

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using FedActors.Core.Findings;
 using FedActors.Core.Identity;
+using FedActors.Core.Lifecycle;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Network.Admin;
@@ -29,7 +31,7 @@ public sealed class AdminEndpointTests
     public async Task A_run_whose_model_has_diverged_is_shown_all_the_same()
     {
         var measured = new RoundMetrics(0.5, EvaluatedLoss: double.NaN, UpdateNorm: 2);
-        await using SeedFixture seed = await SeedFixture.Start(view: new EmptyView { Run = new RunStatus("run-1", "run", "collecting", 4, 9, null, double.NaN, 0.1) { Measured = measured } });
+        await using SeedFixture seed = await SeedFixture.Start(view: new EmptyView { Run = new RunStatus("run-1", RunWish.Run, RunPhase.Collecting, 4, 9, null, double.NaN, 0.1) { Measured = measured } });
         using HttpClient http = seed.Http("olga");
         RunStatus run = JsonSerializer.Deserialize(await Text(http, AdminPaths.Status), AdminJson.Default.SeedStatus)!.Run!;
         Assert.Equal((double.NaN, measured), (run.Loss, run.Measured));

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
@@ -72,7 +73,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
     public IReadOnlyList<RunRow>? Runs(Core.Lifecycle.RunFilter filter)
     {
         Asked?.Invoke();
-        return [new("run-1", "run", 4, DateTimeOffset.UnixEpoch, "c", "m")];
+        return [new("run-1", RunWish.Run, 4, DateTimeOffset.UnixEpoch, "c", "m")];
     }
 
     public ISeedView For(PeerIdentity caller) => this;
@@ -115,7 +116,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
     public RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false)
     {
         problem = settings.Length == 0 ? new Problem(422, Reasons.BadSettings, "it has no name.", Retryable: false) : null;
-        return problem is null ? new RunRow(settings, "run", 0, DateTimeOffset.UnixEpoch, "c", "m") { IsConcurrent = isConcurrent } : null;
+        return problem is null ? new RunRow(settings, RunWish.Run, 0, DateTimeOffset.UnixEpoch, "c", "m") { IsConcurrent = isConcurrent } : null;
     }
 
     public Problem? Keep(Sha256Digest digest, Stream file, string by) => null;

@@ -1,7 +1,8 @@
 using System.Reflection;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
-using FedActors.Daemon;
+using FedActors.Reports.Views;
 using FedActors.Seed.State;
 
 namespace FedActors.Seed.Tests.Hosting;
@@ -31,27 +32,44 @@ public sealed class AdviceTests
     public void A_run_that_does_not_go_on_says_why_and_what_to_do(string kind)
     {
         RunNotice notice = Make<RunNotice>(kind);
-        Assert.All([notice.Cause, notice.Next], IsClause);
+        Assert.All([notice.Cause, notice.Next.Render("a")], IsClause);
     }
 
     [Fact]
-    public void However_a_run_has_ended_there_is_a_next_step() =>
-        Assert.All(Enum.GetValues<RunEndReason>(), reason => IsClause(RunAdvice.Project(
-            new Network.Admin.RunStatus("a", "run", "ended", 4, 4, null, null, null),
-            new RunRecord("a", RunKind.Training) { State = LifecycleState.Ended.Of(reason, "enough") }, options: null).Next!));
+    public void However_a_run_has_ended_there_is_a_next_step() => Assert.All(Enum.GetValues<RunEndReason>(), reason =>
+    {
+        RunView view = Build(LifecycleState.Ended.Of(reason, "enough"), committed: 4);
+        IsClause(view.Advice!.Render("a"));
+        Assert.NotEmpty(view.NextSteps);
+    });
 
     [Fact]
     public void A_run_that_waits_for_a_privacy_budget_names_the_run_that_holds_it()
     {
-        var record = new RunRecord("a", RunKind.Training) { State = new LifecycleState.Waiting(WaitReason.PrivacyBudget, ["trial"]) };
+        RunView view = Build(new LifecycleState.Waiting(WaitReason.PrivacyBudget, ["trial"]), committed: 0);
 
-        Network.Admin.RunStatus status = RunAdvice.Project(new("a", "run", "waiting", 0, 4, null, null, null), record, options: null);
-
-        Assert.Equal("waiting for run trial, which spends the same privacy budget", status.Detail);
-        Assert.Contains("`fedactors stop --run trial --yes`", RunAdvice.For("a", status.Next!), StringComparison.Ordinal);
+        Assert.Equal("waiting for run trial, which spends the same privacy budget", ConditionText.Explain(view.State));
+        Assert.Equal(new NextStep.Stop("trial"), Assert.Single(view.NextSteps));
+        Assert.Contains("`fedactors stop --run trial --yes`", view.Advice!.Render("a"), StringComparison.Ordinal);
     }
 
-    private static IEnumerable<string> KindsOf(Type all) => all.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(kind => kind.IsSubclassOf(all)).Select(kind => kind.Name);
+    [Fact]
+    public void A_command_in_a_sites_message_is_no_next_step_and_stays_as_it_is()
+    {
+        Advice advice = new RunNotice.NodesUnfit(new RunNotice.NodesMissing(1, 2), 1, "`fedactors stop", "no memory").Next;
+
+        Assert.StartsWith("fix the problem at `fedactors stop, or", advice.Render("a"), StringComparison.Ordinal);
+        Assert.Equal([new NextStep.StartNode(), new NextStep.ListMembers()], advice.Steps);
+    }
+
+    private static RunView Build(LifecycleState state, int committed) => RunView.Build(
+        new RunFacts(new RunActivity { Committed = committed })
+        {
+            Record = new RunRecord("a", RunKind.Training) { State = state }, Cluster = new(FederationSettings.Defaults),
+        });
+
+    private static IEnumerable<string> KindsOf(Type all) => all.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic)
+        .Where(kind => kind.IsSubclassOf(all) && !kind.IsAbstract).Select(kind => kind.Name);
 
     private static T Make<T>(string kind)
     {
@@ -59,10 +77,20 @@ public sealed class AdviceTests
         return (T)constructor.Invoke([.. constructor.GetParameters().Select(parameter => Sample(parameter.ParameterType))]);
     }
 
-    private static object? Sample(Type type) => type == typeof(string) ? "no route to host" : type == typeof(IReadOnlyList<string>) ? Array.Empty<string>()
-        : type == typeof(RunEnd) ? new RunEnd(RunEndReason.RoundsDone, 4, default, "all 4 rounds are committed")
-        : type == typeof(Configuration.Options.FederationOptions) ? null
-        : type.IsValueType ? Activator.CreateInstance(type) : throw new NotSupportedException($"{type}");
+    private static object? Sample(Type type)
+    {
+        object[] samples =
+        [
+            "no route to host",
+            Array.Empty<string>(),
+            new RunEnd(RunEndReason.RoundsDone, 4, default, "all 4 rounds are committed"),
+            new RunNotice.NodesMissing(1, 2),
+            new LifecycleState.Waiting(WaitReason.Sites, ["north"]),
+            new RunRecord("a", RunKind.Training) { State = LifecycleState.Ended.Of(RunEndReason.Failed, "no memory") },
+            FederationSettings.Defaults,
+        ];
+        return type.IsValueType ? Activator.CreateInstance(type) : samples.Single(type.IsInstanceOfType);
+    }
 
     private static void IsClause(string text)
     {

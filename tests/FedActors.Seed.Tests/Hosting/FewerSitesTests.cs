@@ -58,7 +58,7 @@ public sealed class FewerSitesTests : IDisposable
         state.Current.Resume(new Epoch(1), null, RunWish.Run);
         state.Current.Hear(new RunEvent.MemberLeft(new ClientId(5), new Incarnation(1), staying, "its session ended"));
         state.Current.Hear(new RunEvent.WaitingForMembers(staying, 6));
-        RunStatus run = state.Current.Status([], _ => "bremen")!;
+        RunStatus run = state.Current.TakeSnapshot([], _ => "bremen")!.RenderStatus();
         Assert.EndsWith("bremen has left", run.Detail);
         Assert.Contains(advice.Replace("RUN", Records.Run, StringComparison.Ordinal), run.Next);
         Assert.DoesNotContain("bremen", run.DetailForSites);

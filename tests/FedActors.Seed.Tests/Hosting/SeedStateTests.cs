@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
+using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
 using FedActors.Network.Admin;
@@ -24,9 +25,9 @@ public sealed class SeedStateTests : IDisposable
         _state.Current.Hear(new RunEvent.Paused());
         SeedStatus status = Status();
         Assert.Equal(("leading", 3L, "seed-1", 1), (status.Standing, status.Epoch, status.Leader, status.Members));
-        Assert.Equal(("trial", "paused", "pause"), (status.Run!.RunId, status.Run.Phase, status.Run.Wish));
+        Assert.Equal(("trial", RunPhase.Paused, RunWish.Pause), (status.Run!.RunId, status.Run.Phase, status.Run.Wish));
         _state.Current.End(new RunEnd(RunEndReason.Stopped, 7, default, "enough"));
-        Assert.Equal(("ended", "stop", 7), (Status().Run!.Phase, Status().Run!.Wish, Status().Run!.Committed));
+        Assert.Equal((RunPhase.Ended, RunWish.Stop, 7), (Status().Run!.Phase, Status().Run!.Wish, Status().Run!.Committed));
     }
 
     [Fact]
@@ -37,7 +38,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Current.Resume(new Epoch(2), null, RunWish.Run);
         Assert.Null(Status().Run);
         _state.Current.Resume(new Epoch(3), Records.Make(41, new Epoch(2), null), RunWish.Pause);
-        Assert.Equal((41, "pause"), (Status().Run!.Committed, Status().Run!.Wish));
+        Assert.Equal((41, RunWish.Pause), (Status().Run!.Committed, Status().Run!.Wish));
     }
 
     [Fact]
@@ -193,8 +194,8 @@ public sealed class SeedStateTests : IDisposable
         Lead();
         _state.Current.Resume(new Epoch(3), null, RunWish.Run);
         _state.Current.Hear(new RunEvent.WaitingForMembers(0, 2));
-        RunStatus Told() => _state.Current.Status(
-            [new(new ClientId(1), "anna", "before", "other"), new(new ClientId(2), "ben", "trial", "w[3] where the run has w[2]"), new(new ClientId(3), "carla", "trial", "other")], null)!;
+        RunStatus Told() => _state.Current.TakeSnapshot(
+            [new(new ClientId(1), "anna", "before", "other"), new(new ClientId(2), "ben", "trial", "w[3] where the run has w[2]"), new(new ClientId(3), "carla", "trial", "other")], _ => null)!.RenderStatus();
         Assert.Equal("waiting for nodes: 0 of 2 can take part. 2 nodes refuse the run's model; ben reports: w[3] where the run has w[2]", Told().Detail);
         Assert.StartsWith("stop this run", Told().Next, StringComparison.Ordinal);
         Assert.Equal("waiting until enough sites can take part", Told().DetailForSites);

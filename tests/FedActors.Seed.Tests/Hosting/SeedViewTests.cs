@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
+using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Lifecycle;
@@ -61,7 +62,7 @@ public sealed class SeedViewTests : IDisposable
             Assert.Contains("was stopped by an operator", problem.Detail, StringComparison.Ordinal);
         }
 
-        Assert.Equal("stop", Assert.Single(_view.Runs(new RunFilter())!).Wish);
+        Assert.Equal(RunWish.Stop, Assert.Single(_view.Runs(new RunFilter())!).Wish);
         Assert.True(_view.SetWish("trial", RunWish.Stop, "olga", out problem));
         Assert.Null(problem);
     }
@@ -109,7 +110,7 @@ public sealed class SeedViewTests : IDisposable
         };
         Assert.True(view.SetWish("trial", wish, "olga", out Problem? problem));
         Assert.Equal((409, Reasons.RunEnded), (problem!.Status, problem.Reason));
-        Assert.Equal("stop", Assert.Single(view.Runs(new RunFilter())!).Wish);
+        Assert.Equal(RunWish.Stop, Assert.Single(view.Runs(new RunFilter())!).Wish);
     }
 
     [Fact]

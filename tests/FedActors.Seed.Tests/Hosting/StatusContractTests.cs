@@ -7,9 +7,9 @@ using FedActors.Core.Leadership;
 using FedActors.Core.Lifecycle;
 using FedActors.Core.Queries;
 using FedActors.Core.Rounds;
-using FedActors.Daemon;
 using FedActors.Network.Admin;
 using FedActors.Network.Server;
+using FedActors.Reports.Views;
 using FedActors.Seed.State;
 using FedActors.Seed.Tables;
 using FedActors.Seed.Tests.Page;
@@ -79,7 +79,7 @@ public sealed class StatusContractTests
         }
 
         NodeObjection[] objections = random.Next(6) == 0 ? [new(new ClientId(1), "b", "trial", "its model differs")] : [];
-        RunStatus status = run.Status(objections, site => Sites[site.Value])!;
+        RunStatus status = run.TakeSnapshot(objections, site => Sites[site.Value])!.RenderStatus();
         return $"[{JsonSerializer.Serialize(status with { Measured = null }, AdminJson.Default.RunStatus)},"
             + $"\"{status.DetailForSites}\"]";
     }

@@ -19,6 +19,7 @@ using FedActors.Network.Client;
 using FedActors.Network.Identity;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;
+using FedActors.Reports.Views;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Operations;
 using FedActors.Seed.Regions;

@@ -14,7 +14,7 @@ public sealed class ComingSitesTests
         decisions.Hear(new SiteVerdict("refusing", Acceptance.Declined, DeclineCause.Policy));
         decisions.Hear(new SiteVerdict("reviewing", Acceptance.Waiting));
 
-        Assert.Equal(["busy", "reading"], decisions.Coming);
+        Assert.Equal(["busy", "reading"], decisions.ListUndecided().Where(site => site.IsComing).Select(site => site.Site));
     }
 
     private sealed class StoppedClock : TimeProvider

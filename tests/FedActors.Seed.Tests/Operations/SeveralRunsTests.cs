@@ -68,7 +68,7 @@ public sealed class SeveralRunsTests : IDisposable
 
         Assert.Equal(["later"], _view.Catalog.Queued());
         Assert.Equal(
-            [("trial", false, "waiting"), ("beside", true, "waiting"), ("later", false, "queued")],
+            [("trial", false, RunPhase.Waiting), ("beside", true, RunPhase.Waiting), ("later", false, RunPhase.Queued)],
             _view.Runs(new RunFilter())!.Select(run => (run.RunId, run.IsConcurrent, run.State)));
         Assert.Equal("it is queued behind the runs that are computing", _view.Status("later", out _)!.Detail);
     }
@@ -136,7 +136,9 @@ public sealed class SeveralRunsTests : IDisposable
 
         SeedStatus status = _view.Status();
         Assert.Equal(("trial", "`fedactors resume --run trial` continues the run"), (status.Run!.RunId, status.Run.Next));
-        Assert.Equal([("trial", "paused"), ("a", "paused"), ("b c", "waiting")], status.Runs!.Select(run => (run.RunId, run.Phase)));
+        Assert.Equal(
+            [("trial", RunPhase.Paused), ("a", RunPhase.Paused), ("b c", RunPhase.Waiting)],
+            status.Runs!.Select(run => (run.RunId, run.Phase)));
         Assert.StartsWith("`fedactors resume --run a`", status.Runs![1].Next, StringComparison.Ordinal);
         Assert.Contains("`fedactors resume --run 'b c' --members-min 1`", status.Runs[2].Next, StringComparison.Ordinal);
     }
@@ -149,7 +151,7 @@ public sealed class SeveralRunsTests : IDisposable
         _view.SetWish("a", RunWish.Pause, "olga", out _);
         _view.Resume("b", new Steering(1, null), "olga", out _);
 
-        Assert.Equal(["run", "pause", "run"], _view.Runs(new RunFilter())!.Select(run => run.Wish));
+        Assert.Equal([RunWish.Run, RunWish.Pause, RunWish.Run], _view.Runs(new RunFilter())!.Select(run => run.Wish));
         Assert.Equal([null, null, 1], _view.Runs(new RunFilter())!.Select(run => _store.Store.Steering.Of(run.RunId).MembersMin));
     }
 
@@ -170,9 +172,9 @@ public sealed class SeveralRunsTests : IDisposable
         _state.Lead("seed-1", "https://seed-1:7443", _epoch);
 
         RunStatus failed = _view.Status("failed", out _)!;
-        Assert.Equal(("ended", true, "it has failed: nobody came"), (failed.Phase, failed.IsFailing, failed.Detail));
+        Assert.Equal((RunPhase.Ended, true, "it has failed: nobody came"), (failed.Phase, failed.IsFailing, failed.Detail));
         Assert.Contains("`fedactors resume --run failed` then continues with round 1", failed.Next, StringComparison.Ordinal);
-        Assert.Equal(["waiting", "ended", "failed"], _view.Runs(new RunFilter())!.Select(run => run.State));
+        Assert.Equal([RunPhase.Waiting, RunPhase.Ended, RunPhase.Failed], _view.Runs(new RunFilter())!.Select(run => run.State));
 
         _view.SetWish("done", RunWish.Run, "olga", out Problem? over);
         Assert.Equal(Reasons.RunEnded, over?.Reason);

@@ -1,6 +1,7 @@
+using FedActors.Core.Findings;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Metrics;
 using FedActors.Reports.Summaries;
-using FedActors.Seed.Operations;
 
 namespace FedActors.Seed.Tests.Operations;
 
@@ -13,9 +14,15 @@ public sealed class SiteWarningTests
     [InlineData(null, 0.05, false)]
     public void A_good_pooled_accuracy_does_not_hide_a_site_at_which_the_model_fails(double? pooled, double? worst, bool warns)
     {
-        string? warning = ClusterSummary.SiteWarning(pooled, CentresSummary.Of(6, new()) with { WorstFrom = worst });
+        var metrics = new ModelMetrics { Examples = 600, Accuracy = pooled };
+        var evidence = new ModelEvidence(RunSettings.Defaults)
+        {
+            Sites = CentresSummary.Of(6, new()) with { WorstFrom = worst, Metrics = metrics },
+        };
 
-        IReadOnlyList<string> shown = SummaryText.Of(new ModelSummary([], []) { SiteWarning = warning }).Warnings;
+        ModelSummary summary = ModelSummary.AddFindings(new ModelSummary([], []), Finding.FindAll(evidence));
+
+        IReadOnlyList<string> shown = SummaryText.Of(summary).Warnings;
         Assert.Equal(warns, shown.Any(line => line.Contains("the model is right for at most", StringComparison.Ordinal)));
     }
 }

@@ -3,6 +3,7 @@ using FedActors.Computations.Agreement;
 using FedActors.Core.Identity;
 using FedActors.Learning.Tables;
 using FedActors.Network.Identity;
+using FedActors.Reports.Views;
 using FedActors.Seed.Tables;
 using FedActors.Sites.Terms;
 
@@ -52,7 +53,7 @@ public sealed class TableRegistryTests
 
         Assert.Null(_tables.RefusalOfOlder(Anna, Network.Wire.ProtocolVersion.TimeSplit));
         Assert.NotNull(_tables.RefusalOfOlder(Ben, Network.Wire.ProtocolVersion.TimeSplit - 1));
-        Assert.StartsWith("ben has declined the run: its node runs an earlier", Assert.Single(_tables.Decisions.Sentences()));
+        Assert.StartsWith("ben has declined the run: its node runs an earlier", Assert.Single(ConditionText.DescribeUndecided(_tables.Decisions.ListUndecided())));
     }
 
     [Fact]
@@ -81,7 +82,7 @@ public sealed class TableRegistryTests
             (run with { Method = run.Method with { Code = new("a.py") } }).Digest(), _tables.DescriptionDigestFor(Older));
         Assert.Null(_tables.RefusalOfOlder(Anna, Older + 1));
         Assert.Equal(isRequired, _tables.RefusalOfOlder(Ben, Older) is not null);
-        Assert.Equal(isRequired, _tables.Decisions.Sentences().Any(text => text.Contains("code", StringComparison.Ordinal)));
+        Assert.Equal(isRequired, ConditionText.DescribeUndecided(_tables.Decisions.ListUndecided()).Any(text => text.Contains("code", StringComparison.Ordinal)));
     }
 
     [Fact]

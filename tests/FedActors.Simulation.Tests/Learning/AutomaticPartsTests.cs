@@ -1,6 +1,7 @@
 using FedActors.Configuration.Sections;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
+using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Payloads;
 using FedActors.Core.Rounds;
@@ -88,10 +89,14 @@ public sealed class AutomaticPartsTests
     public void The_losses_of_a_manual_run_show_what_would_help(
         int rounds, double factor, string? expected, bool isPartial = false)
     {
-        string? said = TrainingWarning.Of(
-            RunSettings.Defaults, Contracts.Records.Make(rounds, new Epoch(1), null),
-            (from, count) => Enumerable.Range(from, count).Select(round => new RoundMetrics(Math.Pow(factor, round))),
-                test: null, isPartial);
+        var evidence = new ModelEvidence(RunSettings.Defaults)
+        {
+            Last = Contracts.Records.Make(rounds, new Epoch(1), null),
+            ReadRounds = (from, count) => Enumerable.Range(from, count).Select(round => new RoundMetrics(Math.Pow(factor, round))),
+            PartialCause = isPartial ? RunEndReason.WaitExpired : null,
+        };
+
+        string? said = ModelSummary.AddFindings(null, Finding.FindAll(evidence))?.TrainingWarning;
 
         Assert.Equal(expected is null, said is null);
         Assert.Contains(expected ?? "", said ?? "");

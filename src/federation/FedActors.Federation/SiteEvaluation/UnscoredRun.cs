@@ -29,7 +29,7 @@ internal sealed record UnscoredRun(
     public UnscoredRun WithShares(FleetEstimate fleet, Func<int, string?>? nameOf = null) => this with
     {
         NameOf = nameOf,
-        Shares = new(fleet with { Dimension = Task.Shape.Dimension }, Run, site => Name(nameOf, site) ?? $"site {site}"),
+        Shares = new(fleet with { Dimension = Task.Shape.Dimension }, Run, site => FindName(nameOf, site) ?? $"site {site}"),
     };
 
     /// <summary>Returns the summary with the model's scores on the pooled test examples and at each site.</summary>
@@ -43,53 +43,70 @@ internal sealed record UnscoredRun(
         ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
         CentresSummary sites =
             CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
-        RunSummary summary = Model is null || QualityOf(test!, sites) is not { } quality ? Summary
-            : Summary with { Quality = quality with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
-        string? warning = Model is null ? null : Log.WarningFor(Run, summary.Quality, End.IsPartial);
-        Finding[] findings = Model is null ? [] : Log.CollectFindings(Run, site => Name(NameOf, site) ?? $"site {site}");
-        findings = [.. Finding.PartialResult.Collect(End.Reason, End.CommittedRounds), .. findings, .. Differences];
-        summary = summary with { Quality = ModelSummary.AddFindings(ModelSummary.Warned(summary.Quality, warning), findings) };
-        summary = Model is null ? summary : summary with { Quality = AddSiteChecks(summary.Quality, test!, sites) };
-        return summary.Measured(test?.Metrics(Task.ClassNames), "test")
-            .With(sites with
-            {
-                Summary = null,
-                Rows = [.. sites.Rows.Select(row => row with { Name = Name(NameOf, row.Centre) })],
-                Participation = Shares?.Shares(
-                    Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
-            })
-            .WithNotesOn(Task.Card, Model);
+        RunSummary summary = Summary.Measured(test?.Metrics(Task.ClassNames), "test").With(DescribeSites(sites));
+
+        ModelEvidence evidence = Log.GatherEvidence(Run) with { Classes = Task.ClassNames, NameSite = NameSite };
+        var model = new ModelFacts(test is null ? evidence : AddScores(evidence, test, sites), Task.Card, IsFinal: test is not null)
+        {
+            Measured = ChooseMeasurement(summary),
+            MeasureReliance = () => LeakCheck.MeasureReliance(Task.Card, () => Model),
+        };
+        ModelResult result = RunView.Build(new RunFacts(new RunActivity().Finish(End)) { Model = model }).Result!;
+        return summary with { Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate };
     }
 
-    /// <summary>Adds the warnings about other units and reversed labels. A privacy budget does not pay for them.</summary>
-    private ModelSummary? AddSiteChecks(ModelSummary? quality, ModelScores test, CentresSummary sites)
+    /// <summary>Prefers the pooled test rows. If they are very few, the metrics that the sites measured are more reliable.</summary>
+    private static Measurement? ChooseMeasurement(RunSummary summary)
     {
-        if (Run is not { Privacy: null, Local.ExamplePrivacy: null })
+        int round = summary.Best?.Round ?? summary.CommittedRounds;
+        if (summary.Metrics is { Examples: >= LeakCheck.RowsMin } pooled)
         {
-            return quality;
+            return new Measurement(pooled, summary.MeasuredOn, round);
         }
 
-        bool hasTwoClasses = (test.Counts?.Classes ?? Task.ClassNames?.Count) == 2;
-        bool hasRealSites = Task.Table?.Examples.Names is not null;
-        if (WithholdsSiteScores && (hasTwoClasses || hasRealSites))
+        return summary.Centres is { Metrics: { } atSites } sites ? new Measurement(atSites, sites.MeasuredOn, round) : null;
+    }
+
+    private CentresSummary DescribeSites(CentresSummary sites) => sites with
+    {
+        Summary = null,
+        Rows = [.. sites.Rows.Select(row => row with { Name = FindName(NameOf, row.Centre) })],
+        Participation = Shares?.Shares(
+            Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
+        SeriesWarning = Task.Table?.Examples.SeriesColumn is { } column ? TimeSeries.Warning(column) : null,
+    };
+
+    /// <summary>Adds what a cluster's sites would disclose about the model and their tables.</summary>
+    private ModelEvidence AddScores(ModelEvidence evidence, ModelScores test, CentresSummary sites)
+    {
+        if (SummariseScores(test, sites) is { } scores)
         {
+            evidence = evidence with { Summary = scores with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
+        }
+
+        // A privacy budget does not pay for checks of single sites.
+        if (Run is not { Privacy: null, Local.ExamplePrivacy: null })
+        {
+            return evidence with { OnData = Differences };
+        }
+
+        bool hasRealSites = Task.Table?.Examples.Names is not null;
+        bool hasTwoClasses = (test.Counts?.Classes ?? Task.ClassNames?.Count) == 2;
+        if (WithholdsSiteScores && (hasRealSites || hasTwoClasses))
+        {
+            // Under masks, each site checks its own scores. They appear in no output.
             sites = CentreSurvey.Take(Task, Participation, Model, contributions: null, Summary.Threads);
         }
 
-        Finding[] reversed =
-            hasTwoClasses ? LabelCheck.Find(sites, site => Name(NameOf, site) ?? $"site {site}", reported: []) : [];
-        if (quality is not null && hasRealSites && reversed is [])
+        if (Run.Encryption is not null && sites.Accuracy is { } accuracy)
         {
-            // Under masks, a cluster learns the worst accuracy only in steps.
-            double? worst = sites.Accuracy is { Worst: var exact }
-                ? Math.Ceiling(exact * ScoreDigits.Steps) / ScoreDigits.Steps : null;
-            quality = quality with { SiteWarning = LabelCheck.DescribeWorstSite(sites.Metrics?.Accuracy, worst) };
+            sites = sites with { WorstFrom = (double)ScoreDigits.FindStep(accuracy.Worst) / ScoreDigits.Steps };
         }
 
-        return ModelSummary.AddFindings(quality, [.. Task.DataFindings, .. reversed]);
+        return evidence with { Sites = sites, HasRealSites = hasRealSites, OnData = [.. Differences, .. Task.DataFindings] };
     }
 
-    private ModelSummary? QualityOf(ModelScores test, CentresSummary sites) => test switch
+    private ModelSummary? SummariseScores(ModelScores test, CentresSummary sites) => test switch
     {
         // The loss of a user's network or script need not be the log loss.
         { Counts: { } counts } =>
@@ -99,8 +116,11 @@ internal sealed record UnscoredRun(
         { Global.Metrics: [_, ..] } => ModelSummaries.OnlyNamed,
         { Global: not null } => ModelSummary.None("the evaluation gave no usable predictions. The model may have diverged"),
         _ when sites.IsOfCentresOnly => ModelSummaries.OnlyPersonal,
-        _ => sites.Summary ?? (sites.MeasuredOn == "train" ? ModelSummaries.NoTestRows : null),
+        _ when sites is { Summary: null, MeasuredOn: "train" } => ModelSummaries.NoTestRows,
+        _ => sites.Summary,
     };
 
-    private string? Name(Func<int, string?>? nameOf, int site) => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site];
+    private string NameSite(int site) => FindName(NameOf, site) ?? $"site {site}";
+
+    private string? FindName(Func<int, string?>? nameOf, int site) => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site];
 }

@@ -150,6 +150,9 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <inheritdoc cref="SiteRows.SeriesColumn"/>
+    public string? SeriesColumn { get; init; }
+
     /// <summary>The <c>data.csv.group</c> value of each site's training examples; null if that setting is not used.</summary>
     public IReadOnlyList<int[]>? Groups { get; init; }
 

@@ -60,6 +60,7 @@ internal static class TableLoader
             TestKeys = rows.Keys is null ? null : Array.ConvertAll(test, row => rows.Keys[row]),
             Names = rows.Keys is { } keys && trained.Select(held => held.Select(row => keys[row]).Distinct().ToArray()).ToArray() is var own
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,
+            SeriesColumn = selected.SeriesColumn,
             Notes =
             [
                 .. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [],

@@ -193,13 +193,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Heard?.Invoke(now, happened);
     }
 
-    /// <inheritdoc cref="TrainingWarning.Of"/>
-    public string? WarningFor(RunOptions run, ModelSummary? test, bool isPartial) => _last is null ? null
-        : TrainingWarning.Of(run, _last, (from, count) => _metrics.Skip(from - 1).Take(count), test, isPartial);
-
-    /// <inheritdoc cref="TrainingFindings.Collect"/>
-    public Finding[] CollectFindings(RunOptions run, Func<int, string> nameOf) =>
-        _last is null ? [] : TrainingFindings.Collect(run, _last, nameOf);
+    /// <summary>Returns what the committed rounds say about the run's model.</summary>
+    public ModelEvidence GatherEvidence(RunOptions run) =>
+        new(run) { Last = _last, ReadRounds = (first, count) => _metrics.Skip(first - 1).Take(count) };
 
     public RunSummary Summarise(string scenario, RunOptions options, RunEnd end, long events, int threads) => new()
     {

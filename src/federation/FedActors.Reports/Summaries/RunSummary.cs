@@ -179,10 +179,16 @@ internal sealed record RunSummary
     public int Threads { get; init; }
 
     /// <summary>Returns a copy with the per-site results.</summary>
-    public RunSummary With(CentresSummary centres) => centres.IsOfCentresOnly
-        ? this with { Centres = centres, IsOfCentres = true, Accuracy = centres.PersonalAccuracy?.Mean, Loss = centres.PersonalLoss?.Mean }
-        : Metrics is null && centres.Metrics is { } all ? Measured(all, centres.MeasuredOn) with { Centres = centres }
-        : this with { Centres = centres };
+    public RunSummary With(CentresSummary centres)
+    {
+        RunSummary summary = this with { Centres = centres };
+        if (centres.IsOfCentresOnly)
+        {
+            return summary with { IsOfCentres = true, Accuracy = centres.PersonalAccuracy?.Mean, Loss = centres.PersonalLoss?.Mean };
+        }
+
+        return Metrics is null ? summary.Measured(centres.Metrics, centres.MeasuredOn) : summary;
+    }
 
     /// <summary>Returns a copy with the model's metrics.</summary>
     /// <param name="metrics">The metrics, or null to change nothing.</param>
@@ -190,16 +196,4 @@ internal sealed record RunSummary
     {
         Accuracy = metrics.Accuracy, Loss = metrics.Loss, MeasuredOn = on, Metrics = metrics, MeasuredRound = Best?.Round ?? CommittedRounds,
     };
-
-    /// <summary>Returns a copy with notes on whether the model is approximate or suspiciously accurate.</summary>
-    public RunSummary WithNotesOn(ModelCard card, ModelVector? model)
-    {
-        // If there are very few test rows, the metrics that the sites measured are more reliable.
-        (ModelMetrics? metrics, string? on) = Metrics?.Examples >= LeakCheck.RowsMin ? (Metrics, MeasuredOn) : (Centres?.Metrics, Centres?.MeasuredOn);
-        return this with
-        {
-            Leak = metrics is null ? Leak : LeakCheck.Of(metrics, on, Best?.Round ?? CommittedRounds, card, () => model),
-            Approximate = Approximation.Of(card),
-        };
-    }
 }

@@ -30,7 +30,7 @@ internal static class ScenarioRun
         // Without a global model, the per-site evaluation is the only measure of the run's quality.
         .. Train(scenario, logs, wantsContributions, stop).Select(run => new SimulationResult(
             run.End,
-            surveysCentres || !run.Task.Strategy.HasGlobalModel ? run.Score() : run.Summary.WithNotesOn(run.Task.Card, run.Model))
+            surveysCentres || !run.Task.Strategy.HasGlobalModel ? run.Score() : run.Summary)
         {
             Model = run.Model,
         }),

@@ -15,5 +15,7 @@ public sealed record ListedRun(string Run, string Phase, int Committed)
 {
     /// <summary>Whether the run's phase is ended or failed.</summary>
     [JsonIgnore]
-    public bool HasEnded => Phase is "ended" or "failed";
+    public bool HasEnded => HasFailed || Phase == "ended";
+
+    internal bool HasFailed => Phase == "failed";
 }

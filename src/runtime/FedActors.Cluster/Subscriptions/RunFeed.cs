@@ -133,7 +133,7 @@ internal sealed class RunFeed(IRunHistory history, ActorBranch runs, IActorRef s
     {
         foreach (ListedRun run in ended.Except(_ended))
         {
-            Append(new RunEnded(run.Run, run.Committed, HasFailed: run.Phase == "failed"));
+            Append(new RunEnded(run.Run, run.Committed, run.HasFailed));
         }
 
         _ended = ended;

@@ -47,7 +47,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
             _behind.Dequeue();
             if (run.HasEnded)
             {
-                TryDeliver(new RunEnded(run.Run, run.Committed, HasFailed: run.Phase == "failed"));
+                TryDeliver(new RunEnded(run.Run, run.Committed, run.HasFailed));
             }
         }
     }

@@ -21,11 +21,12 @@ internal abstract record RunLife
 
     /// <summary>One of queued, waiting, running or paused, or the <see cref="Outcome"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Lifecycle { get; init; }
+    public LifecycleKind? Lifecycle { get; init; }
 
     /// <summary>One of finished, stopped, declined, failed or expired; null until the run has ended.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Outcome { get; init; }
+    [JsonConverter(typeof(RecordConverters.Word<RunOutcome>))]
+    public RunOutcome? Outcome { get; init; }
 
     /// <inheritdoc cref="RunRecord.Since"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -54,14 +55,9 @@ internal abstract record RunLife
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDeleted { get; init; }
 
-    /// <summary>Whether the run was cut short after a commit. An unfinished analysis has nothing to deliver.</summary>
-    public static bool IsPartial(RunRecord record, int committed) =>
-        record is { Kind: RunKind.Training or RunKind.Trees, End: { HasNoTrees: false } end }
-        && end.Reason.IsCutShort() && committed > 0;
-
     /// <inheritdoc cref="Partial"/>
-    public static string? FindPartialCause(RunRecord record, int committed) =>
-        IsPartial(record, committed) ? RunFilter.WordFor(record.End!.Reason) : null;
+    public static string? NamePartialCause(RunRecord record, int committed) =>
+        record.FindPartialCause(committed) is { } cause ? RunFilter.WordFor(cause) : null;
 
     public static T Add<T>(T view, RunRecord record, int committed)
         where T : RunLife => view with
@@ -70,13 +66,12 @@ internal abstract record RunLife
             Owner = record.Owner,
             Project = record.Project,
             Parent = record.Parent,
-            Lifecycle = RunFilter.WordFor(record.State),
-            Outcome = record.End is { } end ? RunFilter.WordFor(end) : null,
+            Lifecycle = record.State.Classify(),
+            Outcome = record.End?.Outcome,
             Since = Moment(record.Since),
-            WaitsFor = record.State is LifecycleState.Waiting wait
-                ? new RunWait(RunFilter.WordFor(wait.For), wait.Parties) : null,
+            WaitsFor = record.State is LifecycleState.Waiting wait ? new RunWait(wait.For, wait.Parties) : null,
             WaitEnds = record is { State: LifecycleState.Waiting, WaitEnds: { } ends } ? Moment(ends) : null,
-            Partial = FindPartialCause(record, committed),
+            Partial = NamePartialCause(record, committed),
             RefittedAs = record.End?.RefittedAs,
             Reopenings = record.Reopenings is [] ? null : [.. record.Reopenings.Select(
                 each => new RunReopening(RunFilter.WordFor(each.Cause), RunFilter.WordFor(each.From), each.By, Moment(each.At)))],
@@ -88,6 +83,7 @@ internal abstract record RunLife
 }
 
 /// <param name="Reason">One of sites, approval, newcomers, tables, operator or privacy-budget.</param>
-internal sealed record RunWait(string Reason, IReadOnlyList<string> Parties);
+internal sealed record RunWait(
+    [property: JsonConverter(typeof(RecordConverters.Word<WaitReason>))] WaitReason Reason, IReadOnlyList<string> Parties);
 
 internal sealed record RunReopening(string Cause, string From, string? By, DateTimeOffset At);

@@ -5,8 +5,9 @@ namespace FedActors.Network.Admin;
 /// <param name="Committed">The last committed round; 0 before the first.</param>
 /// <param name="Configuration">The digest of the run's initial configuration.</param>
 /// <param name="InitialModel">The digest of the run's initial model.</param>
-internal sealed record RunRow(string RunId, string Wish, int Committed, DateTimeOffset CreatedAt, string Configuration, string InitialModel)
-    : RunLife
+internal sealed record RunRow(
+    string RunId, [property: JsonConverter(typeof(RecordConverters.Word<RunWish>))] RunWish Wish, int Committed,
+    DateTimeOffset CreatedAt, string Configuration, string InitialModel) : RunLife
 {
     /// <summary>Whether the run executes concurrently with other runs instead of waiting in the run queue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -14,7 +15,7 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
 
     /// <summary>The run's state: queued, failed, or its <see cref="RunStatus.Phase"/>. Only the leader reports it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? State { get; init; }
+    public RunPhase? State { get; init; }
 
     /// <inheritdoc cref="RunStatus.Detail"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -86,7 +86,9 @@ internal sealed record StoreStatus(string Kind, bool IsReachable, string? Troubl
 /// The data on which loss and accuracy were measured: test (the seed node's test set) or train (the nodes' training data); null
 /// if neither.
 /// </param>
-internal sealed record RunStatus(string RunId, string Wish, string Phase, int Committed, int RoundsMax, OpenRound? Round, double? Loss, double? Accuracy, double? Epsilon = null,
+internal sealed record RunStatus(
+    string RunId, [property: JsonConverter(typeof(RecordConverters.Word<RunWish>))] RunWish Wish, RunPhase Phase,
+    int Committed, int RoundsMax, OpenRound? Round, double? Loss, double? Accuracy, double? Epsilon = null,
     double? EpsilonMax = null, double? Delta = null, string? Detail = null, string? MeasuredOn = null) : RunLife
 {
     /// <summary>Whether the run executes concurrently with other runs instead of waiting in the run queue.</summary>
@@ -231,4 +233,4 @@ internal sealed record HealthReport(string Status, string Standing, IReadOnlyLis
 }
 
 /// <inheritdoc cref="RunStatus"/>
-internal sealed record RunHealth(string RunId, string Phase, bool IsFailing, string? Detail);
+internal sealed record RunHealth(string RunId, RunPhase Phase, bool IsFailing, string? Detail);

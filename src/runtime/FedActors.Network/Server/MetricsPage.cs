@@ -114,7 +114,7 @@ internal readonly record struct StateFigure(string Name, string Help, double? Va
         new("accuracy", "Accuracy of the last committed round on the same examples as the loss, 0 to 1; absent if not "
             + "measured.", status.Run?.Accuracy),
         new("runs", "Runs that have not ended, both queued and concurrent; reported only by the leader.",
-            status.Standing == "leading" ? status.Runs?.Count(run => run.Phase != "ended") : null),
+            status.Standing == "leading" ? status.Runs?.Count(run => run.Phase != RunPhase.Ended) : null),
         new("certificate_expiry_timestamp_seconds", "When this seed node's current certificate expires, as Unix time.",
             status.Certificates?.ValidUntil.ToUnixTimeSeconds()),
         new("renewals_expiry_timestamp_seconds", "When this seed node's last signed renewal expires, as Unix time; absent if "
@@ -135,9 +135,9 @@ internal sealed record RunFigure(string Name, string Help, Func<RunStatus, doubl
     public static IReadOnlyList<RunFigure> All { get; } =
     [
         new("run_waiting", "Whether the run is waiting for sites or for its turn; `fedactors status` gives the "
-            + "reason.", run => run.Phase == "waiting" ? 1 : 0),
-        new("run_paused", "Whether the run is paused.", run => run.Phase == "paused" ? 1 : 0),
-        new("run_ended", "Whether the run has ended.", run => run.Phase == "ended" ? 1 : 0),
+            + "reason.", run => run.Phase == RunPhase.Waiting ? 1 : 0),
+        new("run_paused", "Whether the run is paused.", run => run.Phase == RunPhase.Paused ? 1 : 0),
+        new("run_ended", "Whether the run has ended.", run => run.Phase == RunPhase.Ended ? 1 : 0),
         new("run_failing", "Whether the run, or its last attempt at a round, has failed.", run => run.IsFailing ? 1 : 0),
         new("run_members", "Sites in the run.", run => run.Members),
         new("run_rounds_committed", "Committed rounds of the run.", run => run.Committed),

@@ -1,4 +1,4 @@
-namespace FedActors.Core.Metrics;
+namespace FedActors.Core.Findings;
 
 /// <summary>
 /// Finds sites at which a two-class label is probably reversed. The evidence is the model's skill: by how many standard errors
@@ -22,15 +22,4 @@ internal static class LabelCheck
     /// <param name="pooled">The skill on all sites' rows; null if it is unknown.</param>
     public static Finding[] Find(IEnumerable<string> reversed, double? pooled) =>
         pooled < PooledSkillMin ? [] : [.. reversed.Distinct().Select(site => new Finding.ReversedLabel(site))];
-
-    /// <param name="reported">The sites that have made the check themselves, and found their label reversed.</param>
-    public static Finding[] Find(CentresSummary sites, Func<int, string> nameOf, IEnumerable<string> reported) => Find(
-        sites.Rows.Where(row => IsReversed(MeasureSkill(row.Metrics), sites.Rows.Count)).Select(row => nameOf(row.Centre))
-            .Concat(reported),
-        MeasureSkill(sites.Metrics));
-
-    /// <summary>Warns if a site's accuracy is below half of the pooled one, as it is if several classes are swapped.</summary>
-    public static string? DescribeWorstSite(double? pooled, double? worst) => !(2 * worst < pooled) ? null
-        : $"at one or more sites, the model is right for at most {100 * worst:0.0} % of the rows. Check that all "
-            + "sites mean the same by their columns.";
 }

@@ -1,4 +1,6 @@
-namespace FedActors.Core.Metrics;
+using System.Diagnostics.CodeAnalysis;
+
+namespace FedActors.Core.Findings;
 
 /// <summary>How good a run's exported model is on the test rows of all sites. Every kind of model has this summary.</summary>
 /// <param name="Scores">The score that suits the task, followed by others; empty if there is no pooled score.</param>
@@ -34,11 +36,8 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Finding>? Findings { get; init; }
 
-    /// <summary>Adds a warning about the training, for which a run without test rows also gets a summary.</summary>
-    public static ModelSummary? Warned(ModelSummary? summary, string? warning) => warning is null ? summary
-        : (summary ?? None("the sites hold no test rows of their own")) with { TrainingWarning = warning };
-
-    /// <summary>Adds findings, for which a run without test rows also gets a summary.</summary>
+    /// <summary>Adds findings under their keys in JSON. A run without test rows gets a summary for them.</summary>
+    [return: NotNullIfNotNull(nameof(summary))]
     public static ModelSummary? AddFindings(ModelSummary? summary, IReadOnlyList<Finding> findings)
     {
         if (findings.Count == 0)
@@ -46,8 +45,13 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
             return summary;
         }
 
-        summary ??= None("the sites hold no test rows of their own");
-        return summary with { Findings = [.. summary.Findings ?? [], .. findings] };
+        Finding[] listed = [.. findings.Where(each => each is not (Finding.TrainingProblem or Finding.SiteBadlyServed))];
+        return (summary ?? None("the sites hold no test rows of their own")) with
+        {
+            Findings = listed is [] ? null : listed,
+            SiteWarning = findings.OfType<Finding.SiteBadlyServed>().FirstOrDefault()?.Describe(),
+            TrainingWarning = NamedMetrics.Join(findings.OfType<Finding.TrainingProblem>().Select(each => each.Describe())),
+        };
     }
 
     public static ModelSummary None(string reason) => new([], []) { Unavailable = reason };
@@ -58,10 +62,21 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
 
     /// <summary>States which sites the scores cover. Scores of half of the sites or fewer do not stand for the run.</summary>
     /// <param name="causes">Sentences, without the last full stop, that explain why sites can be missing.</param>
-    public ModelSummary Covering(int sites, int sitesInRun, string causes) =>
-        (2 * sites <= sitesInRun ? None($"{(sites == 0 ? "none" : $"only {sites}")} of {sitesInRun} sites gave scores. {causes}")
-            : WithNote(sites < sitesInRun ? $"The scores omit {sitesInRun - sites} of {sitesInRun} sites. {causes}." : null))
-        with { Sites = sites, SitesInRun = Math.Max(sites, sitesInRun) };
+    public ModelSummary Covering(int sites, int sitesInRun, string causes)
+    {
+        ModelSummary covered = this;
+        if (2 * sites <= sitesInRun)
+        {
+            string few = sites == 0 ? "none" : $"only {sites}";
+            covered = None($"{few} of {sitesInRun} sites gave scores. {causes}");
+        }
+        else if (sites < sitesInRun)
+        {
+            covered = WithNote($"The scores omit {sitesInRun - sites} of {sitesInRun} sites. {causes}.");
+        }
+
+        return covered with { Sites = sites, SitesInRun = Math.Max(sites, sitesInRun) };
+    }
 }
 
 /// <summary>A score with its 95 % confidence interval.</summary>

@@ -1,4 +1,4 @@
-namespace FedActors.Core.Metrics;
+namespace FedActors.Core.Findings;
 
 /// <summary>The sites' participation in a run, and the last model's performance at each site.</summary>
 internal sealed record CentresSummary

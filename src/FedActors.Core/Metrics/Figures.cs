@@ -1,4 +1,4 @@
-namespace FedActors.Reports.Summaries;
+namespace FedActors.Core.Metrics;
 
 /// <summary>Formats numbers for the console and for reports.</summary>
 internal static class Figures

@@ -1,0 +1,51 @@
+namespace FedActors.Core.Findings;
+
+/// <summary>
+/// What the rules of <see cref="Finding"/> may know about a training run's exported model. A host applies disclosure control
+/// first, so a rule may repeat any of these figures to the run's operator.
+/// </summary>
+internal sealed record ModelEvidence(RunOptions Run)
+{
+    /// <summary>The last committed round; null if there is none.</summary>
+    public RoundRecord? Last { get; init; }
+
+    /// <summary>Returns the metrics of consecutive rounds, given the first round and their number.</summary>
+    public Func<int, int, IEnumerable<RoundMetrics>> ReadRounds { get; init; } = (_, _) => [];
+
+    /// <summary>Why the run was cut short; null if its model is not a partial result.</summary>
+    public RunEndReason? PartialCause { get; init; }
+
+    /// <summary>The model's scores on the pooled test rows; null if the sites hold none.</summary>
+    public ModelSummary? Summary { get; init; }
+
+    /// <summary>Each site's participation and scores.</summary>
+    public CentresSummary Sites { get; init; } = CentresSummary.Of(centres: 0, new ParticipationBook());
+
+    /// <summary>False if the sites are parts of an artificial partition, which cannot disagree on a column's meaning.</summary>
+    public bool HasRealSites { get; init; } = true;
+
+    /// <summary>The sites that have checked their own label, and found it reversed.</summary>
+    public IReadOnlyList<string> ReversedSites { get; init; } = [];
+
+    /// <summary>The names of the classes; null for a regression, and if the classes are only numbered.</summary>
+    public IReadOnlyList<string>? Classes { get; init; }
+
+    /// <summary>The findings on the sites' tables, which were raised when the sites agreed on their columns.</summary>
+    public IReadOnlyList<Finding> OnData { get; init; } = [];
+
+    /// <summary>Returns the name of the site with the given number.</summary>
+    public Func<int, string> NameSite { get; init; } = site => $"site {site}";
+
+    /// <summary>The round of the exported model, which is the best one if the run keeps that; 0 before the first round.</summary>
+    public int ExportedRound => (Last?.Best?.Round ?? Last?.Round)?.Value ?? 0;
+
+    /// <summary>The decisions of automatic training after the last round; null for manual training.</summary>
+    public TrainingControl? Control => Run.Automatic is null ? null : Last?.Control;
+
+    /// <summary>The sites that have scored the exported model, and not an earlier one.</summary>
+    public IEnumerable<CentreRow> FinalScores => Sites.Rows.Where(site => site.Round == Sites.ExportedRound);
+
+    /// <summary>Returns the sites that have missed more than a few rounds at the end.</summary>
+    public IEnumerable<MissingSite> ListDeparted() =>
+        Last?.Control?.Missing?.Where(site => Last.Round.Value - site.Since >= ValidationPool.Chances) ?? [];
+}

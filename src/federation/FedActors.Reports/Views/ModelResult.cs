@@ -1,0 +1,32 @@
+namespace FedActors.Reports.Views;
+
+/// <summary>How good a training run's exported model is, and what its users must be warned of.</summary>
+/// <param name="Scores">The scores on the pooled test rows; null until they are final, and if there are no test rows.</param>
+/// <param name="Findings">Empty until the scores are final.</param>
+/// <param name="Leak">Null unless the model is nearly perfect. It is raised early, so that a user can stop the run.</param>
+/// <param name="Approximate">A note that a regression only approximates the pooled fit; null for other models.</param>
+internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> Findings, LeakWarning? Leak, string? Approximate)
+{
+    private const string NoLosses = "The rounds disclosed no losses, so overfitting and an early end could not be checked.";
+
+    /// <param name="partialCause">Why the run was cut short, or null.</param>
+    public static ModelResult Assess(ModelFacts model, RunEndReason? partialCause)
+    {
+        LeakWarning? leak = new LeakCheck(model.Card, model.MeasureReliance).Find(model.Measured, model.Evidence.Last);
+        string? approximate = Approximation.Of(model.Card);
+        if (!model.IsFinal)
+        {
+            return new ModelResult(Scores: null, Findings: [], leak, approximate);
+        }
+
+        ModelEvidence evidence = model.Evidence with { PartialCause = partialCause };
+        ModelSummary? scores = LacksLosses(evidence) ? evidence.Summary?.WithNote(NoLosses) : evidence.Summary;
+        return new ModelResult(scores, Finding.FindAll(evidence), leak, approximate);
+    }
+
+    /// <summary>Returns the scores and the findings in the form that JSON has and <see cref="SummaryText"/> words.</summary>
+    public ModelSummary? RenderSummary() => ModelSummary.AddFindings(Scores, Findings);
+
+    private static bool LacksLosses(ModelEvidence evidence) =>
+        !evidence.Run.IsEvaluation && evidence.Last is { Metrics.Loss: null, Control: null or { History: null } };
+}

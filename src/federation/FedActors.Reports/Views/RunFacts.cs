@@ -1,0 +1,52 @@
+namespace FedActors.Reports.Views;
+
+/// <summary>Everything that a host knows about a run at one moment. <see cref="RunView.Build"/> needs nothing else.</summary>
+internal sealed record RunFacts(RunActivity Activity)
+{
+    /// <summary>The run's life-cycle record, which decides wherever it disagrees with the events; null if there is none.</summary>
+    public RunRecord? Record { get; init; }
+
+    /// <summary>Null in a single process and in the simulator, and if the caller needs only the result.</summary>
+    public ClusterFacts? Cluster { get; init; }
+
+    /// <summary>Null if the caller needs only the state, or if the run has no model.</summary>
+    public ModelFacts? Model { get; init; }
+}
+
+/// <summary>What a seed node knows about a run's sites.</summary>
+/// <param name="Options">The run's options, with its current quorum.</param>
+internal sealed record ClusterFacts(FederationOptions Options)
+{
+    /// <summary>The sites that answer every query of an analysis; null until they are fixed, and for other runs.</summary>
+    public IReadOnlyList<string>? Cohort { get; init; }
+
+    /// <summary>The decisions of the sites that have not accepted the run.</summary>
+    public IReadOnlyList<SiteVerdict> Verdicts { get; init; } = [];
+
+    /// <summary>The connected sites that are configured for another model.</summary>
+    public IReadOnlyList<SiteProblem> Refusing { get; init; } = [];
+
+    /// <summary>The connected sites that cannot be selected.</summary>
+    public IReadOnlyList<SiteProblem> Unfit { get; init; } = [];
+
+    /// <summary>The sites that have left the run.</summary>
+    public IReadOnlyList<string> Departed { get; init; } = [];
+}
+
+internal sealed record SiteProblem(string Site, string Reason);
+
+/// <summary>What has been disclosed about a training run's exported model.</summary>
+/// <param name="IsFinal">Whether the run has ended and no further score is expected.</param>
+internal sealed record ModelFacts(ModelEvidence Evidence, ModelCard Card, bool IsFinal)
+{
+    /// <summary>The best available metrics of the model; null if there are none.</summary>
+    public Measurement? Measured { get; init; }
+
+    /// <summary>Measures the columns on which the model relies. That is slow, and only a nearly perfect score needs it.</summary>
+    public Func<ColumnReliance?> MeasureReliance { get; init; } = () => null;
+}
+
+/// <param name="Metrics">The scores. Their <see cref="ModelMetrics.Examples"/> is 0 if the number of rows is unknown.</param>
+/// <param name="On">The rows that were scored: <c>test</c>, <c>train</c>, or null if that is unknown.</param>
+/// <param name="Round">The round that produced the scored model.</param>
+internal sealed record Measurement(ModelMetrics Metrics, string? On, int Round);

@@ -1,0 +1,50 @@
+using Contracts;
+using FedActors.Configuration.Sections;
+using FedActors.Core.Findings;
+using FedActors.Core.Identity;
+using FedActors.Core.Leadership;
+using FedActors.Core.Metrics;
+using FedActors.Core.Rounds;
+using FedActors.Learning.Models;
+using FedActors.Reports.Views;
+
+namespace FedActors.Federation.Tests.Reports;
+
+/// <summary>Tests the rules of findings on evidence that is written by hand. A test of a new warning belongs here.</summary>
+public sealed class FindingRuleTests
+{
+    private static readonly ModelEvidence SevenRounds = new(RunSettings.Defaults) { Last = Records.Make(7, new Epoch(1), null) };
+
+    [Fact]
+    public void An_ordinary_run_has_no_finding() => Assert.Empty(Finding.FindAll(SevenRounds with { Sites = Score(0.8, 0.7, 0.9) }));
+
+    [Fact]
+    public void A_site_with_less_than_half_of_the_pooled_accuracy_is_badly_served() => Assert.Equal(
+        [new Finding.SiteBadlyServed(0.2, CanLimitWeight: true)], Finding.FindAll(SevenRounds with { Sites = Score(0.9, 0.2, 0.9) }));
+
+    [Fact]
+    public void The_parts_of_an_artificial_partition_are_not_asked_to_check_their_columns() =>
+        Assert.Empty(Finding.FindAll(SevenRounds with { Sites = Score(0.9, 0.2, 0.9), HasRealSites = false }));
+
+    [Fact]
+    public void A_view_raises_the_findings_of_its_evidence_once_the_scores_are_final()
+    {
+        ModelEvidence evidence = SevenRounds with { ReversedSites = ["b"] };
+        RunActivity expired = new RunActivity().Finish(new RunEnd(RunEndReason.WaitExpired, 7, default, "c is absent"));
+        IReadOnlyList<Finding> Find(bool isFinal) =>
+            RunView.Build(new RunFacts(expired) { Model = new ModelFacts(evidence, new ModelCard(), isFinal) }).Result!.Findings;
+
+        Assert.Equal([new Finding.PartialResult(RunEndReason.WaitExpired, 7), new Finding.ReversedLabel("b")], Find(isFinal: true));
+        Assert.Empty(Find(isFinal: false));
+    }
+
+    /// <summary>Returns sites of 100 rows each, with these accuracies.</summary>
+    private static CentresSummary Score(params double[] accuracies)
+    {
+        CentreRow[] rows = [.. accuracies.Select((accuracy, site) => CentreRow.Of(site, 100, default) with { Accuracy = accuracy })];
+        return CentresSummary.Of(rows.Length, new()).With(rows, "test") with
+        {
+            Metrics = new ModelMetrics { Examples = 100 * rows.Length, Accuracy = accuracies.Average() },
+        };
+    }
+}
