@@ -30,12 +30,12 @@ public sealed class DocumentationTests
     {
         for (var at = new DirectoryInfo(AppContext.BaseDirectory); at is not null; at = at.Parent)
         {
-            var path = Path.Combine(at.FullName, "docs", "HOCON.md");
+            var path = Path.Combine(at.FullName, "docs", "reference", "settings-syntax.md");
             if (File.Exists(path))
                 return File.ReadAllText(path);
         }
 
-        Assert.Skip("The page is not there: docs/HOCON.md");
+        Assert.Skip("The page is not there: docs/reference/settings-syntax.md");
         return "";
     }
 }

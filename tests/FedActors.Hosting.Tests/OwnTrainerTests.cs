@@ -21,7 +21,7 @@ public sealed partial class OwnTrainerTests
     public async Task The_trainer_in_the_manual_makes_a_model_that_FedActors_reads_alike()
     {
         string source = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "tests/FedActors.Hosting.Tests/WardTrainer.cs"), Cancellation);
-        Assert.Contains(source[source.IndexOf("// model.kind", StringComparison.Ordinal)..], await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "docs/CLUSTER.md"), Cancellation), StringComparison.Ordinal);
+        Assert.Contains(source[source.IndexOf("// model.kind", StringComparison.Ordinal)..], await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "docs/operate/embedding.md"), Cancellation), StringComparison.Ordinal);
 
         // The seed node evaluates the model on similar rows with the built-in softmax.
         (float[] Features, bool IsIll)[] rows = [.. Enumerable.Range(0, 200).Select(i => ((float[])[(i % 20 / 10f) - 0.95f, (i / 20 / 5f) - 0.9f], i % 20 > 13))];

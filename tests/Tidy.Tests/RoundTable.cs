@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>Checks that the code named in the round table of docs/ARCHITECTURE.md exists.</summary>
+/// <summary>Checks that the code named in the round table of docs/reference/architecture.md exists.</summary>
 public static partial class RoundTable
 {
-    public const string Path = "docs/ARCHITECTURE.md";
+    public const string Path = "docs/reference/architecture.md";
 
     /// <summary>The names in the column "Where", with their lines.</summary>
     public static IReadOnlyList<(string Name, int Line)> Names(string page)

@@ -27,7 +27,7 @@ public sealed class TermTests
 
     [Fact]
     public void Texts_use_one_word_for_one_thing() =>
-        SourceTree.RequireNone("Use the terms of docs/GLOSSARY.md.", SourceTree.Sources.SelectMany(Check));
+        SourceTree.RequireNone("Use the terms of docs/reference/glossary.md.", SourceTree.Sources.SelectMany(Check));
 
     [Theory]
     [InlineData("\"The centre has left.\"", 1)]

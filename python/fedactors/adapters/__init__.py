@@ -1,4 +1,4 @@
-"""Runs clients that were written for Flower or NVFlare (docs/FLOWER-AND-NVFLARE.md)."""
+"""Runs clients that were written for Flower or NVFlare (docs/models/flower-and-nvflare.md)."""
 
 from __future__ import annotations
 

@@ -146,7 +146,7 @@ internal static class ModelExportCommand
 
         var place = new ModelPlace(wantsJson ? facts?.Run ?? "" : "", 0, $"{trees.Digest}", "") { Partial = facts?.Partial };
         Say(wantsJson, place, file, format == Onnx,
-            isXGBoost ? $"{module} reads tables for this model; see the Python example in docs/TREES.md" : null);
+            isXGBoost ? $"{module} reads tables for this model; see the Python example in docs/models/boosted-trees.md" : null);
     }
 
     private static void NoteDerived(Schema? schema)
@@ -285,6 +285,6 @@ internal static class ModelExportCommand
         }
 
         Console.Out.WriteLine(next ?? (isOnnx ? "To use the model, see the Python example in "
-            + "docs/PREDICTIONS.md" : $"Show it: {CommandText.Of("model", "show", file)}"));
+            + "docs/models/predictions.md" : $"Show it: {CommandText.Of("model", "show", file)}"));
     }
 }

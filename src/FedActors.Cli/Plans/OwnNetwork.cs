@@ -38,5 +38,5 @@ internal sealed record OwnNetwork(ModelKind Kind, string File, string? Class)
         : throw new UsageException(packages.Contains("flwr")
             ? $"{script} is part of a Flower app. Give --model the app's folder or its pyproject.toml."
             : $"{script} imports neither fedactors nor nvflare, so it cannot receive tasks. Put its training loop inside `for "
-                + "task in fedactors.tasks(model)` (docs/TRAINERS.md), or state model.kind in a run file.");
+                + "task in fedactors.tasks(model)` (docs/models/pytorch-scripts.md), or state model.kind in a run file.");
 }

@@ -42,17 +42,17 @@ internal static class DataSetSettings
             "The disclosure threshold. A category level, class name, count, mean, quantile or test metric that is based on "
             + "fewer than this many rows never leaves this site unmasked. A row filter is refused if the rows it selects "
             + "differ from those of an earlier filter by fewer than this many. The threshold applies even if the policy is "
-            + "disabled; set it to 1 to turn it off. With data.csv.group, it counts people. See docs/SITES.md.")
+            + "disabled; set it to 1 to turn it off. With data.csv.group, it counts people. See docs/protect/site-policy.md.")
         .Set("cell-min-scope", OneOf<ThresholdScope>(), o => o.CellMinScope,
             "Where masked analyses and trees count rows for cell-min. \"site\": a subgroup or an exclusion needs enough rows at "
             + "this site. \"all-sites\": it needs enough rows over all sites, which trusts the seed node's count and "
-            + "lets small test counts into an unmasked run's pooled score. See docs/DATA-PROTECTION.md.")
+            + "lets small test counts into an unmasked run's pooled score. See docs/protect/data-protection.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
         .Set("require-project", Flag, o => o.RequiresProject,
             "Whether the site declines every run not signed by a researcher of an approved project. Like approval, this setting "
-            + "does not enable the policy. See docs/PROJECTS.md.")
+            + "does not enable the policy. See docs/protect/projects.md.")
         .Set("colluders", Whole(), o => o.Colluders,
             "How many other sites may collude with the seed node without weakening person-privacy. Each of k masked sites adds "
                 + "1 / (k - colluders) of the noise variance. With k - 1 or more, or without masks, each adds all of it. "
@@ -71,7 +71,7 @@ internal static class DataSetSettings
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
             "The higher-risk results that analyses may compute at this site. Disclosure thresholds and secure aggregation do "
             + $"not protect individual rows or sites in these results: {PermissionNames.Explained}. This setting applies even "
-            + "if the policy is disabled. Violations are reported as \"permissions\". See docs/ANALYSES.md.")
+            + "if the policy is disabled. Violations are reported as \"permissions\". See docs/models/analyses.md.")
         .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v })
             .In(SettingScope.When("node.policy.enabled = true", use => use.Root.Bool("node.policy.enabled", true)));
 

@@ -2,7 +2,7 @@ namespace FedActors.Core;
 
 /// <summary>
 /// The table of the settings that do not combine, filled in for one run. Each layer adds the rules for the settings that it
-/// declares. Add a rule unconditionally, even if its feature is off: docs/COMBINATIONS.md is generated from the rows.
+/// declares. Add a rule unconditionally, even if its feature is off: docs/reference/combinations.md is generated from the rows.
 /// </summary>
 internal sealed class SettingRules
 {

@@ -18,7 +18,7 @@ using Microsoft.ML.OnnxRuntime.Tensors;
 namespace FedActors.Learning.Tests.Onnx;
 
 /// <summary>
-/// Runs the Python code in docs/PREDICTIONS.md with real pandas. onnxruntime.py forwards its calls to ONNX Runtime in this
+/// Runs the Python code in docs/models/predictions.md with real pandas. onnxruntime.py forwards its calls to ONNX Runtime in this
 /// process.
 /// </summary>
 public sealed class OnnxManualTests : IDisposable
@@ -46,7 +46,7 @@ public sealed class OnnxManualTests : IDisposable
         _directory.Write("model.onnx", OnnxExport.Write(model));
         Prediction[] predicted = [.. new TablePredictor(model, TablePredictor.OpenTable(path, schema, new TableOptions()), []).Run()];
 
-        string lines = File.ReadAllText(Path.Combine(Beside, "PREDICTIONS.md")).Split("```python")[1].Split("```")[0];
+        string lines = File.ReadAllText(Path.Combine(Beside, "predictions.md")).Split("```python")[1].Split("```")[0];
         await RunAsync(python, $"{lines}\nprobabilities.astype('float32').tofile('scores')\nopen('labels', 'w').write(','.join(label))");
 
         Assert.Equal(7, schema.Columns.Count);

@@ -9,7 +9,7 @@ namespace FedActors.Seed.Tests.Hosting;
 /// <summary>Checks that every failure and alarm states the problem, who is affected and the fix.</summary>
 public sealed class AdviceTests
 {
-    private static readonly string Manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "OPERATIONS.md"));
+    private static readonly string Manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "cluster.md"));
 
     public static TheoryData<string> Alarms => [.. KindsOf(typeof(Alarm))];
 

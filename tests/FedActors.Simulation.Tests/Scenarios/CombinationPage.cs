@@ -10,7 +10,7 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>Generates docs/COMBINATIONS.md from the rules.</summary>
+/// <summary>Generates docs/reference/combinations.md from the rules.</summary>
 internal static partial class CombinationPage
 {
     public const string Example = "aggregation.encryption = secagg\ntraining.clip-norm = 10\nrun.late = carry\n"
@@ -32,7 +32,7 @@ internal static partial class CombinationPage
         ```
 
         A malformed or out-of-range value is reported first, and alone. A setting that has no effect gets a
-        [warning](CONFIGURATION.md) instead. This page is generated from the rules in the code.
+        [warning](settings.md) instead. This page is generated from the rules in the code.
 
         | With | These are refused |
         |---|---|

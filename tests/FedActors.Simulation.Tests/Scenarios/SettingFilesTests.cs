@@ -14,8 +14,8 @@ public sealed class SettingFilesTests
 
     public static TheoryData<string, string> Files { get; } =
         new([.. References.Select(file => ($"hocon/{file.Name}", file.Text)),
-            ("docs/CONFIGURATION.md", SettingPage.Of(References)),
-            ("docs/COMBINATIONS.md", CombinationPage.Text)]);
+            ("docs/reference/settings.md", SettingPage.Of(References)),
+            ("docs/reference/combinations.md", CombinationPage.Text)]);
 
     public static TheoryData<string, string> Settings { get; } = new(References.SelectMany(file => file.Entries).SelectMany(entry => SettingsOf(entry, "")));
 

@@ -3,7 +3,7 @@ using FedActors.Configuration.Declarations;
 
 namespace FedActors.Configuration;
 
-/// <summary>Generates the settings reference, docs/CONFIGURATION.md.</summary>
+/// <summary>Generates the settings reference, docs/reference/settings.md.</summary>
 internal static class SettingPage
 {
     public static string Of(IEnumerable<SettingFile> files)
@@ -11,7 +11,7 @@ internal static class SettingPage
         var text = new StringBuilder("""
             # Configuration
 
-            A configuration is a [HOCON](HOCON.md) file that contains only the settings that differ from the defaults.
+            A configuration is a [HOCON](settings-syntax.md) file that contains only the settings that differ from the defaults.
             `--set run.cohort=5` overrides a setting on the command line, and `fedactors settings run.cohort` describes it.
             This page and the reference files in `hocon` are generated from the declarations in the code.
 

@@ -42,15 +42,15 @@ internal static class RequestSettings
         .Set("time-column", TextOrNull, o => o.Request.TimeColumn,
             (o, v) => o with { Request = o.Request with { TimeColumn = v } },
             "A column of dates or numbers by which each site holds out its latest rows for testing and validation; null chooses "
-            + "those rows at random. See docs/TABLES.md.")
+            + "those rows at random. See docs/models/tables.md.")
         .OmittedIfUsual().In(Tables)
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
-            "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. See docs/DATA-SETS.md for the "
+            "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. See docs/models/rows-and-columns.md for the "
             + "grammar.")
             .In(Tables)
         .Set("derive", Definitions, o => o.Request.Derive, (o, v) => o with { Request = o.Request with { Derive = v } },
             "Columns to compute from others, such as { bmi = \"weight / height^2\" }. In a node's file, a definition can also "
-            + "replace a column, to convert its unit or codes. See docs/DATA-SETS.md.")
+            + "replace a column, to convert its unit or codes. See docs/models/rows-and-columns.md.")
             .In(Tables)
         .Set("split", OneOf<SplitKind>(), o => o.Split,
             "How rows, images and texts are split into training and test sets. stable: an example stays in its set when other "

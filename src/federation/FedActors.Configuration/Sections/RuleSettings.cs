@@ -74,7 +74,7 @@ internal static class RuleSettings
             "How updates are combined. \"mean\" is exact and handles any number of updates. The other rules are robust against "
             + "malicious or faulty sites: median, trimmed-mean, krum, multi-krum, bulyan, geometric-median, centered-clipping, "
             + "norm-clipping. A robust rule gives all sites equal weight and keeps every update until the round closes, on "
-            + "disk if the updates are large. docs/COMBINATIONS.md lists the settings that robust rules exclude. "
+            + "disk if the updates are large. docs/reference/combinations.md lists the settings that robust rules exclude. "
             + "With run.mode = fedbuff, a fast site may contribute several updates to one model version.")
         .Rule(RuleKind.TrimmedMean, Trimmed)
         .Rule(RuleKind.Krum, OneKrum)

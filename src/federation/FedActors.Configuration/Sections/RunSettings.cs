@@ -106,7 +106,7 @@ internal static class RunSettings
             (o, v) => o with { IsAutoPaced = v is null, Deadline = v ?? o.Deadline },
             "How long a round waits for slow sites. After the deadline, the round closes with the updates received, provided "
             + "that there are at least run.uploads-min of them. auto paces rounds and shortens tasks by the sites' measured "
-            + "speeds (docs/PACING.md); outside the simulator, the model then depends on timing. The default is 1 h for Flower "
+            + "speeds (docs/models/stragglers.md); outside the simulator, the model then depends on timing. The default is 1 h for Flower "
             + "and NVFlare clients.")
         .CountsAlways().In(RunOrRegion)
         .Set("deadline-min", Wait, o => o.DeadlineMin, "With deadline = auto, the duration below which no task is shortened.")
@@ -326,7 +326,7 @@ internal static class VersionSettings
             + "creates a version. In the asynchronous modes, run.cohort is the number of sites that train at a time, "
             + "run.rounds is the number of versions, and run.deadline is how long to wait for a buffer to fill; if it then "
             + "holds too few updates, more sites are selected. Outside the simulator, asynchronous runs are not "
-            + "bit-reproducible. docs/COMBINATIONS.md lists the settings that they exclude.")
+            + "bit-reproducible. docs/reference/combinations.md lists the settings that they exclude.")
         .Section("fedbuff", Fedbuff, o => o is { Mixes: false } ? o : FedbuffDefaults, (o, v) => o is { Mixes: false } ? v : o).CountsWhen(o => o is { Mixes: false })
             .In(When("run.mode = fedbuff", o => o.Run.Versions is { Mixes: false }))
         .Section("fedasync", Fedasync, o => o is { Mixes: true } ? o : FedasyncDefaults, (o, v) => o is { Mixes: true } ? v : o).CountsWhen(o => o is { Mixes: true })

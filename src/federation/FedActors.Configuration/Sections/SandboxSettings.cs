@@ -61,7 +61,7 @@ internal static class SandboxSettings
     private static SandboxOptions Complete(ConfigSection section, SandboxOptions options) => options switch
     {
         { Kind: SandboxKind.Wrapper, Wrapper: [] } =>
-            throw section.Error("kind", "found \"wrapper\" without a command. Set wrapper, as docs/SANDBOX.md shows."),
+            throw section.Error("kind", "found \"wrapper\" without a command. Set wrapper, as docs/protect/sandbox.md shows."),
         { Kind: not SandboxKind.Wrapper, Wrapper: not [] } =>
             throw section.Error("wrapper", "a wrapper replaces the built-in sandbox. Confirm that with kind = wrapper."),
         { Kind: not SandboxKind.BuiltIn, Files: not [] } =>

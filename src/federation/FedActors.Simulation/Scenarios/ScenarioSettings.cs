@@ -115,7 +115,7 @@ internal static class ScenarioSettings
     private static readonly SettingSection<ClusterOptions> Membership = new SettingSection<ClusterOptions>()
         .Set("on-demand", Flag, o => o.OnDemand, (o, v) => o with { OnDemand = v },
             "Creates each site only while it has a task, so that a million sites fit in memory; every site still counts as "
-            + "connected. docs/COMBINATIONS.md lists the settings that this excludes.")
+            + "connected. docs/reference/combinations.md lists the settings that this excludes.")
         .With(Members, o => o.Membership ?? new MembershipOptions { Initial = 1 }, (o, v) => o with { Membership = v });
 
     private static readonly SettingSection<VanishOptions> Vanish = new SettingSection<VanishOptions>()
