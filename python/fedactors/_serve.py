@@ -45,7 +45,8 @@ def tasks(
     labels   the classes of all sites, for a scikit-learn script that loads its own data.
     predict  for a dict of arrays: a function that returns probabilities, or values, for each example.
     evaluate a function of the test batches that returns metrics by name; it replaces the built-in evaluation.
-    outputs  what the model returns, for the built-in evaluation: "logits", "probabilities", "values", ... (docs/models/evaluation.md).
+    outputs  what the model returns, for the built-in evaluation: "logits", "probabilities", "values", ...
+             (docs/models/evaluation.md).
     """
     trained = _wrap(model, data, labels, predict)
     evaluator = Evaluator(trained, evaluate, outputs)

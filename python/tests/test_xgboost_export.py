@@ -37,7 +37,8 @@ class XGBoostExportTests(InFolder):
         import pandas
 
         self.export()
-        lines = re.findall(r"```python\n(.*?)```", (ROOT / "docs" / "models" / "boosted-trees.md").read_text(encoding="utf-8"), re.S)[0]
+        page = (ROOT / "docs" / "models" / "boosted-trees.md").read_text(encoding="utf-8")
+        lines = re.findall(r"```python\n(.*?)```", page, re.S)[0]
         printed: list[Any] = []
         names: dict[str, Any] = {"print": printed.append}
         with mock.patch.object(sys, "path", [os.getcwd(), *sys.path]):

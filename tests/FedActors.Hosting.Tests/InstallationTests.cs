@@ -115,7 +115,8 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
             File.WriteAllBytes(file, PngWriter.EncodeRgb8(stripes, 8, 8, new PngWriteOptions()));
         }
 
-        string output = await installed.FollowAsync(Tutorial.Commands(File.ReadAllText($"{Checkout.Root}/docs/models/torchsharp.md"))
+        string page = File.ReadAllText($"{Checkout.Root}/docs/models/torchsharp.md");
+        string output = await installed.FollowAsync(Tutorial.Commands(page)
             .Replace("--to federation", "--to federation --set run.rounds=6"));
         string predict = output.Split("Use it: ")[1].Split('\n')[0], model = predict.Split("--model ")[1].Split(' ')[0];
         output = await installed.FollowAsync($"{predict.Replace("IMAGE", "new.png")}\ndotnet Shapes/out/Shapes.dll {model} new.png\n"

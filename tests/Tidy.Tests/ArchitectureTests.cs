@@ -9,7 +9,8 @@ public sealed class ArchitectureTests
 
     [Fact]
     public void Projects_reference_what_the_architecture_allows_and_nothing_else() => SourceTree.RequireNone(
-        "The arrows between projects are few and decided (docs/reference/architecture.md).", ProjectArrows.Check(ProjectArrows.Read()));
+        "The arrows between projects are few and decided (docs/reference/architecture.md).",
+        ProjectArrows.Check(ProjectArrows.Read()));
 
     [Fact]
     public void No_project_reaches_itself() => Assert.Null(ProjectArrows.Cycle(ProjectArrows.Read()));

@@ -28,4 +28,6 @@ def unclear(found: str, *outputs: str) -> ShareableError:
     """Returns an error that asks the script to specify what FedActors cannot infer."""
     choices = " or ".join(f'outputs="{name}"' for name in outputs)
     fix = f"{choices}, or evaluate=your_function," if outputs else "evaluate=your_function"
-    return ShareableError(f"the built-in evaluation does not apply: {found}. Pass {fix} to fedactors.tasks (docs/models/evaluation.md)")
+    return ShareableError(
+        f"the built-in evaluation does not apply: {found}. Pass {fix} to fedactors.tasks (docs/models/evaluation.md)"
+    )

@@ -84,8 +84,9 @@ internal static class OwnCode
 
         if (code.IsConfined(run))
         {
-            return " It ran in the sandbox, as at the sites: without the network, and with only its own files (docs/protect/sandbox.md). "
-                + "If the sites allow more, say so with --set trainer.sandbox.files=[PATH] or trainer.sandbox.kind=none.";
+            return " It ran in the sandbox, as at the sites: without the network, and with only its own files "
+                + "(docs/protect/sandbox.md). If the sites allow more, say so with "
+                + "--set trainer.sandbox.files=[PATH] or trainer.sandbox.kind=none.";
         }
 
         return run.Data.Source == DataSource.None && !run.Model.IsAdapted

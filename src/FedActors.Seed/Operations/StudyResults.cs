@@ -42,8 +42,8 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
         if (run is null)
         {
             problem = new Problem(404, Reasons.NotFound,
-                "The cluster has no analysis run. `fedactors start FILE.conf` starts one; see docs/models/analyses.md for an example "
-                + "file.",
+                "The cluster has no analysis run. `fedactors start FILE.conf` starts one; see docs/models/analyses.md "
+                + "for an example file.",
                 Retryable: false);
             return null;
         }

@@ -7,8 +7,8 @@ using Shared;
 namespace FedActors.Cli.Tests.Deploy;
 
 /// <summary>
-/// Takes each recipe of docs/operate/installing.md through a revocation, a restart of every process and day 31. The shipped files supply
-/// the command lines, and folders play the volumes.
+/// Takes each recipe of docs/operate/installing.md through a revocation, a restart of every process and day 31. The shipped
+/// files supply the command lines, and folders play the volumes.
 /// </summary>
 public sealed partial class RecipeTests
 {

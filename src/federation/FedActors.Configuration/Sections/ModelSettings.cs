@@ -87,9 +87,10 @@ internal static class ModelSettings
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
             "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, for "
-            + "tables), cnn and resnet18 (images), lstm (character-level text). For your own network (docs/models/pytorch-scripts.md): "
-            + "python, torchscript, module. For existing Flower or NVFlare client code (docs/models/flower-and-nvflare.md): flower, "
-            + "nvflare. For runs with data.source = none: none, a flat vector with synthetic updates.")
+            + "tables), cnn and resnet18 (images), lstm (character-level text). For your own network "
+            + "(docs/models/pytorch-scripts.md): python, torchscript, module. For existing Flower or NVFlare client code "
+            + "(docs/models/flower-and-nvflare.md): flower, nvflare. For runs with data.source = none: none, a flat vector "
+            + "with synthetic updates.")
             .CountsAlways().In(Everywhere)
         .With(TreeSettings.Section, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,

@@ -45,8 +45,8 @@ internal static class RequestSettings
             + "those rows at random. See docs/models/tables.md.")
         .OmittedIfUsual().In(Tables)
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
-            "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. See docs/models/rows-and-columns.md for the "
-            + "grammar.")
+            "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. "
+            + "See docs/models/rows-and-columns.md for the grammar.")
             .In(Tables)
         .Set("derive", Definitions, o => o.Request.Derive, (o, v) => o with { Request = o.Request with { Derive = v } },
             "Columns to compute from others, such as { bmi = \"weight / height^2\" }. In a node's file, a definition can also "

@@ -58,7 +58,8 @@ internal static class TreeSettings
         .Several(
             (model, o) => Inner.Read(model.Section(Name), o) is var read && o.Kind == ModelKind.Trees ? read : o,
             (o, isIdentity) => o.Kind == ModelKind.Trees ? new JsonObject { [Name] = Inner.Write(o, Usual, isIdentity) } : [],
-            () => [new SettingEntry(Name, "Gradient-boosted trees (docs/models/boosted-trees.md).", "", "", Inner.Describe(Usual))])
+            () => [new SettingEntry(Name, "Gradient-boosted trees (docs/models/boosted-trees.md).", "", "",
+                Inner.Describe(Usual))])
             .In(TheRun & Model(ModelKind.Trees));
 
     public static bool AreIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;

@@ -48,7 +48,8 @@ internal sealed class ConfinedProcess : ChildProcess
         {
             launch?.Dispose();
             throw new TrainerException(
-                $"the trainer cannot be started with {needs.Options.Summary}: {error.Message.TrimEnd('.')}. See docs/protect/sandbox.md",
+                $"the trainer cannot be started with {needs.Options.Summary}: {error.Message.TrimEnd('.')}. "
+                + "See docs/protect/sandbox.md",
                 isOver: true) { Kind = TrainerFailure.Sandbox };
         }
     }

@@ -43,7 +43,8 @@ internal sealed record SandboxOptions
             ? $"trainer.sandbox.wrapper names {Wrapper[0]}, which was not found. Install it, or give its full path"
         : Kind != SandboxKind.BuiltIn ? null
         : MissingFeature() is { } missing
-            ? $"the sandbox is unavailable: {missing}. Otherwise choose trainer.sandbox.kind = wrapper or none (docs/protect/sandbox.md)"
+            ? $"the sandbox is unavailable: {missing}. Otherwise choose trainer.sandbox.kind = wrapper or none "
+                + "(docs/protect/sandbox.md)"
         : Files.FirstOrDefault(file => Linux.RealPath(file) is null) is { } absent
             ? $"trainer.sandbox.files lists {absent}, which does not exist. Correct or remove it"
         : Files.FirstOrDefault(file => Hidden().Contains(Linux.RealPath(file))) is { } secret
