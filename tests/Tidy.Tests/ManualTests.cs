@@ -16,10 +16,9 @@ public sealed class ManualTests
         [2, 3],
         DocLinks.Check("docs/README.md", "[a](../README.md#limits) [b](#reference)\n[c](GONE.md)\n[d](../README.md#gone)").Select(link => link.Line));
 
+    // PointerPageTests covers the files that lie directly in docs.
     [Fact]
     public void The_index_lists_every_page() => Assert.All(
-        Pages.Where(path => path != "docs/README.md" && !path.StartsWith("docs/decisions/", StringComparison.Ordinal)),
-        path => Assert.Contains(
-            $"]({path["docs/".Length..]})", SourceTree.Read("docs/README.md") + SourceTree.Read("docs/PROTOCOL.md"),
-            StringComparison.Ordinal));
+        Pages.Where(path => Path.GetFileName(Path.GetDirectoryName(path)) is not ("docs" or "decisions")),
+        path => Assert.Contains($"]({path["docs/".Length..]})", SourceTree.Read("docs/README.md"), StringComparison.Ordinal));
 }
