@@ -37,6 +37,7 @@ public sealed partial class PointerPageTests
     [InlineData("PROTOCOL", "reference/input-files.md#table-files")]
     [InlineData("PROTOCOL", "reference/output-files.md#model-files")]
     [InlineData("TRAINERS", "models/fine-tuning.md")]
+    [InlineData("TRAINERS", "reference/trainer-protocol.md")]
     public void A_pointer_page_leads_to_the_sections_that_releases_name(string name, string section) =>
         Assert.Contains($"]({section})", SourceTree.Read($"docs/{name}.md"), StringComparison.Ordinal);
 
