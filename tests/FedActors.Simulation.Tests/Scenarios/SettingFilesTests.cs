@@ -36,6 +36,15 @@ public sealed class SettingFilesTests
     [MemberData(nameof(Settings))]
     public void Setting_has_a_sentence(string setting, string sentence) => Assert.True(sentence.EndsWith('.') || sentence.Contains('\n'), $"{setting}: \"{sentence}\"");
 
+    [Fact]
+    public void Every_common_setting_is_declared_and_is_listed_once()
+    {
+        string[] listed = [.. CommonSettings.ByTask.SelectMany(group => group.Paths)];
+
+        Assert.Empty(listed.Except(References.SelectMany(file => file.Settings).Select(setting => setting.Path)));
+        Assert.Distinct(listed);
+    }
+
     private static IEnumerable<(string Setting, string Sentence)> SettingsOf(SettingEntry entry, string path) =>
         [.. entry.IsSection ? [] : new[] { (path + entry.Name, entry.Sentence) }, .. entry.Inner.SelectMany(inner => SettingsOf(inner, $"{path}{entry.Name}."))];
 }

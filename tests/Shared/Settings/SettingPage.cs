@@ -6,27 +6,43 @@ namespace FedActors.Configuration;
 /// <summary>Generates the settings reference, docs/reference/settings.md.</summary>
 internal static class SettingPage
 {
-    public static string Of(IEnumerable<SettingFile> files)
+    private const string Introduction = """
+        # Settings
+
+        A run file or kit contains only the settings that differ from the defaults, in [HOCON](settings-syntax.md).
+        `--set run.cohort=5` overrides a setting on the command line, and `fedactors settings run.cohort` describes it.
+        This page and the reference files in `hocon` are generated from the declarations in the code.
+
+        ## Common settings
+
+        Most tasks need only these settings. They go into the run file, unless the heading names another file.
+        Each name leads to the section that has its default and its full description.
+
+        """;
+
+    private const string ScopeLegend = """
+
+        ## Where a setting takes effect
+
+        The rest of this page lists all settings.
+        The column "takes effect" lists the files in which a setting applies, and any conditions:
+
+        * `run`, `simulate`, `start`: a run file given to that command.
+        * `seed`, `node`, `region`: the file of a seed node, a node, or a region's seed node.
+        * `store`: written only by seed nodes, into a run's stored settings.
+
+        A setting that appears in another file, or whose condition is not met, causes a warning with its file and line, on
+        standard error or in the log. For settings that select data (`data.set`, `data.where` and related settings,
+        `data.sql`, `node.data-sets`) this is an error instead. There is no warning for a setting that repeats its default,
+        or for a run file that a node includes, because the seed nodes check that file.
+
+        """;
+
+    public static string Of(IReadOnlyList<SettingFile> files)
     {
-        var text = new StringBuilder("""
-            # Configuration
-
-            A configuration is a [HOCON](settings-syntax.md) file that contains only the settings that differ from the defaults.
-            `--set run.cohort=5` overrides a setting on the command line, and `fedactors settings run.cohort` describes it.
-            This page and the reference files in `hocon` are generated from the declarations in the code.
-
-            The column "takes effect" lists the files in which a setting applies, and any conditions:
-
-            * `run`, `simulate`, `start`: a run file given to that command.
-            * `seed`, `node`, `region`: the file of a seed node, a node, or a region's seed node.
-            * `store`: written only by seed nodes, into a run's stored settings.
-
-            A setting that appears in another file, or whose condition is not met, causes a warning with its file and line, on
-            standard error or in the log. For settings that select data (`data.set`, `data.where` and related settings,
-            `data.sql`, `node.data-sets`) this is an error instead. There is no warning for a setting that repeats its default,
-            or for a run file that a node includes, because the seed nodes check that file.
-
-            """);
+        var text = new StringBuilder(Introduction);
+        AppendCommonSettings(text, files);
+        text.Append(ScopeLegend);
         foreach (SettingFile file in files)
         {
             text.Append($"\n## hocon/{file.Name}\n\n{file.Head.Split("\n\n")[0]}\n");
@@ -41,6 +57,33 @@ internal static class SettingPage
         }
 
         return text.ToString();
+    }
+
+    private static void AppendCommonSettings(StringBuilder text, IReadOnlyList<SettingFile> files)
+    {
+        foreach ((string task, string[] paths) in CommonSettings.ByTask)
+        {
+            text.Append($"\n### {task}\n\n| setting | allowed values | summary |\n| --- | --- | --- |\n");
+            foreach (string path in paths)
+            {
+                AppendSummary(text, path, files);
+            }
+        }
+    }
+
+    private static void AppendSummary(StringBuilder text, string path, IReadOnlyList<SettingFile> files)
+    {
+        // SettingFilesTests reports a name that is not declared.
+        SettingFile? file = files.FirstOrDefault(each => each.Settings.Any(setting => setting.Path == path));
+        if (file is null)
+        {
+            return;
+        }
+
+        SettingEntry entry = file.Settings.First(setting => setting.Path == path).Entry;
+        string anchor = path.Contains('.') ? path.Split('.')[0] : $"hocon{file.Name.Replace(".", "", StringComparison.Ordinal)}";
+        string firstSentence = entry.Sentence.Split(". ")[0].TrimEnd('.');
+        text.Append($"| [`{path}`](#{anchor}) | {Cell(entry.Type)} | {Cell(firstSentence)}. |\n");
     }
 
     private static void Table(StringBuilder text, IReadOnlyList<SettingEntry> entries)
