@@ -45,7 +45,7 @@ public sealed class ArchitectureTests
     public void The_reading_path_has_at_most_twelve_files_and_4000_lines()
     {
         string path = SourceTree.Read(RoundTable.Path).Split("\n## ").Single(part => part.StartsWith("Reading path", StringComparison.Ordinal));
-        string[] files = [.. path.Split("](../").Skip(1).Select(link => link[..link.IndexOf(')', StringComparison.Ordinal)])];
+        string[] files = [.. path.Split("](../../").Skip(1).Select(link => link[..link.IndexOf(')', StringComparison.Ordinal)])];
 
         Assert.InRange(files.Length, 1, 12);
         Assert.InRange(files.Sum(file => SourceTree.Read(file).Count(letter => letter == '\n')), 1, 4000);
