@@ -58,8 +58,8 @@ public sealed partial class PointerPageTests
 
     [Theory]
     [InlineData("src/C.cs", "See docs/#.md.", 1)]
-    [InlineData("docs/models/page.md", "[a](../#.md)", 1)]
-    [InlineData("docs/models/page.md", "[a](#.md) [b](../README.md)", 0)]
+    [InlineData("docs/models/tables.md", "[a](../#.md)", 1)]
+    [InlineData("docs/models/tables.md", "[a](#.md) [b](../README.md)", 0)]
     public void A_mention_or_link_of_a_pointer_page_is_found(string path, string text, int count) =>
         Assert.Equal(count, FindCitations(path, text.Replace("#", "TREES", StringComparison.Ordinal)).Count());
 
