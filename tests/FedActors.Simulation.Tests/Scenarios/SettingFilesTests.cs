@@ -14,8 +14,8 @@ public sealed class SettingFilesTests
 
     public static TheoryData<string, string> Files { get; } =
         new([.. References.Select(file => ($"hocon/{file.Name}", file.Text)),
-            ("docs/CONFIGURATION.md", SettingPage.Of(References)),
-            ("docs/COMBINATIONS.md", CombinationPage.Text)]);
+            ("docs/reference/settings.md", SettingPage.Of(References)),
+            ("docs/reference/combinations.md", CombinationPage.Text)]);
 
     public static TheoryData<string, string> Settings { get; } = new(References.SelectMany(file => file.Entries).SelectMany(entry => SettingsOf(entry, "")));
 
@@ -35,6 +35,15 @@ public sealed class SettingFilesTests
     [Theory]
     [MemberData(nameof(Settings))]
     public void Setting_has_a_sentence(string setting, string sentence) => Assert.True(sentence.EndsWith('.') || sentence.Contains('\n'), $"{setting}: \"{sentence}\"");
+
+    [Fact]
+    public void Every_common_setting_is_declared_and_is_listed_once()
+    {
+        string[] listed = [.. CommonSettings.ByTask.SelectMany(group => group.Paths)];
+
+        Assert.Empty(listed.Except(References.SelectMany(file => file.Settings).Select(setting => setting.Path)));
+        Assert.Distinct(listed);
+    }
 
     private static IEnumerable<(string Setting, string Sentence)> SettingsOf(SettingEntry entry, string path) =>
         [.. entry.IsSection ? [] : new[] { (path + entry.Name, entry.Sentence) }, .. entry.Inner.SelectMany(inner => SettingsOf(inner, $"{path}{entry.Name}."))];
