@@ -5,7 +5,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
 [JsonDerivedType(typeof(FewRounds), "few-rounds")]
-internal abstract partial record Finding
+internal partial record Finding
 {
     private static IEnumerable<Finding> CheckCoverage(ModelEvidence evidence) =>
     [

@@ -2,7 +2,7 @@ namespace FedActors.Core.Findings;
 
 // Findings on how a run has ended.
 [JsonDerivedType(typeof(PartialResult), "partial-result")]
-internal abstract partial record Finding
+internal partial record Finding
 {
     private static IEnumerable<Finding> CheckEnding(ModelEvidence evidence) => [.. PartialResult.Find(evidence)];
 

@@ -4,7 +4,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(FaultyUpdates), "faulty-updates")]
 [JsonDerivedType(typeof(ReversedLabel), "reversed-label")]
 [JsonDerivedType(typeof(OtherUnits), "other-units")]
-internal abstract partial record Finding
+internal partial record Finding
 {
     private static IEnumerable<Finding> CheckSites(ModelEvidence evidence) =>
     [
@@ -38,8 +38,8 @@ internal abstract partial record Finding
 
         public override string Describe() =>
             $"the trainer of {Site} is probably broken: from round {FirstRound} on, {Updates} of its updates were far larger "
-            + "than the other sites' and did not fit its own rows. They were held back, so the model may lack what only that site "
-            + "knows. Check its training code, learning rate and hardware, and start the run again.";
+            + "than the other sites' and did not fit its own rows. They were held back, so the model may lack what only that "
+            + "site knows. Check its training code, learning rate and hardware, and start the run again.";
     }
 
     /// <summary>A site at which the model predicts the opposite of the label.</summary>
@@ -77,10 +77,12 @@ internal abstract partial record Finding
         public static Finding[] Compare(double? pooled, double? worst, bool canLimitWeight) =>
             worst is { } accuracy && 2 * accuracy < pooled ? [new SiteBadlyServed(accuracy, canLimitWeight)] : [];
 
-        public override string Describe() =>
-            $"at one or more sites, the model is right for at most {Figures.Percent(AccuracyMax)} of the rows. Check that all "
-            + "sites mean the same by their columns."
-            + (CanLimitWeight ? " If a large site holds other classes than the rest, limit its weight with run.examples-max." : "");
+        public override string Describe()
+        {
+            const string Limit = " If a large site holds other classes than the rest, limit its weight with run.examples-max.";
+            return $"at one or more sites, the model is right for at most {Figures.Percent(AccuracyMax)} of the rows. Check "
+                + $"that all sites mean the same by their columns.{(CanLimitWeight ? Limit : "")}";
+        }
     }
 
     /// <summary>A numeric column or label whose values at some sites have another order of magnitude.</summary>

@@ -4,7 +4,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(WordsLeftOut), "words-left-out")]
 [JsonDerivedType(typeof(SiteLeftOut), "site-left-out")]
 [JsonDerivedType(typeof(GrowthAssumed), "growth-assumed")]
-internal abstract partial record Finding
+internal partial record Finding
 {
     /// <summary>The model has not grown by a site's classes or categories. The finding never names them.</summary>
     public sealed record WordsLeftOut(string Site, string Reason, string Advice) : Finding

@@ -3,7 +3,7 @@ namespace FedActors.Core.Findings;
 // Findings on how a run in one process differs from the real federation.
 [JsonDerivedType(typeof(KeyUnused), "key-unused")]
 [JsonDerivedType(typeof(SettingsNotSimulated), "settings-not-simulated")]
-internal abstract partial record Finding
+internal partial record Finding
 {
     /// <summary>A column names each row's site, but the partition does not follow it.</summary>
     public sealed record KeyUnused(string Column, int Sites) : Finding

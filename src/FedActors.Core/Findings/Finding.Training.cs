@@ -1,7 +1,7 @@
 namespace FedActors.Core.Findings;
 
 // Findings on the course of the losses. They exclude one another, so LossCheck chooses among them.
-internal abstract partial record Finding
+internal partial record Finding
 {
     private static IEnumerable<Finding> CheckTraining(ModelEvidence evidence) =>
         evidence.Last is { } last ? new LossCheck(evidence, last).FindProblems() : [];
@@ -14,8 +14,10 @@ internal abstract partial record Finding
     {
         public override string Describe() =>
             $"the model has overfitted: its loss is {Figures.Loss(TrainLoss)} while each site trains on its own rows, but "
-            + $"{Figures.Loss(TestLoss)} on the test rows. "
-            + (IsAutomatic ? "Train less, or use a smaller model." : "Start afresh with training.automatic = true, or train less.");
+            + $"{Figures.Loss(TestLoss)} on the test rows. {Remedy}";
+
+        private string Remedy =>
+            IsAutomatic ? "Train less, or use a smaller model." : "Start afresh with training.automatic = true, or train less.";
     }
 
     /// <summary>The test loss rose while the training loss fell.</summary>

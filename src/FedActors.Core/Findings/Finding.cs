@@ -8,10 +8,12 @@ namespace FedActors.Core.Findings;
 /// Each <c>Finding.*.cs</c> file holds one subject. To add a warning, declare its record, its rule and its name in JSON in that
 /// file, and add the rule to the file's list. The terminal, the JSON, the report and the dashboard then show it.
 /// </remarks>
-[JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]
-internal abstract partial record Finding
+[JsonPolymorphic(TypeDiscriminatorPropertyName = "is", IgnoreUnrecognizedTypeDiscriminators = true)]
+internal partial record Finding
 {
-    private Finding()
+    /// <summary>Stands for a kind that a seed node of a newer release has sent.</summary>
+    [JsonConstructor]
+    internal Finding()
     {
     }
 
@@ -26,5 +28,6 @@ internal abstract partial record Finding
     ];
 
     /// <summary>Returns the warning, which starts in lower case and ends with a full stop.</summary>
-    public abstract string Describe();
+    public virtual string Describe() =>
+        "the seed node has a warning that this release cannot show. Read it on the dashboard, or upgrade FedActors here.";
 }

@@ -90,7 +90,7 @@ internal sealed class RunProgress
     /// <inheritdoc cref="RoundOptions.SmallestShift"/>
     public int? SmallestShift => Run.SmallestShift;
 
-    /// <summary>Why sites report no metrics of their own: <c>masked</c> or <c>private</c>. Null if they may report them.</summary>
+    /// <summary>Why sites report no metrics of their own: <c>masked</c> or <c>private</c>; null if they may.</summary>
     public string? SitesHidden => Run switch
     {
         { Encryption: not null } => "masked",
@@ -304,7 +304,10 @@ internal sealed class RunProgress
             var cluster = new ClusterFacts(_options) { Cohort = _cohort?.Names, Verdicts = verdicts, Refusing = refusing };
             return new RunSnapshot(_activity, AddAbsences(cluster, findName), FindAnnouncedRecord(), _clock())
             {
-                Steering = _steering, Members = _siteStates.Members, Working = [.. _siteStates.Working.Keys], Iteration = _iteration,
+                Steering = _steering,
+                Members = _siteStates.Members,
+                Working = [.. _siteStates.Working.Keys],
+                Iteration = _iteration,
             };
         }
     }
@@ -317,10 +320,11 @@ internal sealed class RunProgress
             return cluster;
         }
 
+        string Name(ClientId site) => findName(site) ?? $"{site}";
         return cluster with
         {
             Departed = [.. _siteStates.ListDeparted().Select(findName).OfType<string>()],
-            Unfit = [.. _siteStates.ListUnfit().Select(each => new SiteProblem(findName(each.Site) ?? $"{each.Site}", each.Reason))],
+            Unfit = [.. _siteStates.ListUnfit().Select(each => new SiteProblem(Name(each.Site), each.Reason))],
         };
     }
 

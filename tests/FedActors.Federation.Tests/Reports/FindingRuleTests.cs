@@ -16,11 +16,13 @@ public sealed class FindingRuleTests
     private static readonly ModelEvidence SevenRounds = new(RunSettings.Defaults) { Last = Records.Make(7, new Epoch(1), null) };
 
     [Fact]
-    public void An_ordinary_run_has_no_finding() => Assert.Empty(Finding.FindAll(SevenRounds with { Sites = Score(0.8, 0.7, 0.9) }));
+    public void An_ordinary_run_has_no_finding() =>
+        Assert.Empty(Finding.FindAll(SevenRounds with { Sites = Score(0.8, 0.7, 0.9) }));
 
     [Fact]
     public void A_site_with_less_than_half_of_the_pooled_accuracy_is_badly_served() => Assert.Equal(
-        [new Finding.SiteBadlyServed(0.2, CanLimitWeight: true)], Finding.FindAll(SevenRounds with { Sites = Score(0.9, 0.2, 0.9) }));
+        [new Finding.SiteBadlyServed(0.2, CanLimitWeight: true)],
+        Finding.FindAll(SevenRounds with { Sites = Score(0.9, 0.2, 0.9) }));
 
     [Fact]
     public void The_parts_of_an_artificial_partition_are_not_asked_to_check_their_columns() =>
@@ -34,14 +36,16 @@ public sealed class FindingRuleTests
         IReadOnlyList<Finding> Find(bool isFinal) =>
             RunView.Build(new RunFacts(expired) { Model = new ModelFacts(evidence, new ModelCard(), isFinal) }).Result!.Findings;
 
-        Assert.Equal([new Finding.PartialResult(RunEndReason.WaitExpired, 7), new Finding.ReversedLabel("b")], Find(isFinal: true));
+        Assert.Equal(
+            [new Finding.PartialResult(RunEndReason.WaitExpired, 7), new Finding.ReversedLabel("b")], Find(isFinal: true));
         Assert.Empty(Find(isFinal: false));
     }
 
     /// <summary>Returns sites of 100 rows each, with these accuracies.</summary>
     private static CentresSummary Score(params double[] accuracies)
     {
-        CentreRow[] rows = [.. accuracies.Select((accuracy, site) => CentreRow.Of(site, 100, default) with { Accuracy = accuracy })];
+        CentreRow[] rows =
+            [.. accuracies.Select((accuracy, site) => CentreRow.Of(site, 100, default) with { Accuracy = accuracy })];
         return CentresSummary.Of(rows.Length, new()).With(rows, "test") with
         {
             Metrics = new ModelMetrics { Examples = 100 * rows.Length, Accuracy = accuracies.Average() },

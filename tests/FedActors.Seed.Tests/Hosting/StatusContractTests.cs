@@ -145,7 +145,8 @@ public sealed class StatusContractTests
         WaitReason reason = Pick(random, [WaitReason.Sites, WaitReason.Sites, .. Enum.GetValues<WaitReason>()]);
         var wait = new LifecycleState.Waiting(reason, Sites[..random.Next(1, 3)]);
         LifecycleState.Ended end = LifecycleState.Ended.Of(Pick(random, Enum.GetValues<RunEndReason>()), "enough");
-        SiteVerdict[] lost = [.. Sites[..random.Next(1, 3)].Select(site => new SiteVerdict(site, Acceptance.Declined, Text: "no"))];
+        SiteVerdict[] lost =
+            [.. Sites[..random.Next(1, 3)].Select(site => new SiteVerdict(site, Acceptance.Declined, Text: "no"))];
         LifecycleState state = Pick<LifecycleState>(
             random,
             Pick<LifecycleState>(random, new LifecycleState.Queued(), new LifecycleState.Paused()),

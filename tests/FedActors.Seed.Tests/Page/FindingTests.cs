@@ -22,6 +22,7 @@ public sealed class FindingTests
     public void A_finding_appears_in_the_terminal_the_JSON_the_report_and_the_dashboard(string kind)
     {
         Finding finding = CreateSample(kind);
+        Assert.NotEqual(new Finding().Describe(), finding.Describe());
         string words = RemoveSpaces(finding.Describe());
         ModelSummary summary = new ModelResult(Scores: null, [finding], Leak: null, Approximate: null).RenderSummary()!;
 
@@ -29,11 +30,22 @@ public sealed class FindingTests
         CentresSummary sites = CentresSummary.Of(0, new()) with { Summary = summary };
         string json = JsonSerializer.Serialize(sites, AdminJson.Default.CentresSummary);
         ModelSummary read = JsonSerializer.Deserialize(json, AdminJson.Default.CentresSummary)!.Summary!;
+        string report = WebUtility.HtmlDecode(SummarySection.Draw(read));
         using JsonDocument dashboard = JsonSerializer.SerializeToDocument(SummaryText.Of(summary), PageJson.Options);
 
         Assert.Contains(words, RemoveSpaces(string.Concat(StudyText.Lines(read))), StringComparison.OrdinalIgnoreCase);
-        Assert.Contains(words, RemoveSpaces(WebUtility.HtmlDecode(SummarySection.Draw(read))), StringComparison.OrdinalIgnoreCase);
+        Assert.Contains(words, RemoveSpaces(report), StringComparison.OrdinalIgnoreCase);
         Assert.Equal(finding.Describe(), dashboard.RootElement.GetProperty("warnings").EnumerateArray().Single().GetString());
+    }
+
+    [Fact]
+    public void A_finding_of_a_newer_release_is_announced_instead_of_failing_the_command()
+    {
+        const string Json = """{"scores":[],"notes":[],"findings":[{"is":"not-invented-yet","site":"north"}]}""";
+
+        ModelSummary summary = JsonSerializer.Deserialize(Json, AdminJson.Default.ModelSummary)!;
+
+        Assert.Contains("this release cannot show", Assert.Single(SummaryText.Of(summary).Warnings), StringComparison.Ordinal);
     }
 
     private static string RemoveSpaces(string text) => string.Concat(text.Where(letter => !char.IsWhiteSpace(letter)));

@@ -46,7 +46,12 @@ internal sealed record UnscoredRun(
         RunSummary summary = Summary.Measured(test?.Metrics(Task.ClassNames), "test").With(DescribeSites(sites));
 
         ModelEvidence evidence = Log.GatherEvidence(Run) with { Classes = Task.ClassNames, NameSite = NameSite };
-        var model = new ModelFacts(test is null ? evidence : AddScores(evidence, test, sites), Task.Card, IsFinal: test is not null)
+        if (test is not null)
+        {
+            evidence = AddScores(evidence, test, sites);
+        }
+
+        var model = new ModelFacts(evidence, Task.Card, IsFinal: test is not null)
         {
             Measured = ChooseMeasurement(summary),
             MeasureReliance = () => LeakCheck.MeasureReliance(Task.Card, () => Model),
@@ -55,7 +60,7 @@ internal sealed record UnscoredRun(
         return summary with { Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate };
     }
 
-    /// <summary>Prefers the pooled test rows. If they are very few, the metrics that the sites measured are more reliable.</summary>
+    /// <summary>Prefers the pooled test rows. If they are very few, the sites' own metrics are more reliable.</summary>
     private static Measurement? ChooseMeasurement(RunSummary summary)
     {
         int round = summary.Best?.Round ?? summary.CommittedRounds;
@@ -81,7 +86,8 @@ internal sealed record UnscoredRun(
     {
         if (SummariseScores(test, sites) is { } scores)
         {
-            evidence = evidence with { Summary = scores with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) } };
+            bool isOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null);
+            evidence = evidence with { Summary = scores with { IsOptimistic = isOptimistic } };
         }
 
         // A privacy budget does not pay for checks of single sites.

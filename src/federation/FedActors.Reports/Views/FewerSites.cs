@@ -8,7 +8,7 @@ internal static class FewerSites
         + "comparing the two sums would reveal the removed sites' data. It approves manually, or restarts its node with "
         + "\"changed-sites\" in node.policy.permissions";
 
-    /// <summary>Says how a training run can continue with so many sites; null if there are none, or if it needs no change.</summary>
+    /// <summary>Says how a training run can continue with so many sites; null for none, or if it needs no change.</summary>
     /// <param name="run">The run's options, with earlier quorum changes applied.</param>
     public static Advice? AdviseQuorum(RunOptions run, int sites, bool hasModel)
     {

@@ -108,7 +108,7 @@ internal sealed class LeakCheck(ModelCard card, Func<ColumnReliance?> measureRel
         return metrics.Accuracy >= HighScore || metrics.Loss <= LossShareMax * Math.Log(2);
     }
 
-    /// <summary>Without an AUC or R2, the errors must be far below those of a model that knows only the class frequencies.</summary>
+    /// <summary>Without an AUC or R2, the errors must be far below those of a guess from the class frequencies.</summary>
     private static bool IsHigh(ModelMetrics metrics, ColumnReliance reliance)
     {
         if (ReadScore(metrics) is not null)

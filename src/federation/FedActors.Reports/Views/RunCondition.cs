@@ -61,7 +61,8 @@ internal sealed record RunCondition(RunPhase Phase, RunWish Wish, int Committed)
     private RunCondition AddSites(ClusterFacts cluster)
     {
         bool allHaveDeclined = cluster.Verdicts.Count > 0 && cluster.Verdicts.All(site => site.Decision == Acceptance.Declined);
-        RunCondition state = this with { Undecided = cluster.Verdicts, IsDeclined = allHaveDeclined && Phase == RunPhase.Waiting };
+        bool isDeclined = allHaveDeclined && Phase == RunPhase.Waiting;
+        RunCondition state = this with { Undecided = cluster.Verdicts, IsDeclined = isDeclined };
         if (Notice is not RunNotice.RoundShortage shortage)
         {
             return state;

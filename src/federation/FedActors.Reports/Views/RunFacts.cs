@@ -3,7 +3,7 @@ namespace FedActors.Reports.Views;
 /// <summary>Everything that a host knows about a run at one moment. <see cref="RunView.Build"/> needs nothing else.</summary>
 internal sealed record RunFacts(RunActivity Activity)
 {
-    /// <summary>The run's life-cycle record, which decides wherever it disagrees with the events; null if there is none.</summary>
+    /// <summary>The run's life-cycle record, which overrules the events; null if there is none.</summary>
     public RunRecord? Record { get; init; }
 
     /// <summary>Null in a single process and in the simulator, and if the caller needs only the result.</summary>

@@ -35,7 +35,8 @@ internal abstract partial record RunNotice
     public sealed record QuorumMissing(int Able, int Needed) : RoundShortage(Able, Needed)
     {
         public override string Cause =>
-            $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), but the available nodes can deliver only {Able}";
+            $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), but the available nodes can deliver "
+            + $"only {Able}";
     }
 
     public sealed record MasksNeedMore(int Able, int Needed) : RoundShortage(Able, Needed)
@@ -47,7 +48,8 @@ internal abstract partial record RunNotice
     /// <param name="Able">The number of sites that have described their tables.</param>
     /// <param name="IsQuorum">Whether the required number comes from <c>run.uploads-min</c>.</param>
     /// <param name="Misfits">One sentence for each site whose table does not match the run.</param>
-    public sealed record TablesMissing(int Able, int Needed, bool IsQuorum, IReadOnlyList<string> Misfits) : Shortage(Able, Needed)
+    public sealed record TablesMissing(int Able, int Needed, bool IsQuorum, IReadOnlyList<string> Misfits)
+        : Shortage(Able, Needed)
     {
         public override string Cause =>
             $"waiting for nodes to describe their tables: {Able} of {Needed} have done so"
@@ -89,7 +91,8 @@ internal abstract partial record RunNotice
     {
         public override string Cause => $"waiting for the next shift: {Served} of {Expected} sites have had their turn";
 
-        public override Advice Next => $"no action is needed if the other sites will come online; {Resume} continues without them";
+        public override Advice Next =>
+            $"no action is needed if the other sites will come online; {Resume} continues without them";
 
         private NextStep.Resume Resume => Served < Quorum ? new(MembersMin: Served, UploadsMin: Served) : new(MembersMin: Quorum);
     }
@@ -117,7 +120,8 @@ internal abstract partial record RunNotice
     /// <summary>A run of analyses is waiting for specific sites that it requires.</summary>
     /// <param name="All">The total number of sites in the run.</param>
     /// <param name="IsFixed">Whether the run's sites are fixed, so that those present may have answered queries.</param>
-    public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed, FederationOptions? Run = null) : SiteWait
+    public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed, FederationOptions? Run = null)
+        : SiteWait
     {
         public override string Cause =>
             $"waiting for {string.Join(", ", Sites)}, because each of the run's sites must answer every query";
