@@ -176,7 +176,7 @@ public sealed class ReportTests : IDisposable
         FailedAttempts = rounds / 10,
         Joins = 0,
         ModelDigest = new string('a', 64),
-        EndReason = "rounds-done",
+        Reason = RunEndReason.RoundsDone,
         EndDetail = "all rounds are committed",
     };
 

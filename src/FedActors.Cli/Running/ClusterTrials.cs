@@ -34,7 +34,13 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         bool isMeasured = kept?.Value is not null || by == ModelMeasure.Loss || (by is null or ModelMeasure.Accuracy && end.Accuracy is not null);
         CentresSummary? centres = end.Committed > 0 && !isMeasured ? Judged(run, end.Committed, stop) : null;
         TrialResult result = TrialResult.Of(
-            trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean, end.Loss, centres?.Metrics, by, seconds, end.Committed < rounds ? end.Detail ?? RunFilter.WordFor(end.Phase) : "rounds-done");
+            trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean, end.Loss,
+            centres?.Metrics, by, seconds, end.Committed < rounds ? null : RunEndReason.RoundsDone);
+        if (result.Reason is null)
+        {
+            result = result with { EndReason = end.Detail ?? RunFilter.WordFor(end.Phase) };
+        }
+
         if (end.Partial is not null)
         {
             // A trial that was cut short is not comparable with the others.

@@ -35,7 +35,7 @@ internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
 
     private void Finish(Comparison comparison, string repeat)
     {
-        if (comparison.Runs.Any(run => RunSummary.IsIncomplete(run.EndReason)))
+        if (comparison.Runs.Any(run => RunSummary.IsIncomplete(run.Reason)))
         {
             Say(ComparisonTables.EarlyNote);
         }

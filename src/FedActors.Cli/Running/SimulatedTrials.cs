@@ -20,8 +20,8 @@ internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, 
 
         // With run.best-by, a run's result is its best model instead of its last.
         ReportedRound? best = log.Rows.LastOrDefault(row => row.Round == summary.Best?.Round);
-        TrialResult result = TrialResult.Of(trial, rounds, best?.Accuracy ?? summary.Accuracy, best?.Loss ?? summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.EndReason);
-        double? kept = by == scenario.Options.Run.BestBy && !RunSummary.IsIncomplete(summary.EndReason)
+        TrialResult result = TrialResult.Of(trial, rounds, best?.Accuracy ?? summary.Accuracy, best?.Loss ?? summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.Reason);
+        double? kept = by == scenario.Options.Run.BestBy && !RunSummary.IsIncomplete(summary.Reason)
             ? summary.Best?.Value : null;
         return result with { EndDetail = summary.EndDetail, Value = result.Value ?? kept };
     }

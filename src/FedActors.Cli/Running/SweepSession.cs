@@ -38,7 +38,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         Finish(report, commandOf);
         if (report.Best is null && code == ExitCode.Done)
         {
-            ErrorLine.Print(results.TrueForAll(result => RunSummary.IsIncomplete(result.EndReason))
+            ErrorLine.Print(results.TrueForAll(result => RunSummary.IsIncomplete(result.Reason))
                 ? $"there is no best trial, because every trial failed. The last failure: {results[^1].EndDetail}"
                 : $"there is no best trial, because {report.Goal.Name} was not measured for any model. Try other values, or "
                     + "choose another metric with --by.");
@@ -57,7 +57,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, plan.Unit),10}  {measure}accuracy "
             + $"{Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  "
             + $"{string.Join("  ", result.Trial.Settings)}");
-        if (result.EndReason != "rounds-done")
+        if (result.Reason != RunEndReason.RoundsDone)
         {
             Note(ShownText.Shorten(result.EndDetail is { } detail ? $"{result.EndReason}: {detail}" : result.EndReason, ReasonLengthMax));
         }

@@ -90,7 +90,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
 
         if (summary.Outcome == RunOutcome.Failed)
         {
-            ErrorLine.Print($"{job.Name}: the run {(summary.EndReason == "failed" ? "failed" : "stepped down")} after " +
+            ErrorLine.Print($"{job.Name}: the run {(summary.Reason == RunEndReason.Failed ? "failed" : "stepped down")} after " +
                 $"{summary.CommittedRounds} committed round{(summary.CommittedRounds == 1 ? "" : "s")}: {summary.EndDetail}");
             return ExitCode.Failed;
         }

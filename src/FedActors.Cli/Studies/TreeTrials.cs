@@ -22,7 +22,7 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
         TrialResult result = TrialResult.Of(
             trial, trees, model?.ValueOf("accuracy"), model?.ValueOf("loss"), metrics: null, by,
                 (Environment.TickCount64 - began) / 1e3,
-            model is null ? "failed" : "rounds-done");
+            model is null ? RunEndReason.Failed : RunEndReason.RoundsDone);
         return result with { Value = model?.ValueOf(result.By.Name()), EndDetail = failure };
     }
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using FedActors.Core.Metrics;
+using FedActors.Core.Rounds;
 using FedActors.Reports.Sweeps;
 
 namespace FedActors.Federation.Tests.Sweeps;
@@ -42,7 +43,7 @@ public sealed class SweepTests
         Assert.Equal([6, 18], sweep.Rungs);
 
         // Trial 7 is the best, followed by its neighbours.
-        TrialResult[] results = [.. sweep.Run((trial, rounds) => TrialResult.Of(trial, rounds, null, Math.Abs(trial.Number - 7) + 0.1, null, null, 0, "rounds-done"))];
+        TrialResult[] results = [.. sweep.Run((trial, rounds) => TrialResult.Of(trial, rounds, null, Math.Abs(trial.Number - 7) + 0.1, null, null, 0, RunEndReason.RoundsDone))];
 
         Assert.Equal(12, sweep.Runs);
         Assert.Equal([(9, 6), (3, 18)], results.GroupBy(result => result.Rounds).Select(turn => (turn.Count(), turn.Key)));
@@ -55,7 +56,7 @@ public sealed class SweepTests
     {
         SweptSetting[] settings = [SweptSetting.Parse("training.learning-rate=0.1..1")];
         TrialResult[] results = [.. Sweep.Halving(Sweep.Random(settings, 9, seed: 2), rounds: 18)
-            .Run((trial, rounds) => TrialResult.Of(trial, rounds, trial.Number == 1 ? double.NaN : (trial.Number + rounds) / 100.0, null, null, null, 0, "rounds-done"))];
+            .Run((trial, rounds) => TrialResult.Of(trial, rounds, trial.Number == 1 ? double.NaN : (trial.Number + rounds) / 100.0, null, null, null, 0, RunEndReason.RoundsDone))];
         string page = new SweepReport("rates", "", 2, settings, results, "fedactors sweep").Page();
 
         Assert.Equal(11, Regex.Count(page, "<circle"));
@@ -66,7 +67,7 @@ public sealed class SweepTests
     public void A_run_that_has_diverged_comes_last()
     {
         IReadOnlyList<Trial> trials = Sweep.Grid([SweptSetting.Parse("training.learning-rate=1,2,3")]);
-        TrialResult[] results = [.. new[] { 0.5, double.NaN, 0.7 }.Select((accuracy, i) => TrialResult.Of(trials[i], 5, accuracy, null, null, ModelMeasure.Accuracy, 0, "rounds-done"))];
+        TrialResult[] results = [.. new[] { 0.5, double.NaN, 0.7 }.Select((accuracy, i) => TrialResult.Of(trials[i], 5, accuracy, null, null, ModelMeasure.Accuracy, 0, RunEndReason.RoundsDone))];
 
         Assert.Equal([3, 1, 2], Sweep.Ranked(results).Select(result => result.Trial.Number));
     }
@@ -74,25 +75,25 @@ public sealed class SweepTests
     [Fact]
     public void A_failed_trial_neither_wins_nor_decides_the_measure()
     {
-        SweepReport report = Report(["a=1,2,3"], trial => TrialResult.Of(trial, 5, trial.Number == 1 ? null : 1.0 / trial.Number, null, null, null, 0, trial.Number < 3 ? "failed" : "rounds-done"));
+        SweepReport report = Report(["a=1,2,3"], trial => TrialResult.Of(trial, 5, trial.Number == 1 ? null : 1.0 / trial.Number, null, null, null, 0, trial.Number < 3 ? RunEndReason.Failed : RunEndReason.RoundsDone));
         Assert.Equal((3, ModelMeasure.Accuracy), (report.Best!.Trial.Number, report.By));
     }
 
     [Fact]
     public void A_short_run_wins_where_rounds_are_tried_and_more_of_them_do_harm() =>
-        Assert.Equal(1, Report(["run.rounds=1,2"], trial => TrialResult.Of(trial, trial.Number, null, trial.Number, null, null, 0, "rounds-done")).Best!.Trial.Number);
+        Assert.Equal(1, Report(["run.rounds=1,2"], trial => TrialResult.Of(trial, trial.Number, null, trial.Number, null, null, 0, RunEndReason.RoundsDone)).Best!.Trial.Number);
 
     [Fact]
     public void A_setting_that_changes_no_model_is_named()
     {
-        SweepReport report = Report(["rate=1,2", "hidden=1,2"], trial => TrialResult.Of(trial, 5, null, trial.Settings[0] == "rate=1" ? 0.5 : 0.4, null, null, 0, "rounds-done"));
+        SweepReport report = Report(["rate=1,2", "hidden=1,2"], trial => TrialResult.Of(trial, 5, null, trial.Settings[0] == "rate=1" ? 0.5 : 0.4, null, null, 0, RunEndReason.RoundsDone));
         Assert.StartsWith("hidden made no difference", Assert.Single(report.Doubts()), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Trials_that_were_judged_on_other_examples_are_doubted()
     {
-        SweepReport report = Report(["a=1,2"], trial => TrialResult.Of(trial, 5, null, trial.Number, new ModelMetrics { Examples = 50 * trial.Number, Auc = 0.7 }, ModelMeasure.Auc, 0, "rounds-done"));
+        SweepReport report = Report(["a=1,2"], trial => TrialResult.Of(trial, 5, null, trial.Number, new ModelMetrics { Examples = 50 * trial.Number, Auc = 0.7 }, ModelMeasure.Auc, 0, RunEndReason.RoundsDone));
         Assert.Contains("from 50 to 100", Assert.Single(report.Doubts()), StringComparison.Ordinal);
     }
 

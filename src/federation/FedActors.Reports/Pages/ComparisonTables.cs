@@ -9,7 +9,7 @@ internal static class ComparisonTables
     public const string EarlyNote = $"{EarlyMark} the run failed before its last round; the value is for its last model.";
 
     public static string Cell(ComparedRun run) =>
-        $"{Figures.Percent(run.Accuracy)}{(RunSummary.IsIncomplete(run.EndReason) ? EarlyMark : "")}";
+        $"{Figures.Percent(run.Accuracy)}{(RunSummary.IsIncomplete(run.Reason) ? EarlyMark : "")}";
 
     /// <summary>Returns a CSV table with one row for each run.</summary>
     public static string Csv(Comparison comparison)
@@ -59,7 +59,7 @@ internal static class ComparisonTables
                 .AppendJoin("", row.Select(run => $"<td>{Text(Cell(run))}</td>")).Append("</tr>\n");
         }
 
-        string note = comparison.Runs.Any(run => RunSummary.IsIncomplete(run.EndReason))
+        string note = comparison.Runs.Any(run => RunSummary.IsIncomplete(run.Reason))
             ? $"<p class=\"soft\">{Text(EarlyNote)}</p>" : "";
         return page.Append($"</table></div>{note}</section>\n<section><h2>Run it "
             + $"again</h2><p><code>{Text(command)}</code></p><p class=\"soft\">Data files in this folder: table.csv, "

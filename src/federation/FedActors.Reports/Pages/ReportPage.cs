@@ -120,7 +120,7 @@ internal sealed class ReportPage(ReportContents contents)
     private string Ended()
     {
         string reason = Summary.EndDetail.Length == 0 ? Summary.EndReason : Summary.EndDetail;
-        return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. The random seed "
+        return $"The run {(Summary.Reason == RunEndReason.Failed ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. The random seed "
             + $"was {Summary.Seed}.";
     }
 

@@ -152,7 +152,10 @@ internal sealed record RunSummary
     /// Why the run ended: rounds-done, target-reached, no-improvement, time-spent, budget-spent, wait-expired,
     /// unmaskings-spent, stopped, failed or stepped-down.
     /// </summary>
-    public required string EndReason { get; init; }
+    public string EndReason => RunFilter.WordFor(Reason);
+
+    [JsonIgnore]
+    public RunEndReason Reason { get; init; }
 
     [JsonConverter(typeof(OutcomeConverter))]
     public RunOutcome Outcome { get; init; }
@@ -163,8 +166,8 @@ internal sealed record RunSummary
 
     public required string EndDetail { get; init; }
 
-    /// <summary>Whether a run with this <see cref="EndReason"/> has failed or was cut short.</summary>
-    public static bool IsIncomplete(string endReason) => endReason is "failed" or "wait-expired" or "unmaskings-spent";
+    /// <summary>Whether a run that ended for this reason has failed or was cut short.</summary>
+    public static bool IsIncomplete(RunEndReason? reason) => reason == RunEndReason.Failed || reason?.IsCutShort() == true;
 
     /// <summary>The number of simulated events; 0 outside the simulator.</summary>
     public long Events { get; init; }

@@ -78,7 +78,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
             <p class="soft">Ranked by {Text(Goal.Name)}{(Goal.IsMoreBetter ? "" : ", lower is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" All trials use random seed {Seed}.")} {Text(string.Join(' ', Doubts()))}</p>
 
             """);
-        bool allDone = Results.All(result => result.EndReason == "rounds-done");
+        bool allDone = Results.All(result => result.Reason == RunEndReason.RoundsDone);
         page.Append(ReportPage.Table(
             [Text(Goal.Name), .. Settings.Select(setting => Text(setting.Path)), .. By == ModelMeasure.Loss ? Array.Empty<string>() : ["loss"], "rounds", "trial", .. allDone ? Array.Empty<string>() : ["ended"]],
             Ranked.Select(result => (IEnumerable<string>)

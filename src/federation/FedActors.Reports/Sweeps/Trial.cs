@@ -8,9 +8,13 @@ internal sealed record Trial(int Number, IReadOnlyList<string> Settings, int? Ro
 /// <param name="Accuracy">The accuracy of the final model, or null if not measured.</param>
 /// <param name="Loss">The loss of the final model, or null if not measured.</param>
 /// <param name="Value">The value of the ranking metric, or null if there is none, for example after divergence.</param>
-/// <param name="EndReason">Why the run ended, as in <see cref="RunSummary.EndReason"/>.</param>
-internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, double? Loss, ModelMeasure By, double? Value, double Seconds, string EndReason)
+/// <param name="Reason">Why the run ended; null if a cluster's run ended early, which its status explains only in words.</param>
+internal sealed record TrialResult(
+    Trial Trial, int Rounds, double? Accuracy, double? Loss, ModelMeasure By, double? Value, double Seconds, RunEndReason? Reason)
 {
+    /// <summary>The word for <see cref="Reason"/>, or the cluster's explanation.</summary>
+    public string EndReason { get; init; } = RunFilter.WordFor(Reason) ?? "";
+
     /// <summary>Details of why the run ended, or null if <see cref="EndReason"/> is sufficient.</summary>
     public string? EndDetail { get; init; }
 
@@ -29,7 +33,9 @@ internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, do
 
     /// <param name="by">The ranking metric. Null means accuracy, or loss if there is no accuracy.</param>
     /// <param name="metrics">Metrics other than accuracy and loss, or null.</param>
-    public static TrialResult Of(Trial trial, int rounds, double? accuracy, double? loss, ModelMetrics? metrics, ModelMeasure? by, double seconds, string endReason)
+    public static TrialResult Of(
+        Trial trial, int rounds, double? accuracy, double? loss, ModelMetrics? metrics, ModelMeasure? by, double seconds,
+        RunEndReason? endReason)
     {
         ModelMeasure judged = by ?? (accuracy is null ? ModelMeasure.Loss : ModelMeasure.Accuracy);
         double? value = judged switch

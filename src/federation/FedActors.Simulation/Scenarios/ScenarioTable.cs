@@ -27,7 +27,7 @@ internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
             before = Scenario.Load(path, own, before);
             RunSummary summary = ScenarioRun.Run(before, new RunLog(() => 0), stop, surveysCentres: false).Summary;
             stop.ThrowIfCancellationRequested();
-            yield return new ComparedRun(row, column, summary.Accuracy, summary.Loss, summary.CommittedRounds, summary.EndReason);
+            yield return new ComparedRun(row, column, summary.Accuracy, summary.Loss, summary.CommittedRounds, summary.Reason);
         }
     }
 
