@@ -8,7 +8,6 @@ global using FedActors.Cli.Failures;
 global using FedActors.Cli.Help;
 global using FedActors.Cli.Local;
 global using FedActors.Cli.Page;
-global using FedActors.Cli.Plans;
 global using FedActors.Cli.Predictions;
 global using FedActors.Cli.Processes;
 global using FedActors.Cli.Running;

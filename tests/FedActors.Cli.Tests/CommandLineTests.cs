@@ -1,7 +1,7 @@
 using System.CommandLine;
 using FedActors.Cli.Commands;
 using FedActors.Cli.Failures;
-using FedActors.Cli.Running;
+using FedActors.Runs.Messages;
 using FedActors.Simulation.Faults;
 
 namespace FedActors.Cli.Tests;

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using FedActors.Cli.Demo;
-using FedActors.Cli.Failures;
 using FedActors.Cli.Processes;
+using FedActors.Core;
 using FedActors.Learning.Datasets;
 
 namespace FedActors.Cli.Tests;

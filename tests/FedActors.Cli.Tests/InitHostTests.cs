@@ -1,8 +1,9 @@
 using FedActors.Cli.Failures;
 using FedActors.Cli.Local;
-using FedActors.Cli.Plans;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Core;
+using FedActors.Runs.Jobs;
 
 namespace FedActors.Cli.Tests;
 
@@ -87,8 +88,9 @@ public sealed class InitHostTests : IDisposable
         string[] settings = new RemoteRun(["model.kind=trees", "data.label=y"]).Complete("first", sites);
 
         Assert.Contains("training.automatic=true", settings);
-        Assert.Equal(asks, PermissionNotice.OfRun(FederationReader.ReadAlone(RemoteRun.Parse(settings)), sites).Any());
-        Assert.Equal(asks, PermissionNotice.OfSite(default, sites).Any(line => line.Contains("trees", StringComparison.Ordinal)));
+        Assert.Equal(asks, PermissionNotice.DescribeRun(FederationReader.ReadAlone(RemoteRun.Parse(settings)), sites).Any());
+        Assert.Equal(
+            asks, PermissionNotice.DescribeSite(default, sites).Any(line => line.Contains("trees", StringComparison.Ordinal)));
     }
 
     private CliOutcome Init(string arguments) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using FedActors.Cli.Failures;
+using FedActors.Core;
+using FedActors.Runs.Messages;
 
 namespace FedActors.Cli.Tests;
 

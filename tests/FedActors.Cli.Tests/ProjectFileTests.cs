@@ -1,7 +1,7 @@
-using FedActors.Cli.Cluster;
 using FedActors.Core.Projects;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
+using FedActors.Runs.Remote;
 
 namespace FedActors.Cli.Tests;
 

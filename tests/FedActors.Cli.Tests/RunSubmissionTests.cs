@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using FedActors.Cli.Cluster;
-using FedActors.Cli.Plans;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Core;
@@ -9,6 +7,9 @@ using FedActors.Hocon.Values;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Wire;
+using FedActors.Runs.Jobs;
+using FedActors.Runs.Messages;
+using FedActors.Runs.Remote;
 
 namespace FedActors.Cli.Tests;
 
@@ -21,7 +22,7 @@ public sealed class RunSubmissionTests
     [Fact]
     public void An_earlier_seed_gets_the_run_without_the_settings_that_it_does_not_know()
     {
-        RunSubmission.Send(Run("run.rounds = 7, data.csv.test-share = 0.1"), EarlierSeed);
+        RunSubmission.Send(Run("run.rounds = 7, data.csv.test-share = 0.1"), MessageSink.None, EarlierSeed);
 
         JsonNode settings = JsonNode.Parse(_accepted!)!;
         Assert.Equal(7, (int)settings["run"]!["rounds"]!);
@@ -31,7 +32,8 @@ public sealed class RunSubmissionTests
     [Fact]
     public void A_setting_that_the_run_uses_is_not_dropped_for_an_earlier_seed()
     {
-        var error = Assert.Throws<MalformedInputException>(() => RunSubmission.Send(Run("data.where = \"age > 18\""), EarlierSeed));
+        var error = Assert.Throws<MalformedInputException>(
+            () => RunSubmission.Send(Run("data.where = \"age > 18\""), MessageSink.None, EarlierSeed));
 
         Assert.Contains("data.where: the seed node runs an earlier release", error.Message, StringComparison.Ordinal);
         Assert.Null(_accepted);
@@ -41,7 +43,7 @@ public sealed class RunSubmissionTests
     public void An_earlier_seed_gets_the_run_without_shifts()
     {
         var unknown = new Problem(400, Reasons.BadSettings, "run.shift-min: found an unknown setting", Retryable: false);
-        RunSubmission.Send(Run("run { cohort = all, shift-min = 2 }"), text =>
+        RunSubmission.Send(Run("run { cohort = all, shift-min = 2 }"), MessageSink.None, text =>
             text.Contains("shift-min", StringComparison.Ordinal) ? throw new ProblemException(unknown) : EarlierSeed(text));
 
         Assert.Equal("all", (string?)JsonNode.Parse(_accepted!)!["run"]!["cohort"]);
@@ -51,7 +53,8 @@ public sealed class RunSubmissionTests
     public void An_earlier_seed_gets_the_run_signed_again_without_its_code()
     {
         FederationOptions plain = Run("model { kind = python, script = train.py }, signed-request = again");
-        RunSubmission.Send(plain with { Model = plain.Model.WithCode(null), SignedRequest = "first" }, settings =>
+        RunSubmission.Send(plain with { Model = plain.Model.WithCode(null), SignedRequest = "first" },
+        MessageSink.None, settings =>
             !settings.Contains("named-code", StringComparison.Ordinal) ? EarlierSeed(settings) : throw new ProblemException(
                 new Problem(400, Reasons.BadSettings, "model.named-code: found an unknown setting", Retryable: false)), () => plain);
 
@@ -68,14 +71,15 @@ public sealed class RunSubmissionTests
         FederationOptions ofOptions = FederationReader.ReadAlone(RemoteRun.Parse(new RemoteRun(stated).Complete("first", 3)));
 
         Assert.Equal(hours, ofOptions.Run.WaitMax?.TotalHours);
-        Assert.Equal(hours, StartChoice.ReadFile(RemoteRun.Parse(stated)).Run.WaitMax?.TotalHours);
+        Assert.Equal(hours, RunComposer.ReadFile(RemoteRun.Parse(stated), MessageSink.None).Run.WaitMax?.TotalHours);
     }
 
     [Fact]
     public void An_earlier_seed_gets_the_run_without_the_automatic_bound()
     {
         var refusal = new Problem(400, Reasons.BadSettings, "run.wait-max: found the text \"auto\"", Retryable: false);
-        RunSubmission.Send(Run("run.wait-max = auto"), settings => settings.Contains("wait-max", StringComparison.Ordinal)
+        RunSubmission.Send(Run("run.wait-max = auto"), MessageSink.None, settings =>
+            settings.Contains("wait-max", StringComparison.Ordinal)
             ? throw new ProblemException(refusal) : EarlierSeed(settings));
 
         Assert.NotNull(_accepted);

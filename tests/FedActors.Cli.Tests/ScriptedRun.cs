@@ -23,7 +23,6 @@ internal sealed class ScriptedRun
         {
             Options = new FederationOptions { Name = "scripted", Description = "A made-up run.", Run = new RunOptions { RunId = "scripted", Seed = 1, RoundsMax = rounds, CohortSize = 4 } },
             IsVirtualTime = true,
-            Train = (_, _) => throw new InvalidOperationException("A scripted run is told, not run."),
             RepeatCommand = _ => "",
             HowToGoOn = _ => "",
             NextSteps = _ => [],

@@ -1,4 +1,3 @@
-using FedActors.Cli.Cluster;
 using FedActors.Cli.Commands;
 using FedActors.Cli.Screens;
 using FedActors.Core.Findings;
@@ -6,6 +5,7 @@ using FedActors.Core.Lifecycle;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Network.Admin;
+using FedActors.Runs.Remote;
 
 namespace FedActors.Cli.Tests;
 

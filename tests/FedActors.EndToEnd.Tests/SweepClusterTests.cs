@@ -1,8 +1,9 @@
 using System.Text.Json;
-using FedActors.Cli.Cluster;
 using FedActors.Cli.Running;
 using FedActors.Core.Metrics;
 using FedActors.Reports.Sweeps;
+using FedActors.Runs.Messages;
+using FedActors.Runs.Remote;
 using FedActors.Simulation.Scenarios;
 using FedActors.Storage;
 
@@ -45,7 +46,7 @@ public sealed class SweepClusterTests
         cluster.Seed();
         cluster.Log.Until("the seed waits", line => line.Event == "waiting");
         string kit = cluster.Operator();
-        using ClusterConnection connection = ClusterConnection.Open(kit);
+        using ClusterConnection connection = ClusterConnection.OpenKit(kit, MessageSink.None);
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3));
         var said = new List<string>();
         var trials = new ClusterTrials(connection, cluster.RunFile, new ScenarioOverrides(), "rates", kit, line =>

@@ -25,6 +25,11 @@ public static class ProjectArrows
         ["Daemon"] = ["Hocon", "Configuration", "Reports"],
         ["Export"] = ["Configuration", "Reports", "Daemon"],
         ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports"],
+        ["Runs"] =
+        [
+            "Network", "Storage", "Data", "Learning", "Analyses", "Hocon", "Configuration",
+            "Reports", "Federation", "Computations", "Simulation", "Sites", "Export",
+        ],
         ["Storage"] = ["Core"],
         ["Network"] = ["Core"],
         ["Cluster"] = ["Actors", "Network"],
@@ -42,7 +47,7 @@ public static class ProjectArrows
         ["Cli"] =
         [
             "Simulation", "Federation", "Data", "Configuration", "Reports", "Computations", "Sites",
-            "Daemon", "Export", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses", "Torch",
+            "Daemon", "Export", "Runs", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses", "Torch",
         ],
     };
 

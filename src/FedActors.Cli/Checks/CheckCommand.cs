@@ -69,7 +69,7 @@ internal static class CheckCommand
             }
 
             using var site = CheckedSite.Read(path, parsed.Settings, runFile, set);
-            DownloadedImages.Require(site.Options.Data, parsed.GetValue(data));
+            DownloadedImages.Require(site.Options.Data, parsed.GetValue(data), Terminal.Errors);
             FederatedTask task = FederatedTaskFactory.Create(site.Options, parsed.GetValue(data));
             using (task.Processes)
             {

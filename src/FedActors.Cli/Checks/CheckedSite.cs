@@ -19,7 +19,7 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
         if (root.HasValue("node"))
         {
             NodeOptions node = NodeReader.Read(root);
-            SettingWarnings.Print(node.Ineffective);
+            SettingWarnings.Report(node.Ineffective, Terminal.Errors);
             FederationOptions? run = runFile is null ? null
                 : FederationReader.ReadAlone(
                     ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []), node.Federation.Strategy.Catalogue);
@@ -32,7 +32,7 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
                 + "Remove these options.");
         }
 
-        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root);
+        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root, Terminal.Errors);
         return options is { Data.Source: DataSource.Declared, DrawsUpdates: false }
             ? throw new UsageException($"{file} has data.source = declared, so the data is held by the sites. Run the check at "
                 + $"a site: {CommandText.Of("check", "node.conf", "--run", file)}")

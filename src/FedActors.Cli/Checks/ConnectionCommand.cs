@@ -15,7 +15,7 @@ internal static class ConnectionCommand
     };
 
     public static Option<string?> Kit { get; } =
-        Options.Text("--kit", "DIR", $"With --connection: a kit of any role. Default: ${ClusterConnection.Variable}.");
+        Options.Text("--kit", "DIR", $"With --connection: a kit of any role. Default: ${KitOptions.Variable}.");
 
     public static Option<string[]> Seeds { get; } =
         Options.Several("--seed", "URL", "With --connection: an address to test instead of the kit's or the invitation's.");
@@ -25,7 +25,7 @@ internal static class ConnectionCommand
     {
         subject = subject is not null && parsed.GetValue(Kit) is not null
             ? throw new UsageException("--connection tests one kit or invitation. Remove --kit or the argument.")
-            : subject ?? parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(ClusterConnection.Variable)
+            : subject ?? parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(KitOptions.Variable)
                 ?? throw new UsageException("--connection needs a kit's directory or an invitation.");
         if (!subject.Contains(',') && SeedUri.Parse(subject) is not null)
         {
@@ -36,7 +36,7 @@ internal static class ConnectionCommand
         ConnectionReport[] reports = subject == "-" || (subject.Contains(',') && !Path.Exists(subject))
             ? OfInvitation(Invitation.Parse(subject == "-" ? Console.In.ReadLine() ?? "" : subject), seeds, parsed.Settings)
             : OfKit(Directory.Exists(subject)
-                ? ClusterConnection.InKit(subject, isForNodes: true) : subject, seeds, parsed.Settings);
+                ? ClusterConnection.FindFileInKit(subject, acceptsNodes: true) : subject, seeds, parsed.Settings);
         bool works = reports.All(report => report.Fault is null);
         JsonAnswer.Print(parsed, () => new JsonObject { ["ok"] = works, ["seeds"] = JsonAnswer.List(reports, Json) },
             reports.SelectMany(Lines).Select(line => Screen.Printable(line)));

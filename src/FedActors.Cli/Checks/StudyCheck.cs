@@ -32,7 +32,7 @@ internal static class StudyCheck
 
     public static int Run(NodeOptions node, FederationOptions run, ParseResult parsed)
     {
-        SettingWarnings.Print(node.Ineffective);
+        SettingWarnings.Report(node.Ineffective, Terminal.Errors);
         List<string> warnings = [];
         using var log = new HostLog(entry => warnings.Add(entry.Text));
 

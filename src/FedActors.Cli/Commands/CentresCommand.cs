@@ -8,7 +8,7 @@ internal static class CentresCommand
         "fedactors sites --kit kits/olga", "fedactors sites --kit kits/olga --json") { Options.Run }
         .WithAlias("centres").Asks((connection, parsed) =>
     {
-        string name = connection.RunOf(parsed);
+        string name = connection.Attach(parsed).Name;
         CentresSummary centres = connection.Ask(client => client.CentresAsync(name));
         if (parsed.WantsJson)
         {

@@ -49,7 +49,7 @@ internal static class ClusterTables
             $"The number of rounds to show, at most 1000. Default: {RoundsDefault}.");
         return new DocumentedCommand("rounds", "List the committed rounds of a run.", "fedactors rounds --kit kits/olga", "fedactors rounds --kit kits/olga --from 1 --count 100 --json") { Options.Run, from, count }.Asks((connection, parsed) =>
         {
-            string name = connection.RunOf(parsed);
+            string name = connection.Attach(parsed).Name;
             int wanted = Math.Min(1000, parsed.GetValue(count) ?? RoundsDefault);
             int first = parsed.GetValue(from) ?? Math.Max(1, Committed(connection, name) - wanted + 1);
             IReadOnlyList<Network.Admin.RoundRow> rounds = connection.Ask(client => client.RoundsAsync(name, first, wanted));

@@ -23,24 +23,21 @@ internal static class CountCommand
         Settings.Values, Options.Set,
     }.Asks((cluster, parsed) =>
     {
-        RunRow started = cluster.Start(RunOf(parsed), isConcurrent: true);
-        ErrorLine.Warn(started.Warnings ?? []);
-        try
+        using StartedClusterRun run = new ClusterRunner(cluster) { IsConcurrent = true }.Submit(RunOf(parsed));
+        ErrorLine.Warn(run.Row.Warnings ?? []);
+        ClusterResult result = run.Wait();
+        if (!result.HasResult && (result.Status.IsDeclined || result.Outcome == RunOutcome.Failed))
         {
-            ClusterResults.AwaitEnd(cluster, started.RunId);
-        }
-        catch (RunEndedException error) when (error.Run.IsDeclined || error.Run.Outcome == RunOutcome.Failed)
-        {
-            if (error.Run.IsDeclined)
+            if (result.Status.IsDeclined)
             {
-                Print(parsed, started.RunId, result: null);
+                Print(parsed, run.Name, result: null);
             }
 
             // The seed node's advice is about run files and rounds.
-            throw new RunEndedException(error.Run with { Next = "change the options or ask those sites, and count again" });
+            throw new RunEndedException(result.Status with { Next = "change the options or ask those sites, and count again" });
         }
 
-        Print(parsed, started.RunId, ClusterResults.Fetch(cluster, started.RunId, waits: true).Result);
+        Print(parsed, run.Name, result.RequireResult().Study!.Result);
     });
 
     private static FederationOptions RunOf(ParseResult parsed)
@@ -49,8 +46,8 @@ internal static class CountCommand
         string text = $"name = {name}, data.source = declared, analysis.kind = {StudyPlan.CountKind}\n" + string.Concat(
             Settings.Select(each => parsed.GetValue(each.Value) is { } value
                 ? $"{each.Key} = \"{JsonEncodedText.Encode(value)}\"\n" : ""));
-        FederationOptions run =
-            SettingWarnings.Read(SettingPlace.Start, ConfigurationLoader.Parse(text, "the command line", parsed.Settings));
+        FederationOptions run = SettingWarnings.Read(
+            SettingPlace.Start, ConfigurationLoader.Parse(text, "the command line", parsed.Settings), Terminal.Errors);
         return run.Study is { CountsPeople: true } ? run
             : throw new UsageException("--set cannot change the analysis of a count. Use fedactors start.");
     }

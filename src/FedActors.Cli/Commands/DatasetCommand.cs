@@ -33,7 +33,7 @@ internal static class DatasetCommand
     {
         stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the partial download was kept. To resume: "
             + $"{CommandText.Of("data", manifest.Name, "--to", directory)}");
-        IReadOnlyList<string> files = DownloadedImages.Fetch(manifest, directory, Console.Out, stop.Token);
+        IReadOnlyList<string> files = DownloadedImages.Fetch(manifest, directory, Console.Out.WriteLine, stop.Token);
         Console.Out.WriteLine($"{manifest.Name}: {files.Count} files in {directory}, all verified");
         return ExitCode.Done;
     });

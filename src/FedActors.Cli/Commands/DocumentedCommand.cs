@@ -35,10 +35,10 @@ internal sealed class DocumentedCommand(string name, string description, params 
 
     public DocumentedCommand Asks(Action<ClusterConnection, ParseResult> answer, bool isForNodes = false)
     {
-        Add([Cli.Arguments.Options.Json, .. ClusterConnection.Chosen]);
+        Add([Cli.Arguments.Options.Json, .. KitOptions.Chosen]);
         return Does(parsed =>
         {
-            using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes);
+            using ClusterConnection connection = KitOptions.Open(parsed, isForNodes);
             answer(connection, parsed);
         });
     }

@@ -20,10 +20,10 @@ internal static class PageCommand
             + "page instead, which shows approval requests and the disclosure log.",
             "fedactors page --kit kits/olga", "fedactors page --kit kits/anna --no-browser")
         {
-            Options.Run, NoBrowser, port, ClusterConnection.Chosen, Options.Set,
+            Options.Run, NoBrowser, port, KitOptions.Chosen, Options.Set,
         }.Does(parsed =>
         {
-            using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes: true);
+            using ClusterConnection connection = KitOptions.Open(parsed, isForNodes: true);
             string? run = parsed.GetValue(Options.Run);
             if (run is not null && connection.Site is not null)
             {

@@ -28,7 +28,7 @@ internal static class PartitionCommand
         }
 
         ConfigSection root = ConfigurationLoader.Load(path, settings);
-        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root);
+        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root, Terminal.Errors);
         StudyRun.RequireTraining(root, options);
         if (FederatedTaskFactory.PictureOf(options, data) is not { } picture)
         {

@@ -1,7 +1,3 @@
-using FedActors.Analyses.Models;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeInference;
-
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors predict</c>: applies a trained model to the rows of a table.</summary>
@@ -26,91 +22,47 @@ internal static class PredictCommand
         Option<string?> cutOff = Options.Text("--cut-off", "CLASS=P", "For two classes: predict this class if its probability is "
             + "at least P, as in yes=0.05. P alone applies to the second class. Default: predict the more probable class.");
         return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each image.",
-            "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv", "fedactors predict --model runs/photos/model.safetensors --data photos")
+            "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv",
+            "fedactors predict --model runs/photos/model.safetensors --data photos")
         {
             data, to, keep, cutOff, at, explain, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
         }.Does(parsed =>
         {
-            var answers = new Answers(parsed.GetValue(data)!, parsed.GetValue(to) is "-" ? null : parsed.GetValue(to),
-                parsed.GetValue(commas), parsed.WantsJson)
+            SavedModel model = ModelSource.Open(parsed);
+            ModelExporter.WarnIfPartial(model.Card.RunId, model.Card.Partial, Terminal.Errors);
+
+            // With --config, the trainer's settings change how the network is started on this machine.
+            string? config = parsed.GetValue(run);
+            string[] ofTrainer = config is null ? [] : Array.FindAll(parsed.Settings, IsOfTrainer);
+            var request = new PredictionRequest(parsed.GetValue(data)!)
             {
+                SurvivalTimes = [.. parsed.GetValue(at)!.Select(text => ParseTime(text, model)).Distinct()],
+                Table = DataShowCommand.Read([.. parsed.Settings.Except(ofTrainer)]),
+                KeptColumns = parsed.GetValue(keep)!,
+                Explains = parsed.GetValue(explain),
                 CutOff = parsed.GetValue(cutOff),
             };
-            (string path, ModelCard card) = ModelSource.Look(parsed);
-            PartialResultException.WarnIfPartial(card.RunId, card.Partial);
-            double[] times = TimesOf(parsed.GetValue(at)!, () => ModelSource.OpenFitted(parsed));
-            TreeModelFile? trees = ModelSource.OpenTrees(parsed);
-            if (trees is null && parsed.GetValue(explain))
-            {
-                throw new UsageException("--explain needs boosted trees (model.kind = trees), because exact SHAP values are "
-                    + $"computed from their splits; {path} contains a different kind of model. For a regression, `fedactors "
-                    + "model show` lists the coefficients.");
-            }
-
-            TableOptions said = DataShowCommand.Read(
-                [.. parsed.Settings.Except(parsed.GetValue(run) is null ? [] : NetworkPredictions.TrainerSettings(parsed))]);
-            if (trees is null && NetworkPredictions.TrainerOf(path, card, parsed.GetValue(run), parsed) is { } trainer)
-            {
-                return NetworkPredictions.Write(path, card, trainer, said, parsed.GetValue(keep)!, answers);
-            }
-
-            if (card.Schema is { Picture: not null } pictures)
-            {
-                return OfPictures(ModelSource.Open(parsed), pictures, answers);
-            }
-
-            if (!ParquetFolder.Is(answers.Data))
-            {
-                ModelSource.Require("--data", answers.Data);
-            }
-
-            return trees is not null ? OfTable(trees, said, parsed.GetValue(keep)!, parsed.GetValue(explain), answers)
-                : ModelSource.OpenFitted(parsed) is { } fitted ? OfTable(fitted, said, parsed.GetValue(keep)!, times, answers)
-                : OfTable(ModelSource.Open(parsed), said, parsed.GetValue(keep)!, answers);
+            ConfigSection? training =
+                config is null ? null : ConfigurationLoader.Load(ConfigurationFile.Require(config), ofTrainer);
+            string? file = parsed.GetValue(to) is "-" ? null : parsed.GetValue(to);
+            var answers = new Answers(request.Data, file, parsed.GetValue(commas), parsed.WantsJson);
+            answers.RequirePlace();
+            using Scoring scoring = ModelScoring.Open(model, request, training, Terminal.Errors);
+            return answers.Write(scoring);
         });
     }
 
-    private static double[] TimesOf(string[] texts, Func<FittedModel?> model) =>
-        texts.Length == 0 ? []
-        : model()?.Cox?.Baseline is not [.., { Time: var end }]
-        ? throw new UsageException("--time needs a Cox model with one baseline hazard: fit the model with baseline = "
-            + "\"common\" and no strata.")
-        : [.. texts.Select(text =>
-            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double time) && time >= 0 && time <= end
-            ? time : throw new UsageException($"--time is {text}; expected a number from 0 to {end}, the last time covered by "
-                + "the baseline hazard.")).Distinct()];
+    private static bool IsOfTrainer(string setting) => setting.StartsWith("trainer.", StringComparison.Ordinal);
 
-    private static int OfTable(FittedModel model, TableOptions said, string[] kept, double[] times, Answers answers)
+    private static double ParseTime(string text, SavedModel model)
     {
-        answers.RequirePlace();
-        Table table = TablePredictor.OpenTable(answers.Data, model.Schema, said);
-        return answers.Write(new FittedPredictor(model, table, kept) { Times = times }, model.Card, kept, "row");
-    }
+        double end = model.ReadLastSurvivalTime();
+        if (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double time) && time >= 0 && time <= end)
+        {
+            return time;
+        }
 
-    private static int OfTable(TreeModelFile trees, TableOptions said, string[] kept, bool explains, Answers answers)
-    {
-        EnsembleText.WarnIfPartial(trees);
-        answers.RequirePlace();
-        Table table = TablePredictor.OpenTable(answers.Data, trees.Schema, said);
-        return answers.Write(new TreePredictor(trees, table, kept, explains), trees.Card, kept, "row");
-    }
-
-    private static int OfTable(TrainedModel model, TableOptions said, string[] kept, Answers answers)
-    {
-        answers.RequirePlace();
-        Schema schema = model.Card.Schema ?? throw new UsageException(
-            "the model file has no column schema: it was written by an earlier version or another program, or the model was "
-            + "not trained on a table. Give the schema with --schema FILE.json; "
-            + "docs/reference/output-files.md#model-files has an example.");
-        return answers.Write(new TablePredictor(model, TablePredictor.OpenTable(answers.Data, schema, said), kept), model.Card, kept, "row");
-    }
-
-    private static int OfPictures(TrainedModel model, Schema schema, Answers answers)
-    {
-        answers.RequirePlace();
-        answers.RequireData();
-        using var scorer = new Scorer(model);
-        var predictor = new ImagePredictor(schema, answers.Data, (pixels, scores) => scorer.Score(pixels, scores));
-        return answers.Write(predictor, model.Card, ["file"], "image");
+        throw new UsageException(
+            $"--time is {text}; expected a number from 0 to {end}, the last time covered by the baseline hazard.");
     }
 }

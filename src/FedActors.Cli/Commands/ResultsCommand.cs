@@ -35,34 +35,22 @@ internal static class ResultsCommand
                 OutputPlace.RequireDirectory("--to", directory);
             }
 
-            StoredStudy study;
-            try
+            (StoredStudy? study, ScoredNetwork? network) =
+                ClusterResults.Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
+            if (study is null)
             {
-                study = ClusterResults.Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
-            }
-            catch (ProblemException error) when (parsed.GetValue(run) is null ? error.Problem.Reason == Reasons.NotFound
-                : error.Problem.Reason is Reasons.BadSettings or Reasons.RunEnded)
-            {
-                if (TrainedResult.Find(connection, parsed.GetValue(run), parsed.GetValue(wait)) is not { } trained)
-                {
-                    throw;
-                }
-
-                // The run was to be cross-validated, but its folds have no scores.
-                ErrorLine.Warn(error.Problem.Reason == Reasons.RunEnded ? [error.Problem.Detail] : []);
-                trained.Print(parsed, directory, page);
+                TrainedResult.Print(parsed, network!, directory, page);
                 return;
             }
 
-            StudyFacts facts = study.Facts with { Command = CommandText.Of("results", "--run", study.Facts.Run, "--report", page ?? "report") };
+            string command = CommandText.Of("results", "--run", study.Facts.Run, "--report", page ?? "report");
+            StudyFacts facts = study.Facts with { Command = command };
             string[] written =
             [
                 .. directory is null ? [] : StudyFiles.Write(directory, study.Result, facts),
                 .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
             ];
-            Print(parsed, study, written,
-                summary: study.Result.IsOfTraining
-                    ? TrainedResult.Find(connection, study.Facts.Run, waits: false)?.Summary : null);
+            Print(parsed, study, written, summary: network?.Summary);
         }, isForNodes: true);
     }
 

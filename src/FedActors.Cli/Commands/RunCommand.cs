@@ -22,19 +22,85 @@ internal static class RunCommand
             "fedactors run hocon/scenarios/quickstart.conf --report runs/quickstart-report",
             "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume")
         {
-            file, output, store, resume, progress, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard,
+            file, output, store, resume, progress, changes.Chosen, Options.Json, Options.Report, Options.Contributions,
+            Options.TensorBoard,
         }.Does(parsed =>
         {
-            var training = new TrainingSession(parsed, parsed.GetValue(progress));
-            var request = new FederationRequest(
-                ConfigurationFile.Require(parsed.GetValue(file)!), changes.Of(parsed), parsed.GetValue(output), parsed.GetValue(store),
-                parsed.GetValue(resume), parsed.GetValue(Options.Report), parsed.GetValue(Options.Contributions));
-            ConfigSection root = ConfigurationLoader.Load(request.File, request.Settings);
-            return !StudyRun.IsIn(root) ? training.Execute(() => FederationJob.Load(request, root))
-                : parsed.GetValue(progress) is null || TreeSettings.AreIn(root)
-                ? new LocalStudySession(parsed, parsed.GetValue(progress)).Execute(request, root)
-                : throw new UsageException("--progress reports the scores of a training run and does not apply to an analysis "
-                    + "run. Use --json for machine-readable results.");
+            var job = new RunJob { File = ConfigurationFile.Require(parsed.GetValue(file)!), Overrides = changes.Of(parsed) };
+            return Execute(parsed, job, new InProcessOptions
+            {
+                OutputDirectory = parsed.GetValue(output),
+                Store = parsed.GetValue(store),
+                Resumes = parsed.GetValue(resume),
+                ReportDirectory = parsed.GetValue(Options.Report),
+                ProgressPath = parsed.GetValue(progress),
+                MeasuresContributions = parsed.GetValue(Options.Contributions),
+            });
         });
+    }
+
+    private static int Execute(ParseResult parsed, RunJob job, InProcessOptions options)
+    {
+        var terminal = new Terminal(parsed.WantsJson);
+        using LocalRunHandle run = new InProcessRunner(options, terminal.Messages).Start(job);
+        if (run is InProcessStudy study)
+        {
+            return new StudySession(parsed).Execute(study, more => Repeat(job, options, study.Directory, [.. more, "--resume"]));
+        }
+
+        return new TrainingSession(parsed, terminal)
+            .Execute((LocalTrainingRun)run, backend => Describe(job, options, (InProcessTraining)backend));
+    }
+
+    private static TrainingJob Describe(RunJob job, InProcessOptions options, InProcessTraining training) => new()
+    {
+        Options = training.Options,
+        IsVirtualTime = false,
+        RepeatCommand = _ => Repeat(job, options, training.Directory, []),
+        HowToGoOn = _ => $"to resume: {Repeat(job, options, training.Directory, ["--resume"])}",
+        NextSteps = summary => [.. ListNextSteps(job, training, summary)],
+    };
+
+    private static IEnumerable<string> ListNextSteps(RunJob job, InProcessTraining training, RunSummary summary)
+    {
+        if (summary.CommittedRounds > 0)
+        {
+            yield return $"{CommandText.Of("model", "show", training.ModelPath)}   list the model's tensors";
+            if (training.Task.Card.Schema is not null)
+            {
+                yield return $"{FormatPredict(job, training)}   predict each row of a table";
+            }
+
+            string verify = CommandText.Of("verify", "--store", $"{training.Directory.Store}");
+            yield return $"{verify}   check the run's rounds, models and privacy charges";
+        }
+
+        IEnumerable<string> seeded = CommandText.Changes(job.Overrides with { Seed = summary.Seed });
+        yield return $"{CommandText.Of(["simulate", job.File!, .. seeded])}   the same configuration in virtual time";
+
+        IEnumerable<string> ofData = CommandText.Changes(job.Overrides with { Rounds = null, Threads = null });
+        yield return $"{CommandText.Of(["partition", job.File!, .. ofData])}   how the data are partitioned";
+    }
+
+    private static string FormatPredict(RunJob job, InProcessTraining training)
+    {
+        DataOptions data = training.Options.Data;
+        string table = data.Source switch
+        {
+            DataSource.Sql => "FILE",
+            DataSource.Pictures => ImageLoader.DirectoryOf(data, job.Overrides.DataDirectory),
+            _ => data.Csv.PathIn(job.Overrides.DataDirectory),
+        };
+        bool needsCode = training.Task.Processes is not null && !training.Options.Model.IsBuiltInNetwork;
+        string[] code = needsCode ? ["--config", job.File!] : [];
+        return CommandText.Of(["predict", "--model", training.ModelPath, "--data", table, .. code]);
+    }
+
+    private static string Repeat(RunJob job, InProcessOptions options, RunDirectory directory, string[] more)
+    {
+        string[] store = options.Store is { } shared ? ["--store", shared] : [];
+        string[] contributions = options.MeasuresContributions ? ["--contributions"] : [];
+        IEnumerable<string> changes = CommandText.Changes(job.Overrides);
+        return CommandText.Of(["run", job.File!, "--out", directory.Path, .. store, .. changes, .. contributions, .. more]);
     }
 }

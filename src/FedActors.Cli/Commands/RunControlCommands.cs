@@ -21,29 +21,32 @@ internal static class RunControlCommands
         "--with", "SITE", "Stop a run that cannot take in this late site or its classes, and start it again under a new name "
             + "with that site.");
 
-    public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run. The current round finishes, and no new "
-        + "round starts until the run is resumed.",
-        "will pause after its current round");
-
-    public static Command BuildResume()
+    public static Command BuildPause() => new DocumentedCommand(
+        "pause", "Pause a run. The current round finishes, and no new round starts until the run is resumed.",
+        "fedactors pause --kit kits/olga")
     {
-        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused, failed, declined or expired run, or let a run "
-            + "continue with fewer sites.",
-            "is resumed");
-        command.Add(MembersMin);
-        command.Add(UploadsMin);
-        command.Add(Without);
-        command.Add(With);
-        return command;
-    }
-
-    public static Command BuildStop()
+        Options.Run,
+    }.Asks((cluster, parsed) =>
     {
-        DocumentedCommand command = Build("stop", RunWish.Stop, "Stop a run permanently. Committed rounds are kept and the "
-            + "current round is abandoned. Asks for confirmation unless --yes is given.", "stops", " --yes");
-        command.Add(Yes);
-        return command;
-    }
+        using ClusterRun run = cluster.Attach(parsed);
+        run.Pause();
+        Print(parsed, RunWish.Pause, Steering.None, $"run {run.Name} will pause after its current round");
+    });
+
+    public static Command BuildResume() => new DocumentedCommand(
+        "resume", "Resume a paused, failed, declined or expired run, or let a run continue with fewer sites.",
+        "fedactors resume --kit kits/olga")
+    {
+        Options.Run, Options.Json, KitOptions.Chosen, MembersMin, UploadsMin, Without, With,
+    }.Does(Resume);
+
+    public static Command BuildStop() => new DocumentedCommand(
+        "stop", "Stop a run permanently. Committed rounds are kept and the current round is abandoned. Asks for confirmation "
+            + "unless --yes is given.",
+        "fedactors stop --kit kits/olga --yes")
+    {
+        Options.Run, Options.Json, KitOptions.Chosen, Yes,
+    }.Does(Stop);
 
     internal static string StopQuestion(string run, int committed) =>
         $"Stop run {run} permanently? {(committed == 1 ? "1 round is" : $"{committed} rounds are")} committed and will be kept; "
@@ -51,43 +54,9 @@ internal static class RunControlCommands
 
     internal static bool IsYes(string? answer) => answer?.Trim().ToLowerInvariant() is "y" or "yes";
 
-    private static void Restart(ClusterConnection connection, string run, string[] without, ParseResult parsed)
+    private static void Stop(ParseResult parsed)
     {
-        if ((parsed.GetValue(MembersMin) ?? parsed.GetValue(UploadsMin)) is not null)
-        {
-            throw new UsageException("--without determines the sites of the new run, so --members-min and --uploads-min have "
-                + "no effect. Remove them.");
-        }
-
-        RunRow row = connection.Ask(client => client.RestartAsync(run, new RestartOrder(without)));
-        if (row.RunId != run || parsed.WantsJson)
-        {
-            StartCommand.Print(parsed, row, isStudy: true);
-            return;
-        }
-
-        ErrorLine.Warn(row.Warnings ?? []);
-        Console.Out.WriteLine(Screen.Printable($"run {run}: {RunText.Explain(row, row.Detail!, row.Next)}"));
-    }
-
-    private static void RestartWith(ClusterConnection connection, string run, string[] added, ParseResult parsed)
-    {
-        if ((parsed.GetValue(MembersMin) ?? parsed.GetValue(UploadsMin)) is not null || parsed.GetValue(Without) is [_, ..])
-        {
-            throw new UsageException(
-                "--with determines the sites of the new run. Remove --without, --members-min and --uploads-min.");
-        }
-
-        RunRow started = connection.Ask(client => client.RestartAsync(run, new RestartOrder([]) { With = added }));
-        StartCommand.Print(parsed, started, isStudy: true);
-    }
-
-    private static DocumentedCommand Build(string name, RunWish wish, string description, string outcome, string yes = "") => new DocumentedCommand(name, description, $"fedactors {name} --kit kits/olga{yes}")
-    {
-        Options.Run, Options.Json, ClusterConnection.Chosen,
-    }.Does(parsed =>
-    {
-        bool asks = wish == RunWish.Stop && !parsed.GetValue(Yes);
+        bool asks = !parsed.GetValue(Yes);
         if (asks && (Console.IsInputRedirected || Console.IsErrorRedirected))
         {
             throw new UsageException(
@@ -96,45 +65,77 @@ internal static class RunControlCommands
                 + "other than the current one, also add --run NAME. To suspend a run instead, use fedactors pause.");
         }
 
-        using ClusterConnection connection = ClusterConnection.Open(parsed);
-        string run = connection.RunOf(parsed);
-        if (wish == RunWish.Run && parsed.GetValue(With) is [_, ..] added)
-        {
-            RestartWith(connection, run, added, parsed);
-            return;
-        }
-
-        if (wish == RunWish.Run && parsed.GetValue(Without) is [_, ..] without)
-        {
-            Restart(connection, run, without, parsed);
-            return;
-        }
-
+        using ClusterConnection cluster = KitOptions.Open(parsed);
+        using ClusterRun run = cluster.Attach(parsed);
         if (asks)
         {
-            Console.Error.Write(Screen.Printable(StopQuestion(run, ClusterTables.Committed(connection, run))));
+            Console.Error.Write(Screen.Printable(StopQuestion(run.Name, ClusterTables.Committed(cluster, run.Name))));
             if (!IsYes(Console.In.ReadLine()))
             {
-                throw new UsageException($"run {run} was not stopped. To stop it, answer y or add --yes.");
+                throw new UsageException($"run {run.Name} was not stopped. To stop it, answer y or add --yes.");
             }
         }
 
-        Steering change = wish == RunWish.Run ? new(parsed.GetValue(MembersMin), parsed.GetValue(UploadsMin)) : Steering.None;
-        var wanted = new WishOrder(wish.ToString().ToLowerInvariant(), change.MembersMin, change.UploadsMin);
-        WishOrder order = connection.Ask(client => client.WishAsync(run, wanted));
-        if (order != wanted)
+        run.Stop();
+        Print(parsed, RunWish.Stop, Steering.None, $"run {run.Name} stops");
+    }
+
+    private static void Resume(ParseResult parsed)
+    {
+        using ClusterConnection cluster = KitOptions.Open(parsed);
+        using ClusterRun run = cluster.Attach(parsed);
+        var quorum = new Steering(parsed.GetValue(MembersMin), parsed.GetValue(UploadsMin));
+        string[] without = parsed.GetValue(Without) ?? [];
+        if (parsed.GetValue(With) is [_, ..] added)
         {
-            throw new UsageException($"run {run} was resumed, but --members-min and --uploads-min were ignored because the seed "
-                + "nodes run an earlier release. Upgrade the seed nodes.");
+            if (quorum != Steering.None || without is not [])
+            {
+                throw new UsageException(
+                    "--with determines the sites of the new run. Remove --without, --members-min and --uploads-min.");
+            }
+
+            StartCommand.Print(parsed, run.Restart(new RestartOrder([]) { With = added }), isStudy: true);
+            return;
         }
 
+        if (without is not [])
+        {
+            if (quorum != Steering.None)
+            {
+                throw new UsageException("--without determines the sites of the new run, so --members-min and --uploads-min "
+                    + "have no effect. Remove them.");
+            }
+
+            PrintRestart(parsed, run.Name, run.Restart(new RestartOrder(without)));
+            return;
+        }
+
+        run.Resume(quorum.MembersMin, quorum.UploadsMin);
+        string change = quorum == Steering.None ? "" : $" with {quorum}";
+        Print(parsed, RunWish.Run, quorum, $"run {run.Name} is resumed{change}");
+    }
+
+    private static void PrintRestart(ParseResult parsed, string run, RunRow restarted)
+    {
+        if (restarted.RunId != run || parsed.WantsJson)
+        {
+            StartCommand.Print(parsed, restarted, isStudy: true);
+            return;
+        }
+
+        ErrorLine.Warn(restarted.Warnings ?? []);
+        Console.Out.WriteLine(Screen.Printable($"run {run}: {RunText.Explain(restarted, restarted.Detail!, restarted.Next)}"));
+    }
+
+    private static void Print(ParseResult parsed, RunWish desired, Steering quorum, string line)
+    {
         if (parsed.WantsJson)
         {
+            var order = new WishOrder(RunFilter.WordFor(desired), quorum.MembersMin, quorum.UploadsMin);
             JsonAnswer.Print(order, AdminJson.Default.WishOrder);
+            return;
         }
-        else
-        {
-            Console.Out.WriteLine(Screen.Printable($"run {run} {outcome}{(change == Steering.None ? "" : $" with {change}")}"));
-        }
-    });
+
+        Console.Out.WriteLine(Screen.Printable(line));
+    }
 }

@@ -13,7 +13,7 @@ internal static class ScenarioCommand
             Options.Run, to,
         }.Asks((connection, parsed) =>
         {
-            string run = connection.RunOf(parsed);
+            string run = connection.Attach(parsed).Name;
             RunOrder scenario = connection.Ask(client => client.ScenarioAsync(run));
             if (parsed.GetValue(to) is { } file)
             {

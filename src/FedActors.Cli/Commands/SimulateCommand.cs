@@ -39,36 +39,55 @@ internal static class SimulateCommand
                 throw new UsageException("--out and --no-browser apply only with --live. For a report, use --report DIR.");
             }
 
-            ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
-            if (StudyRun.IsIn(root))
-            {
-                return new SimulatedStudySession(parsed).Execute(path, overrides, root);
-            }
+            return Execute(parsed, path, overrides);
+        });
+    }
 
-            ScenarioTable? table = ScenarioTable.Find(path, overrides);
-            if (table is not null && parsed.GetValue(Options.TensorBoard) is { } directory)
+    private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides)
+    {
+        string repeat = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
+        if (SimulateSeveral(parsed, path, overrides, repeat) is { } code)
+        {
+            return code;
+        }
+
+        var terminal = new Terminal(parsed.WantsJson);
+        var runner = new SimulationRunner(terminal.Messages) { MeasuresContributions = parsed.GetValue(Options.Contributions) };
+        using LocalRunHandle run = runner.Start(new RunJob { File = path, Overrides = overrides });
+        if (run is SimulatedStudy study)
+        {
+            return new StudySession(parsed).Execute(study, repeat);
+        }
+
+        return new TrainingSession(parsed, terminal).Execute(
+            (LocalTrainingRun)run,
+            backend => Describe((SimulatedTraining)backend, path, overrides, runner.MeasuresContributions));
+    }
+
+    /// <summary>Simulates a comparison of runs, or concurrent runs.</summary>
+    /// <returns>The exit code, or null if the file describes a single run.</returns>
+    private static int? SimulateSeveral(ParseResult parsed, string path, ScenarioOverrides overrides, string repeat)
+    {
+        ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
+        if (StudyRun.IsIn(root))
+        {
+            return null;
+        }
+
+        if (ScenarioTable.Find(path, overrides) is { } table)
+        {
+            if (parsed.GetValue(Options.TensorBoard) is { } directory)
             {
                 throw new UsageException($"--tensorboard is {directory}, but {path} compares several runs and keeps only their "
                     + "final results. Simulate a single run, or use --report.");
             }
 
-            string repeat = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
-            return table is not null ? new ComparisonSession(parsed).Execute(table, path, overrides, repeat)
-                : root.SectionList("concurrent.runs").Count > 0
-                ? new ConcurrentSession(parsed).Execute(() => Load(path, overrides), repeat)
-                : new TrainingSession(parsed).Execute(() => Load(path, overrides, parsed.GetValue(Options.Contributions)));
-        });
-    }
-
-    public static Scenario Load(string path, ScenarioOverrides overrides)
-    {
-        SettingWarnings.Print(Scenario.Ineffective(path, overrides));
-        foreach (ScenarioRunOptions run in Scenario.ReadRuns(path, overrides))
-        {
-            DownloadedImages.Require(run.Options.Data, overrides.DataDirectory);
+            return new ComparisonSession(parsed).Execute(table, path, overrides, repeat);
         }
 
-        return Scenario.Load(path, overrides);
+        return SimulationRunner.HasConcurrentRuns(root)
+            ? new ConcurrentSession(parsed).Execute(() => SimulationRunner.LoadScenario(path, overrides, Terminal.Errors), repeat)
+            : null;
     }
 
     /// <summary>Returns the run file that the argument names, and adds the sites if it names a folder.</summary>
@@ -89,9 +108,9 @@ internal static class SimulateCommand
         return (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation).AddSites(overrides));
     }
 
-    private static TrainingJob Load(string path, ScenarioOverrides overrides, bool wantsContributions)
+    private static TrainingJob Describe(
+        SimulatedTraining training, string path, ScenarioOverrides overrides, bool wantsContributions)
     {
-        Scenario scenario = Load(path, overrides);
         string[] asked = wantsContributions ? ["--contributions"] : [];
         string Repeat(ulong? seed, params string[] more) => CommandText.Of(
         [
@@ -102,17 +121,8 @@ internal static class SimulateCommand
         string what = overrides.Folder is null ? "the same configuration" : "the folder's run";
         return new TrainingJob
         {
-            Options = scenario.Options with { Run = scenario.Run },
+            Options = training.Options,
             IsVirtualTime = true,
-            PartitionSvg = scenario.PartitionSvg,
-            DataLines = scenario.DataLines,
-            FleetLines = scenario.FleetLines,
-            Train = (log, stop) => ScenarioRun.Train(scenario, [log], wantsContributions, stop)[0],
-            Validate = (report, stop) => FoldValidation.Run(scenario.Options with { Run = scenario.Run }, scenario.Federated, (task, log) =>
-            {
-                UnscoredRun fold = ScenarioRun.Train(scenario.With(task), [log], wantsContributions: false, stop)[0];
-                return (fold.End, fold.Model);
-            }, report, stop),
             RepeatCommand = summary => Repeat(summary?.Seed),
             HowToGoOn = committed => committed == 0
                 ? $"start again: {Repeat(null)}"
@@ -120,10 +130,10 @@ internal static class SimulateCommand
             NextSteps = summary =>
             [
                 $"{Repeat(summary.Seed)}   repeat the run, with identical results",
-                $"{Repeat(summary.Seed, "--report", $"runs/{scenario.Name}-report")}   repeat the run and write a report with "
-                + "charts",
+                $"{Repeat(summary.Seed, "--report", $"runs/{training.Options.Name}-report")}   repeat the run and write a "
+                + "report with charts",
                 // "fedactors run" does not support regions. Regions are either simulated or deployed as separate clusters.
-                .. scenario.Cluster.Regions > 0 ? Array.Empty<string>() : [$"{CommandText.Of(inRealTime)}   {what} in real time"],
+                .. training.HasRegions ? Array.Empty<string>() : [$"{CommandText.Of(inRealTime)}   {what} in real time"],
             ],
         };
     }

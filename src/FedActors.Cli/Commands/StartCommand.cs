@@ -28,29 +28,32 @@ internal static class StartCommand
             "fedactors start quick.conf --now --kit kits/olga",
             "fedactors start regression.conf --now --wait --kit kits/olga")
         {
-            file, RunChoice.Chosen, RunChoice.Masks, now, wait, To, Options.Set,
+            file, JobOptions.Chosen, JobOptions.Masks, now, wait, To, Options.Set,
         }.Asks((connection, parsed) =>
         {
             if (parsed.GetValue(To) is { } directory)
             {
-                OutputPlace.RequireDirectory(
-                    "--to", parsed.GetValue(wait) ? directory : throw new UsageException("--to applies only with --wait."));
+                if (!parsed.GetValue(wait))
+                {
+                    throw new UsageException("--to applies only with --wait.");
+                }
+
+                OutputPlace.RequireDirectory("--to", directory);
             }
 
-            FederationOptions run = StartChoice.Read(parsed, parsed.GetValue(file), connection);
-            RunRow started = connection.Start(run, parsed.GetValue(now));
+            RunJob job = JobOptions.Read(parsed, parsed.Settings, parsed.GetValue(file));
+            using StartedClusterRun run = new ClusterRunner(connection) { IsConcurrent = parsed.GetValue(now) }.Start(job);
             if (parsed.GetValue(wait))
             {
-                Await(connection, parsed, started, run.Study);
+                Follow(parsed, run);
+                return;
             }
-            else
+
+            Print(parsed, run.Row, isStudy: run.Options.Study is not null, isPrivate: run.Options.PersonPrivacy is not null);
+            if (run.Options.Model.CodeDemand == CodeDemand.Same && File.Exists(LocalCode.PathOf(run.Options.Model)))
             {
-                Print(parsed, started, isStudy: run.Study is not null, isPrivate: run.PersonPrivacy is not null);
-                if (run.Model.CodeDemand == CodeDemand.Same && File.Exists(LocalCode.PathOf(run.Model)))
-                {
-                    Console.Error.WriteLine(Screen.Printable("A site runs new code only if its steward approves it or trusts "
-                        + $"you. To see whom the run waits for: {CommandText.Of("status", "--run", started.RunId)}"));
-                }
+                Console.Error.WriteLine(Screen.Printable("A site runs new code only if its steward approves it or trusts you. "
+                    + $"To see whom the run waits for: {CommandText.Of("status", "--run", run.Name)}"));
             }
         });
     }
@@ -64,59 +67,77 @@ internal static class StartCommand
             return;
         }
 
-        string next = isStudy ? $"; to get its result: {CommandText.Of("results", "--run", started.RunId, "--wait")}"
-            : started.IsConcurrent ? $"; to see its progress: {CommandText.Of("status", "--run", started.RunId)}" : "";
-        Console.Out.WriteLine(Screen.Printable(Sentence(started, isPrivate) + next));
+        string line = DescribeStart(started, isPrivate);
+        if (isStudy)
+        {
+            line += $"; to get its result: {CommandText.Of("results", "--run", started.RunId, "--wait")}";
+        }
+        else if (started.IsConcurrent)
+        {
+            line += $"; to see its progress: {CommandText.Of("status", "--run", started.RunId)}";
+        }
+
+        Console.Out.WriteLine(Screen.Printable(line));
     }
 
-    private static void Await(ClusterConnection connection, ParseResult parsed, RunRow started, StudyPlan? plan)
+    private static void Follow(ParseResult parsed, StartedClusterRun run)
     {
-        ErrorLine.Warn(started.Warnings ?? []);
-        Console.Error.WriteLine(Screen.Printable(Sentence(started, isPrivate: plan?.Privacy is not null)));
-        RunStatus ended;
-        try
+        ErrorLine.Warn(run.Row.Warnings ?? []);
+        Console.Error.WriteLine(Screen.Printable(DescribeStart(run.Row, isPrivate: run.Options.Study?.Privacy is not null)));
+        ClusterResult result = run.Wait();
+        if (!result.HasResult && parsed.WantsJson)
         {
-            ended = ClusterResults.AwaitEnd(connection, started.RunId);
-        }
-        catch (RunEndedException error) when (parsed.WantsJson)
-        {
-            JsonAnswer.Print(error.Run, AdminJson.Default.RunStatus);
-            throw;
+            JsonAnswer.Print(result.Status, AdminJson.Default.RunStatus);
         }
 
-        string? directory = parsed.GetValue(To);
-        if (plan is not null)
+        result.RequireResult();
+        if (result.Study is { } study)
         {
-            StoredStudy study = ClusterResults.Fetch(connection, started.RunId, waits: true);
-            StudyFacts facts =
-                study.Facts with { Command = CommandText.Of("results", "--run", started.RunId, "--report", "report") };
-            string[] written = directory is null ? [] : [.. StudyFiles.Write(directory, study.Result, facts)];
-            ResultsCommand.Print(parsed, study, written, ended.Outcome);
+            FinishStudy(parsed, study, result.Status);
             return;
         }
 
-        CentresSummary sites = ClusterResults.AwaitScores(connection, started.RunId);
-        ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
+        FinishTraining(parsed, run, result.Status, result.Scores!);
+    }
 
-        // The advice after a finished run is to export its model, which --to does.
-        ended = directory is null || parsed.WantsJson || ended.Partial is not null ? ended : ended with { Next = null };
+    private static void FinishStudy(ParseResult parsed, StoredStudy study, RunStatus ended)
+    {
+        StudyFacts facts = study.Facts with { Command = CommandText.Of("results", "--run", ended.RunId, "--report", "report") };
+        string[] written = parsed.GetValue(To) is { } directory ? [.. StudyFiles.Write(directory, study.Result, facts)] : [];
+        ResultsCommand.Print(parsed, study, written, ended.Outcome);
+    }
+
+    private static void FinishTraining(ParseResult parsed, StartedClusterRun run, RunStatus ended, CentresSummary sites)
+    {
+        ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
+        string? directory = parsed.GetValue(To);
+        if (directory is not null && !parsed.WantsJson && ended.Partial is null)
+        {
+            // The advice after a finished run is to export its model, which --to does.
+            ended = ended with { Next = null };
+        }
+
         PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary }, sites.Participation);
         if (directory is not null)
         {
-            string model = Path.Combine(directory, "model.safetensors");
-            Directory.CreateDirectory(directory);
-            ModelPlace place = ModelExportCommand.Fetch(connection, started.RunId, round: null, model);
-            TextWriter output = parsed.WantsJson ? Console.Error : Console.Out;
-            if (place.Round != ended.Committed)
-            {
-                string scored = ended.Partial is null ? "was scored and " : "";
-                output.WriteLine($"The model of round {place.Round} was the best, so it {scored}is saved.");
-            }
-
-            output.WriteLine(Screen.Printable($"Written: {model}"));
+            SaveModel(run, ended, directory, parsed.WantsJson ? Console.Error : Console.Out);
         }
 
         PartialResultException.ThrowIfPartial(ended.RunId, ended.Partial);
+    }
+
+    private static void SaveModel(StartedClusterRun run, RunStatus ended, string directory, TextWriter output)
+    {
+        string model = Path.Combine(directory, SavedModel.FileName);
+        Directory.CreateDirectory(directory);
+        ModelPlace place = run.SaveModel(model);
+        if (place.Round != ended.Committed)
+        {
+            string scored = ended.Partial is null ? "was scored and " : "";
+            output.WriteLine($"The model of round {place.Round} was the best, so it {scored}is saved.");
+        }
+
+        output.WriteLine(Screen.Printable($"Written: {model}"));
     }
 
     private static void PrintEnd(ParseResult parsed, RunStatus ended, IReadOnlyList<SiteShare>? shares)
@@ -133,10 +154,17 @@ internal static class StartCommand
         }
     }
 
-    private static string Sentence(RunRow started, bool isPrivate) =>
-        $"run {started.RunId} is {(isPrivate ? "submitted" : "started")}"
-        + (started.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")
-        + (started.IsConcurrent ? " as a concurrent run"
-            : started.IsFirstInQueue ? "" : "; it will begin when the earlier runs have ended or are waiting")
-        + (isPrivate ? ", unless a site declines it for lack of privacy budget" : "");
+    private static string DescribeStart(RunRow started, bool isPrivate)
+    {
+        string verb = isPrivate ? "submitted" : "started";
+        string sites = started.Sites is { } names ? $" with {string.Join(", ", names)}" : "";
+        string turn = started switch
+        {
+            { IsConcurrent: true } => " as a concurrent run",
+            { IsFirstInQueue: true } => "",
+            _ => "; it will begin when the earlier runs have ended or are waiting",
+        };
+        string condition = isPrivate ? ", unless a site declines it for lack of privacy budget" : "";
+        return $"run {started.RunId} is {verb}{sites}{turn}{condition}";
+    }
 }

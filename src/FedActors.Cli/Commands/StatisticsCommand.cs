@@ -11,7 +11,7 @@ internal static class StatisticsCommand
         + "deviations, quantiles and classes, pooled over all sites' tables. Sites send only sums, never rows.",
         "fedactors data statistics --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
-        string name = connection.RunOf(parsed);
+        string name = connection.Attach(parsed).Name;
         FederationStatistics found = Ask(connection, name);
         if (parsed.WantsJson)
         {

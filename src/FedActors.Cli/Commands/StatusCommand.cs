@@ -9,7 +9,7 @@ internal static class StatusCommand
         "fedactors status --kit kits/olga --seed https://seed-2.example:7443 --json") { Options.Run }.Asks((connection, parsed) =>
     {
         string? named = parsed.GetValue(Options.Run);
-        SeedStatus status = named is null && ClusterConnection.NamesSeeds(parsed) ? connection.Status() : connection.LeaderStatus();
+        SeedStatus status = named is null && KitOptions.NamesSeeds(parsed) ? connection.Status() : connection.LeaderStatus();
         if (named is not null && status.Run?.RunId != named)
         {
             RunText.RequireKnown(status, named);

@@ -20,17 +20,18 @@ internal static class SteerCommand
         Options.Run, Deadline, DeadlineMin, DeadlineMax, UploadsMin, MembersMin, Sizing, Adaptive,
     }.Asks((connection, parsed) =>
     {
-        (Steering change, string run) = (ChangeOf(parsed), connection.RunOf(parsed));
-        Steering all = connection.Ask(client => client.SteerAsync(run, change));
+        Steering change = ChangeOf(parsed);
+        using ClusterRun run = connection.Attach(parsed);
+        Steering all = run.Steer(change);
         if (parsed.WantsJson)
         {
             JsonAnswer.Print(all, AdminJson.Default.Steering);
             return;
         }
 
-        bool isHalted = connection.Ask(client => client.StatusOfAsync(run)).Phase is RunPhase.Ended or RunPhase.Paused;
-        Console.Out.WriteLine(Screen.Printable(
-            $"run {run} now has {all}{(isHalted ? $"; to continue it: {CommandText.Of("resume", "--run", run)}" : "")}"));
+        bool isHalted = run.FetchStatus().Phase is RunPhase.Ended or RunPhase.Paused;
+        string next = isHalted ? $"; to continue it: {CommandText.Of("resume", "--run", run.Name)}" : "";
+        Console.Out.WriteLine(Screen.Printable($"run {run.Name} now has {all}{next}"));
         if (all.Note is { } note)
         {
             Console.Out.WriteLine(Screen.Printable($"note: {note}"));

@@ -70,26 +70,26 @@ internal static class SweepCommand
                     + "--tensorboard DIR, and remove the option from this command.");
             }
 
-            SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Ineffective(
+            SettingWarnings.Report(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Ineffective(
                 plan, path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] },
-                    cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
+                    cluster is null ? SettingPlace.Simulate : SettingPlace.Start))), Terminal.Errors);
             var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. rest]), isOnCluster: cluster is not null);
             if (plan.IsOfTrees)
             {
-                using ClusterConnection? remote = cluster is null ? null : ClusterConnection.Open(cluster);
+                using ClusterConnection? remote = cluster is null ? null : ClusterConnection.OpenKit(cluster, Terminal.Errors);
                 var trees = new TreeTrials(path, overrides, remote is null ? null : (remote, cluster!));
                 return session.Execute(trees.Train, trees.CommandOf);
             }
 
             if (cluster is null)
             {
-                SettingWarnings.OfValidation(plan.Options, "a simulated sweep");
+                SettingWarnings.ReportValidation(plan.Options, "a simulated sweep", Terminal.Errors);
                 using var export = new RunExport(plan.Options.Export, trouble => Console.Error.WriteLine($"fedactors: {Screen.Printable(trouble)}"));
                 var simulated = new SimulatedTrials(path, overrides, export);
                 return session.Execute(simulated.Train, simulated.CommandOf);
             }
 
-            using ClusterConnection connection = ClusterConnection.Open(cluster);
+            using ClusterConnection connection = ClusterConnection.OpenKit(cluster, Terminal.Errors);
             var real = new ClusterTrials(connection, path, overrides, plan.Options.Name, cluster, session.Note);
             return session.Execute(real.Train, real.CommandOf);
         });

@@ -25,7 +25,7 @@ internal sealed class DemoCluster : IDisposable
         (_model, _folder, _display, _stop) = (model, folder, display, stop);
         _federation = new(DemoFederation.Run, folder.Root, run: "", [.. DemoSite.All.Select(site => site.Name)]);
         _processes = new(_federation.Local, Hear) { Abort = stop, StopMax = TimeSpan.Zero, Format = null };
-        Connection = ClusterConnection.Open(_federation.Local.OperatorKit);
+        Connection = ClusterConnection.OpenKit(_federation.Local.OperatorKit, Terminal.Errors);
     }
 
     public ClusterConnection Connection { get; }

@@ -127,7 +127,7 @@ internal sealed class DemoStory(DemoCluster cluster, DemoModels models, DemoFold
     }
 
     private ModelPlace FetchModel() =>
-        cluster.Await("the model", () => ModelExportCommand.Fetch(cluster.Connection, Run, round: null, folder.Model));
+        cluster.Await("the model", () => new ClusterRun(cluster.Connection, Run).SaveModel(folder.Model));
 
     private void Record(string name, string? site, string text, int? round = null)
     {

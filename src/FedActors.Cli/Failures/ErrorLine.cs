@@ -3,8 +3,6 @@ namespace FedActors.Cli.Failures;
 /// <summary>Reports an error as one message on standard error and an exit code. FEDACTORS_DEBUG=1 adds the stack trace.</summary>
 internal static class ErrorLine
 {
-    private static string? s_lastWarning;
-
     /// <returns>The exit code for the error.</returns>
     public static int Report(Exception error)
     {
@@ -18,26 +16,16 @@ internal static class ErrorLine
         return CodeOf(cause);
     }
 
-    public static void Warn(IEnumerable<string> sentences)
-    {
-        foreach (string sentence in sentences)
-        {
-            Console.Error.WriteLine($"fedactors: warning: {Screen.Printable(sentence)}");
-        }
-    }
-
-    /// <summary>Warns unless the last such warning was the same, as in a command that polls.</summary>
-    public static void WarnOnce(string sentence) =>
-        Warn(Interlocked.Exchange(ref s_lastWarning, sentence) == sentence ? [] : [sentence]);
+    public static void Warn(IEnumerable<string> sentences) => Terminal.Errors.WarnAll(sentences);
 
     public static void Print(string message) => Console.Error.WriteLine($"fedactors: error: {Screen.Printable(message)}");
 
     private static int CodeOf(Exception cause) => cause switch
     {
         UsageException or HoconException or ArgumentException => ExitCode.Usage,
-        RunEndedException ended => ended.Code,
-        PartialResultException => ExitCode.Expired,
-        MalformedInputException or ProblemException => ExitCode.BadInput,
+        RunEndedException { Run.Outcome: RunOutcome.Declined } => ExitCode.Declined,
+        RunEndedException { Run.Outcome: RunOutcome.Expired } or PartialResultException => ExitCode.Expired,
+        RunEndedException or MalformedInputException or ProblemException => ExitCode.BadInput,
         OperationCanceledException => ExitCode.Interrupted,
         _ => ExitCode.Failed,
     };
@@ -83,27 +71,9 @@ internal static class ExitCode
     public const int Interrupted = 130;
 }
 
-/// <summary>The run that a command waited for has ended without finishing.</summary>
-internal sealed class RunEndedException(RunStatus run) : Exception($"run {run.RunId}: {run.Detail}. What to do: {run.Next}.")
-{
-    public RunStatus Run => run;
-
-    public int Code =>
-        run.Outcome switch
-        {
-            RunOutcome.Declined => ExitCode.Declined,
-            RunOutcome.Expired => ExitCode.Expired,
-            _ => ExitCode.BadInput,
-        };
-}
-
 /// <summary>Thrown after a command has printed and saved a partial result, so that no script takes it for complete.</summary>
 internal sealed class PartialResultException(string message) : Exception(message)
 {
-    /// <inheritdoc cref="ThrowIfPartial"/>
-    public static void WarnIfPartial(string? run, string? cause) =>
-        ErrorLine.Warn(cause is null ? [] : [$"the model of run {run} is a partial result ({cause})."]);
-
     /// <param name="cause">Why the run's result is partial; null if it is not.</param>
     public static void ThrowIfPartial(string run, string? cause)
     {
@@ -114,6 +84,3 @@ internal sealed class PartialResultException(string message) : Exception(message
         }
     }
 }
-
-/// <summary>The command line is invalid. The message explains what is allowed.</summary>
-internal sealed class UsageException(string message) : Exception(message);

@@ -92,13 +92,13 @@ internal static class AuthorityCommands
     public static DocumentedCommand Connected(
         DocumentedCommand command, Action<ParseResult, CertificateAuthority, RelayClient, Registrar> action)
     {
-        command.Add([Authority, .. ClusterConnection.Chosen]);
+        command.Add([Authority, .. KitOptions.Chosen]);
         return command.Does(parsed =>
         {
             var authority = CertificateAuthority.Open(parsed.GetValue(Authority) ?? "ca", ProvisionCommand.Passphrase());
             ErrorLine.Warn(authority.Warnings());
             string beside = Around(authority).OperatorKit;
-            using var connection = ClusterConnection.Open(parsed, defaultKit: Directory.Exists(beside) ? beside : null);
+            using var connection = KitOptions.Open(parsed, defaultKit: Directory.Exists(beside) ? beside : null);
             action(parsed, authority, connection.Relay,
                 new Registrar(authority, connection.Relay, text => ErrorLine.Warn([text])));
         });

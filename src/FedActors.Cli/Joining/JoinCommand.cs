@@ -84,7 +84,7 @@ internal static class JoinCommand
     {
         NodeOptions? node = invitation.Role == PeerRole.Node ? NodeReader.Read(Parse(invitation, settings)) : null;
         SeedProxy? proxy = SeedProxy.Of(node?.Proxy ?? SeedProxy.Environment, Environment.GetEnvironmentVariable);
-        Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, ErrorLine.WarnOnce)
+        Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, Terminal.Errors.WarnOnce)
             .GetAwaiter().GetResult();
         Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
             () => $"the operator, whose `fedactors invite {invitation.Name}` must be running");
@@ -97,7 +97,7 @@ internal static class JoinCommand
         {
             Console.Out.WriteLine(
                 $"The site takes part in every run without a project, unless node.policy in {file} says otherwise.");
-            PermissionNotice.OfSite(node.Rules.Permissions, newcomer.Sites).ToList().ForEach(Console.Out.WriteLine);
+            PermissionNotice.DescribeSite(node.Rules.Permissions, newcomer.Sites).ToList().ForEach(Console.Out.WriteLine);
             OfferProjects(kit, file, approved);
         }
     }
@@ -127,9 +127,9 @@ internal static class JoinCommand
     {
         try
         {
-            using var cluster = ClusterConnection.Open(file, [], []);
+            using var cluster = ClusterConnection.Open(file, [], [], Terminal.Errors);
             new ProjectConsent(cluster.Site!, kit, Console.IsInputRedirected ? null : Console.In, Console.Out)
-                .Ask(cluster.Signer.Projects(cluster), approved);
+                .Ask(cluster.Signer.ListProjects(cluster), approved);
         }
         catch (Exception error) when (error is NoSeedException or ProblemException)
         {

@@ -58,7 +58,7 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
     private string? Conduct(LocalFederation local, CancellationToken stop)
     {
         var progress = new UpProgress(lines, TimeProvider.System, stop) { ShowsSettings = false };
-        using ClusterConnection connection = ClusterConnection.Open(local.OperatorKit);
+        using ClusterConnection connection = ClusterConnection.OpenKit(local.OperatorKit, Terminal.Errors);
         using PageRelay dashboard = PageRelay.Start(connection.Page(), null, 0);
         using var processes =
             new LocalProcesses(local, progress.Show) { Closing = progress.Close, Abort = stop, StopMax = TimeSpan.FromSeconds(1) };

@@ -21,15 +21,15 @@ internal static class LiveSimulation
                 $"{output} holds files that are not from an earlier live run. Name another directory with --out.");
         }
 
-        return new TrainingSession(parsed)
-            .Execute(() => JobOf(parsed, SimulateCommand.Load(path, overrides), path, overrides, output));
+        var terminal = new Terminal(parsed.WantsJson);
+        using var training = new LocalTrainingRun(() => Load(parsed, path, overrides, output), terminal.Messages);
+        return new TrainingSession(parsed, terminal).Execute(training, backend => Describe(backend, path, overrides, output));
     }
 
-    private static TrainingJob JobOf(
-        ParseResult parsed, Scenario scenario, string path, ScenarioOverrides overrides, string output)
+    private static LiveTraining Load(ParseResult parsed, string path, ScenarioOverrides overrides, string output)
     {
+        Scenario scenario = SimulationRunner.LoadScenario(path, overrides, Terminal.Errors);
         TextWriter lines = parsed.WantsJson ? Console.Error : Console.Out;
-        string inVirtualTime = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
         var live = new LiveRun(new LivePlan(scenario, overrides), output, lines, dashboard =>
         {
             lines.WriteLine($"Dashboard: {dashboard.Link} (the link works once)");
@@ -38,17 +38,17 @@ internal static class LiveSimulation
                 PageCommand.Open(dashboard.Link, parsed);
             }
         });
+        return new LiveTraining(scenario, live, path, output);
+    }
+
+    private static TrainingJob Describe(TrainingBackend backend, string path, ScenarioOverrides overrides, string output)
+    {
+        string inVirtualTime = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
         return new TrainingJob
         {
-            // The seed node exports the metrics.
-            Options = scenario.Options with { Run = scenario.Run, Export = new() },
+            Options = backend.Options,
             IsVirtualTime = false,
             ShowsProgress = true,
-            PartitionSvg = scenario.PartitionSvg,
-            DataLines = scenario.DataLines,
-            FleetLines = scenario.FleetLines,
-            ModelPath = Path.Combine(output, LiveRun.ModelName),
-            Train = (log, stop) => live.Play(path, log, stop),
             RepeatCommand = _ => $"{inVirtualTime} --live",
             HowToGoOn = _ => $"The processes were stopped. To start again: {inVirtualTime} --live",
             NextSteps = _ =>
@@ -57,5 +57,26 @@ internal static class LiveSimulation
                 $"{CommandText.Of("simulate", Path.Combine(output, LiveRun.MeasuredName))}   the fleet as this run measured it",
             ],
         };
+    }
+
+    private sealed class LiveTraining(Scenario scenario, LiveRun live, string path, string output) : TrainingBackend
+    {
+        // The seed node exports the metrics.
+        public override FederationOptions Options { get; } = scenario.Options with { Run = scenario.Run, Export = new() };
+
+        public override FederatedTask Task => scenario.Federated;
+
+        public override bool IsVirtualTime => false;
+
+        public override string? PartitionSvg => scenario.PartitionSvg;
+
+        public override IEnumerable<string> FleetLines => scenario.FleetLines;
+
+        public override string ModelPath => Path.Combine(output, LiveRun.ModelName);
+
+        public override UnscoredRun Train(RunLog log, CancellationToken stop) => live.Play(path, log, stop);
+
+        public override (RunEnd End, ModelVector? Model) TrainFold(FederatedTask fold, RunLog log, CancellationToken stop) =>
+            throw new InvariantBrokenException("A live plan has accepted cross-validation.");
     }
 }

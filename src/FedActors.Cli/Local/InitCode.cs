@@ -86,8 +86,9 @@ internal sealed class InitCode(LocalFederation federation)
     private CodeArchive Write(FederationOptions run, CodeArchive packed)
     {
         using var code = new PreparedCode(packed);
-        StartingModel first = OwnCode.Initialise(code, run, AgreedShape, Console.Out).Model.From!;
-        OwnCode.List(run.Model, code.Archive!, Console.Out);
+        MessageSink messages = new Terminal(reservesOutput: false).Messages;
+        StartingModel first = OwnCode.Initialise(code, run, AgreedShape, messages).Model.From!;
+        OwnCode.List(run.Model, code.Archive!, messages);
 
         // If this is interrupted, the next start packs again.
         File.WriteAllText(InKit(Inputs), "");

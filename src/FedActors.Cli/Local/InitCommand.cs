@@ -37,7 +37,7 @@ internal static class InitCommand
             "fedactors init --to trial north south east",
             "fedactors init --to hospitals --host seed.example.org north south")
         {
-            sites, to, host, RunChoice.Chosen, RunChoice.Masks, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
+            sites, to, host, JobOptions.Chosen, JobOptions.Masks, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
@@ -45,14 +45,16 @@ internal static class InitCommand
             RequireEmpty(federation.Root);
             IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
             TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
-            string[] changes = RunChoice.Changes(parsed, parsed.GetValue(set)!);
+            if (parsed.GetValue(host) is not null && parsed.GetValue(noRun) && JobOptions.FindFirstGiven(parsed) is { } idle)
+            {
+                throw new UsageException($"with --host and --no-run, {idle.Name} has no effect. Pass it to `fedactors start`.");
+            }
+
+            RunJob job = JobOptions.Read(parsed, parsed.GetValue(set)!);
             if (parsed.GetValue(host) is { } address)
             {
-                return parsed.GetValue(noRun) && RunChoice.FirstGiven(parsed) is { } idle
-                    ? throw new UsageException(
-                        $"with --host and --no-run, {idle.Name} has no effect. Pass it to `fedactors start`.")
-                    : Print(new InitDeployment(federation, InitHost.Parse(address, parsed.GetValue(port)), named)
-                        .Create(parsed, changes, lifetime));
+                var deployment = new InitDeployment(federation, InitHost.Parse(address, parsed.GetValue(port)), named);
+                return Print(deployment.Create(job, parsed.GetValue(InitClasses.Distinct), lifetime));
             }
 
             if (named is [])
@@ -60,12 +62,12 @@ internal static class InitCommand
                 throw new UsageException("fedactors init needs SITE[=FILE], or --host NAME. See fedactors init --help.");
             }
 
-            IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed, named[0].HasImages);
-            bool needsExample = parsed.GetValue(noRun) && chosen is [] && RunChoice.FileOf(parsed) is null
+            IReadOnlyList<string> chosen = JobSettings.Choose(job, named[0].HasImages);
+            bool needsExample = parsed.GetValue(noRun) && chosen is [] && job.File is null
                 && named.Any(site => site.File is not null);
             var plan = new InitPlan(
-                federation.Name, named, RunChoice.FileOf(parsed), RunChoice.NetworkOf(parsed),
-                [.. needsExample ? ["analysis.kind=describe"] : chosen, .. changes])
+                federation.Name, named, job.File, job.FindOwnNetwork(),
+                [.. needsExample ? ["analysis.kind=describe"] : chosen, .. job.CollectOverrides().Settings])
             {
                 HasRun = !parsed.GetValue(noRun),
             };
@@ -128,7 +130,7 @@ internal static class InitCommand
                 + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "");
         yield return plan.HasRun ? $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}."
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
-        foreach (string line in RunChoice.Visibility(plan.Run))
+        foreach (string line in PermissionNotice.DescribeVisibility(plan.Run))
         {
             yield return line;
         }

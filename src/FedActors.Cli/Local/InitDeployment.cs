@@ -12,20 +12,21 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
     private string SiteList => $"[{string.Join(", ", sites.Select(site => HoconText.Quoted(site.Name)))}]";
 
     /// <summary>Writes the federation, and returns the lines that tell the user how to continue.</summary>
-    /// <param name="changes">The values of <c>--set</c>.</param>
-    public IEnumerable<string> Create(ParseResult parsed, string[] changes, TimeSpan lifetime)
+    public IEnumerable<string> Create(RunJob job, bool hasDistinctClasses, TimeSpan lifetime)
     {
-        RefuseWhatSitesDecide(parsed, [.. changes.Where(each => RunChoice.NetworkOf(parsed) is null || !IsOfPacking(each))]);
+        IReadOnlyList<string> changes = job.CollectOverrides().Settings;
+        OwnNetwork? network = job.FindOwnNetwork();
+        RefuseWhatSitesDecide(hasDistinctClasses, [.. changes.Where(each => network is null || !IsOfPacking(each))]);
         ILookup<bool, string> isOfSeed = changes.ToLookup(setting => setting.StartsWith("seed-node.", StringComparison.Ordinal));
-        string[] settings = FirstRun(parsed, [.. isOfSeed[false]]);
-        OwnNetwork? network = RunChoice.NetworkOf(parsed);
+        string[] settings = FirstRun(job, [.. isOfSeed[false]]);
         FederationOptions? run = settings is [] ? null
-            : SettingWarnings.Read(SettingPlace.Start, RemoteRun.Parse([.. network?.Settings(".") ?? [], .. settings]));
+            : SettingWarnings.Read(
+                SettingPlace.Start, RemoteRun.Parse([.. network?.Settings(".") ?? [], .. settings]), Terminal.Errors);
         string[] notices = run is null ? [] :
         [
             $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.MembersMin), "site")} to join.",
-            .. PermissionNotice.OfRun(run, sites.Count),
-            .. RunChoice.Visibility(run),
+            .. PermissionNotice.DescribeRun(run, sites.Count),
+            .. PermissionNotice.DescribeVisibility(run),
         ];
         InitWriter.AllOrNothing(federation, () =>
         {
@@ -60,13 +61,13 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
             federation.SeedFile, HoconText.Lines(network.Settings(Path.GetDirectoryName(Path.GetFullPath(network.File))!)));
     }
 
-    private void RefuseWhatSitesDecide(ParseResult parsed, string[] changes)
+    private void RefuseWhatSitesDecide(bool hasDistinctClasses, string[] changes)
     {
         string? mistake = sites.FirstOrDefault(site => site.File is not null) is { } given
             ? $"each site names its own data when it joins. Write {given.Name} instead of {given.Name}={given.File}."
             : Array.Find(changes, setting => InitPlan.IsOfNode(setting, hasImages: true)) is { } own
             ? $"each site decides its own settings. A site can set {own.Split('=')[0]} with `fedactors join --set`."
-            : parsed.GetValue(InitClasses.Distinct)
+            : hasDistinctClasses
             ? $"init reads no data, so it cannot list the classes for {InitClasses.Distinct.Name}. State them in data.schema."
             : null;
         if (mistake is not null)
@@ -76,11 +77,11 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
     }
 
     /// <summary>Returns the settings of the run that the seed node starts by itself, if the options describe one.</summary>
-    private string[] FirstRun(ParseResult parsed, string[] changes)
+    private string[] FirstRun(RunJob job, string[] changes)
     {
-        IReadOnlyList<string> chosen = RunChoice.SettingsOf(parsed);
+        IReadOnlyList<string> chosen = JobSettings.Choose(job);
         ConfigSection stated = RemoteRun.Parse([.. chosen, .. changes]);
-        if (RunChoice.FileOf(parsed) is not null || stated.HasValue("model.from"))
+        if (job.File is not null || stated.HasValue("model.from"))
         {
             throw new UsageException("with --host, the seed node cannot read this machine's files. Pass a run file "
                 + "or model.from to `fedactors start` when the sites have joined.");

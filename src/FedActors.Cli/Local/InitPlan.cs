@@ -27,11 +27,12 @@ internal sealed class InitPlan
         (NodeSettings, _runSettings) = ([.. isOfNode[true]], [.. isOfNode[false]]);
         ConfigSection stated = Parse([]);
         UsesSiteData = NeedsSiteData(stated);
-        _defaults = [.. RunDefaults.Unstated(stated, Defaults(stated, name))];
-        _defaults = [.. _defaults, .. RunDefaults.Unstated(stated, Training(stated))];
+        _defaults = [.. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
+        _defaults = [.. _defaults, .. RunDefaults.KeepUnstated(stated, Training(stated))];
         ConfigSection root = Parse(_defaults);
         Run = FederationReader.ReadAlone(root);
-        SettingWarnings.Print(IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run));
+        SettingWarnings.Report(
+            IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run), Terminal.Errors);
         RequireSites();
         if (HasImages)
         {
@@ -176,14 +177,15 @@ internal sealed class InitPlan
         }
 
         int least = ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1);
-        foreach (string setting in RunDefaults.Pacing(stated, Sites.Count, least))
+        foreach (string setting in RunDefaults.ChoosePacing(stated, Sites.Count, least))
         {
             yield return setting;
         }
 
         yield return $"data.centres={Sites.Count}";
         foreach (string setting in UsesSiteData
-            ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? RunDefaults.Data(stated) : [])
+            ? ["data.source=declared"]
+                : _runFile is null && !stated.HasValue("data.source") ? RunDefaults.ChooseGeneratedData(stated) : [])
         {
             yield return setting;
         }
@@ -191,7 +193,7 @@ internal sealed class InitPlan
 
     /// <summary>A user's own run file keeps its meaning.</summary>
     private string[] Training(ConfigSection stated) => _runFile is not null ? []
-        : RunDefaults.Training(
+        : RunDefaults.ChooseTraining(
             setting => Parse([.. _defaults, setting]), isGenerated: !UsesSiteData && !stated.HasValue("data.source"));
 
     /// <summary>Rejects a run that would wait indefinitely for more sites or leave some data partitions unused.</summary>

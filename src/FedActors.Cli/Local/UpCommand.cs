@@ -48,7 +48,7 @@ internal static class UpCommand
         using FileStream held = Lock(federation);
         int port = Prepare(federation, parsed.GetValue(Port));
         using var stop = new StopRequest(StopMax, ExitCode.Interrupted);
-        using ClusterConnection connection = ClusterConnection.Open(federation.OperatorKit);
+        using ClusterConnection connection = ClusterConnection.OpenKit(federation.OperatorKit, Terminal.Errors);
         using PageRelay? dashboard = exits ? null : PageRelay.Start(connection.Page(), null, parsed.GetValue(DashboardPort) ?? 0);
         Console.Out.WriteLine(Screen.Printable($"Starting the seed node at {LocalFederation.AddressOf(port)} and the nodes of "
             + $"{string.Join(", ", federation.Sites)}. Logs: {federation.Logs}. Ctrl-C stops them."));

@@ -9,7 +9,7 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
     public void Show(RunStatus run, bool isStaying)
     {
         CentresSummary? scores =
-            run is { IsStudy: false, Committed: > 0 } ? ClusterResults.AwaitScores(connection, run.RunId, stop) : null;
+            run is { IsStudy: false, Committed: > 0 } ? new ClusterRun(connection, run.RunId).WaitForScores(stop) : null;
         RunStatus shown = run.IsFailing ? run : run with { Next = null };
         Print(["", .. new RunStatusText(shown, scores, StatusCommand.BestOf(connection, run, scores)).Render()]);
         try

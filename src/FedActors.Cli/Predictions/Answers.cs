@@ -4,17 +4,6 @@ namespace FedActors.Cli.Predictions;
 /// <param name="To">The output file, or null for standard output.</param>
 internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, bool WantsJson)
 {
-    /// <summary>The value of <c>--cut-off</c>, or null to predict the most probable class.</summary>
-    public string? CutOff { get; init; }
-
-    public void RequireData()
-    {
-        if (!Path.Exists(Data))
-        {
-            throw new UsageException($"--data is {Data}, which does not exist.");
-        }
-    }
-
     public void RequirePlace()
     {
         if (To is null)
@@ -29,10 +18,17 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         }
     }
 
-    public int Write(IPredictor predictor, ModelCard card, string[] kept, string each)
+    /// <returns>The exit code.</returns>
+    public int Write(Scoring scoring)
     {
-        IReadOnlyList<string> classes = card.Schema!.Label.Classes;
-        predictor = CutOff is null ? predictor : CutOffPredictor.Of(predictor, classes, CutOff);
+        (IPredictor predictor, IReadOnlyList<string> classes) = (scoring.Predictor, scoring.Classes);
+        string[] kept = [.. scoring.KeptColumns];
+        string each = SettingType.Kebab(scoring.Input);
+        if (scoring.PartialTrees is { } partial)
+        {
+            Console.Error.WriteLine(partial.Notice());
+        }
+
         foreach (string warning in predictor.Warnings)
         {
             Console.Error.WriteLine(Screen.Printable($"warning: {warning}"));
@@ -55,7 +51,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
             {
                 IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores, Explains = predictor.Explains,
             };
-            answer.Begin(card);
+            answer.Begin(scoring.Card);
             if (To is null)
             {
                 answer.WriteRows(predictor.Run());

@@ -35,8 +35,7 @@ internal static class EnsembleText
         }
     }
 
-    /// <summary>Warns on standard error, because standard output may hold predictions or JSON.</summary>
-    public static void WarnIfPartial(TreeModelFile file)
+    private static void WarnIfPartial(TreeModelFile file)
     {
         if (file.Partial is { } partial)
         {

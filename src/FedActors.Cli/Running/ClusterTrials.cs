@@ -27,7 +27,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         FederationOptions options = FederationReader.ReadForCluster(ConfigurationLoader.Load(path, settings));
         options = options with { Run = options.Run with { AttemptsMax = Math.Min(options.Run.AttemptsMax, AttemptsMax) } };
         long began = Environment.TickCount64;
-        connection.Start(options);
+        new ClusterRunner(connection).Submit(options, stop);
         RunStatus end = Await(options.Run, stop);
         double seconds = (Environment.TickCount64 - began) / 1e3;
         ModelPlace? kept = end.Committed > 0 && by is not null && by == options.Run.BestBy ? connection.Ask(client => client.ModelAsync(run)) : null;

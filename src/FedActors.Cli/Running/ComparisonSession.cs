@@ -11,8 +11,8 @@ internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
         stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; a comparison of runs cannot be resumed. To repeat "
             + $"it: {repeat}");
         (FederationOptions options, _) = Scenario.ReadOptions(path, overrides);
-        SettingWarnings.Print(table.Ineffective(path, overrides));
-        SettingWarnings.OfValidation(options, "a comparison of runs");
+        SettingWarnings.Report(table.Ineffective(path, overrides), Terminal.Errors);
+        SettingWarnings.ReportValidation(options, "a comparison of runs", Terminal.Errors);
         Say($"{options.Name}: {options.Description}");
         var runs = new List<ComparedRun>();
         PrintRow(table, "", table.Columns.Values);

@@ -25,7 +25,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
             OutputPlace.RequireReport("--report", ReportDirectoryOf(run));
         }
 
-        SettingWarnings.OfValidation((runs.FirstOrDefault(run => run.Options.Validation is not null) ?? scenario).Options, "concurrent runs");
+        SettingWarnings.ReportValidation(
+            (runs.FirstOrDefault(run => run.Options.Validation is not null) ?? scenario).Options, "concurrent runs", Terminal.Errors);
         string slots = Figures.Count(scenario.Cluster.TrainingSlots, "training slot");
         Say($"{scenario.Name}: {runs.Count} runs, {slots} at each site. {scenario.Options.Description}");
         long began = Stopwatch.GetTimestamp();
@@ -78,7 +79,7 @@ internal sealed class ConcurrentSession(ParseResult parsed)
 
         SimulationResult[] results = [];
         using var export = new RunExport(runs[index].Options.Export, Console.Error.WriteLine);
-        export.Of(runs[index].Options, isVirtualTime: true, logs[index], () =>
+        export.Record(runs[index].Options, isVirtualTime: true, logs[index], () =>
             (results = Exported(runs, logs, index + 1, simulate))[index].Summary);
         return results;
     }

@@ -25,14 +25,15 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
             ? null : double.TryParse(target, CultureInfo.InvariantCulture, out double share) && share is > 0 and <= 1
             ? share : throw new UsageException($"--target is {target}; expected an accuracy above 0 and at most 1, such as 0.9.");
         (string Name, IReadOnlyList<string> Settings)[] policies = Combine(named, tries);
-        SettingWarnings.Print(IneffectiveSettings.InAll(Array.ConvertAll(policies, policy => Validate(policy.Settings, named))));
+        SettingWarnings.Report(IneffectiveSettings.InAll(Array.ConvertAll(policies, policy => Validate(policy.Settings, named))),
+            Terminal.Errors);
         FederationOptions options = Scenario.ReadOptions(path, overrides).Options;
         if ((long)policies.Length * (seeds ??= SeedsUsual) > Sweep.TrialsMax)
         {
             throw new UsageException($"a comparison has at most {Sweep.TrialsMax} runs; lower --seeds.");
         }
 
-        DownloadedImages.Require(options.Data, overrides.DataDirectory);
+        DownloadedImages.Require(options.Data, overrides.DataDirectory, Terminal.Errors);
         PolicyResult[] results = PolicyTrials.Run(
             path, overrides, policies, Enumerable.Range(0, seeds.Value).Select(turn => options.Seed + (ulong)turn), Progress,
             stop.Token);

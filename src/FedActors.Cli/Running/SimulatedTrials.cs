@@ -14,7 +14,7 @@ internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, 
         Scenario scenario = _before = Scenario.Load(path, Of(trial) with { Rounds = rounds }, _before);
         string name = $"{scenario.Options.Name}-trial-{trial.Number}{(_trained.Add(trial) ? "" : $"-{rounds}")}";
         var log = new RunLog(() => 0);
-        RunSummary summary = export.Of(scenario.Options with { Name = name }, isVirtualTime: true, log,
+        RunSummary summary = export.Record(scenario.Options with { Name = name }, isVirtualTime: true, log,
             () => ScenarioRun.Run(scenario, log, stop, surveysCentres: by is not (null or ModelMeasure.Accuracy or ModelMeasure.Loss)).Summary);
         stop.ThrowIfCancellationRequested();
 

@@ -1,38 +1,22 @@
-using System.Diagnostics;
-
 namespace FedActors.Cli.Running;
 
-/// <summary>
-/// Executes one training run: loads it, trains with a progress display, writes the report and prints the result.
-/// </summary>
-/// <param name="progress">The path of a <see cref="ProgressFile"/>, or null.</param>
-internal sealed class TrainingSession(ParseResult parsed, string? progress = null) : Session(parsed)
+/// <summary>Follows one training run with a progress display, writes its report and prints its result.</summary>
+/// <param name="terminal">Prints the run's messages.</param>
+internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : Session(parsed)
 {
+    /// <param name="describe">Returns what to say about the run, once it is loaded.</param>
     /// <returns>The exit code.</returns>
-    public int Execute(Func<TrainingJob> load) => Interruptible(stop =>
+    public int Execute(LocalTrainingRun run, Func<TrainingBackend, TrainingJob> describe) => Interruptible(stop =>
     {
         Screen screen = Screen.For(WantsJson);
         stop.SayGoodbye = () => screen.SayAfterAll("stopped; no round has been committed yet.");
-        using ProgressFile? follower = progress is null ? null : new ProgressFile(progress);
-        TrainingJob job = load();
-        foreach (string line in job.DataLines.Concat(WantsJson ? [] : job.FleetLines))
-        {
-            (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(line));
-        }
-
-        var watch = new Stopwatch();
-        var log = new RunLog(() => watch.Elapsed.TotalSeconds);
-        var steps = new TrainingSteps(job, log, (WantsJson ? Console.Error : Console.Out).WriteLine, stop.Token);
-        steps.Prepare();
-        watch.Start();
+        TrainingBackend backend = run.Prepare(stop.Token);
+        TrainingJob job = describe(backend) with { CommittedBefore = backend.CommittedBefore, ModelPath = backend.ModelPath };
+        RunLog log = run.Log;
         int Last() => log.Rows.Count == 0 ? job.CommittedBefore : log.Rows[^1].Round;
         stop.SayGoodbye = () => screen.SayAfterAll($"stopped; {Committed(Last(), job)}\n{job.HowToGoOn(Last())}");
-        RunSummary summary = Exported(screen, job, log, () =>
-        {
-            follower?.Follow(log, job.Rounds);
-            return Run(screen, job, log, steps.Complete);
-        });
-        string? page = WriteReport(job, log, summary, out string? trouble);
+        RunSummary summary = Follow(screen, job, log, () => run.Wait(cancellation: stop.Token).Summary);
+        string? page = WriteReport(job, log, summary, backend, out string? trouble);
         int code = Finish(screen, job, log, summary, page, stop.IsRequested);
         if (trouble is not null)
         {
@@ -44,7 +28,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
     });
 
     // Writes the report. A failure is returned instead of thrown, so that the run's result is still printed.
-    private string? WriteReport(TrainingJob job, RunLog log, RunSummary summary, out string? trouble)
+    private string? WriteReport(TrainingJob job, RunLog log, RunSummary summary, TrainingBackend backend, out string? trouble)
     {
         trouble = null;
         if (ReportDirectory is null)
@@ -55,7 +39,8 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         try
         {
             return ReportWriter.Write(ReportDirectory, ReportContents.Of(
-                job.Options.Run, log, summary, job.Description, job.RepeatCommand(summary), job.IsVirtualTime, job.PartitionSvg));
+                job.Options.Run, log, summary, job.Description, job.RepeatCommand(summary), job.IsVirtualTime,
+                backend.PartitionSvg));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -106,15 +91,14 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         return ExitCode.Done;
     }
 
-    private static RunSummary Exported(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run)
+    private RunSummary Follow(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run)
     {
         // Messages are deferred while the live display is active, so that they do not corrupt it.
         var later = new ConcurrentQueue<string>();
+        terminal.OnExportFailure = screen.Progress == ProgressKind.Live ? later.Enqueue : screen.SayAfterAll;
         try
         {
-            using IDisposable? telemetry = job.IsVirtualTime ? null : Telemetry.Start("fedactors-run", () => job.Name, Environment.GetEnvironmentVariable);
-            using var export = new RunExport(job.Options.Export, screen.Progress == ProgressKind.Live ? later.Enqueue : screen.SayAfterAll);
-            return export.Of(job.Options, job.IsVirtualTime, log, run);
+            return Show(screen, job, log, run);
         }
         finally
         {
@@ -125,7 +109,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         }
     }
 
-    private static RunSummary Run(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run) => screen.Progress switch
+    private static RunSummary Show(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run) => screen.Progress switch
     {
         _ when job.ShowsProgress => run(),
         ProgressKind.Live => new LiveDisplay(screen.ProgressConsole, job, log, TimeProvider.System).Show(run),

@@ -12,16 +12,16 @@ internal static class AuditCommand
             + "log, and a node's kit gives that site's.",
         "fedactors audit --kit kits/olga", "fedactors audit --project heart --kit kits/anna --csv heart.csv")
     {
-        Project, Csv, ClusterConnection.Chosen, Options.Set, Options.Json,
+        Project, Csv, KitOptions.Chosen, Options.Set, Options.Json,
     }.Does(parsed =>
     {
-        SiteRecords? site = ClusterConnection.SiteOf(parsed);
+        SiteRecords? site = KitOptions.FindSite(parsed);
         if (parsed.WantsJson && parsed.GetValue(Csv) is not null)
         {
             throw new UsageException("--csv and --json both choose the format; remove one of them.");
         }
 
-        if (site is not null && ClusterConnection.NamesSeeds(parsed))
+        if (site is not null && KitOptions.NamesSeeds(parsed))
         {
             throw new UsageException("--seed has no effect with a node's kit, whose log is read from its files; remove it.");
         }
@@ -35,7 +35,7 @@ internal static class AuditCommand
 
     private static List<string> Download(ParseResult parsed)
     {
-        using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes: true);
+        using ClusterConnection connection = KitOptions.Open(parsed, isForNodes: true);
         return connection.Ask(async client =>
         {
             List<string> lines = [];

@@ -64,7 +64,8 @@ internal static class CatalogueCommands
             throw new UsageException(PublishedDataSet.TooLarge);
         }
 
-        using ClusterConnection cluster = ClusterConnection.Open(SiteCommand.FileOf(parsed), [], parsed.Settings);
+        using ClusterConnection cluster =
+            ClusterConnection.Open(SiteCommand.FileOf(parsed), [], parsed.Settings, Terminal.Errors);
         PublicationLog.Write(site.State, new(DateTimeOffset.UtcNow, SiteLogEvent.Release, PublicationLog.Kind, summary)
         {
             DataSet = entry.Name, By = parsed.GetValue(By) ?? Environment.UserName, Values = JsonElement.Parse(body),

@@ -42,7 +42,8 @@ internal static class FailureCommand
 
     private static void Send(SiteRecords site, ParseResult parsed, string run, ReleasedFailure failure)
     {
-        using ClusterConnection cluster = ClusterConnection.Open(SiteCommand.FileOf(parsed), [], parsed.Settings);
+        using ClusterConnection cluster =
+            ClusterConnection.Open(SiteCommand.FileOf(parsed), [], parsed.Settings, Terminal.Errors);
         PublicationLog.Write(
             site.State, new(DateTimeOffset.UtcNow, SiteLogEvent.Release, CodeFailures.LogKind, "the error text of the run's code")
             {

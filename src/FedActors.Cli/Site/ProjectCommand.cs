@@ -20,10 +20,10 @@ internal static class ProjectCommand
         Option<string?> authority = Options.Text("--ca", "DIR", "The certificate authority, which knows the people's keys.");
         return new DocumentedCommand("add", "Register a project, or a new version of it.", "fedactors project add heart.conf --ca ca --kit kits/olga")
         {
-            file, authority, ClusterConnection.Chosen, Options.Json,
+            file, authority, KitOptions.Chosen, Options.Json,
         }.Does(parsed =>
         {
-            using ClusterConnection cluster = ClusterConnection.Open(parsed);
+            using ClusterConnection cluster = KitOptions.Open(parsed);
             if (!cluster.Identity.May(Operation.Administer))
             {
                 throw new UsageException($"only an operator can add a project, but this kit belongs to {cluster.Identity}.");
@@ -48,11 +48,11 @@ internal static class ProjectCommand
     private static DocumentedCommand BuildList() => new DocumentedCommand(
         "list", "Show your projects. With a site's kit, also fetch them for approval.", "fedactors project list --kit kits/lyon")
     {
-        ClusterConnection.Chosen, Options.Set, Options.Json,
+        KitOptions.Chosen, Options.Set, Options.Json,
     }.Does(parsed =>
     {
-        using ClusterConnection cluster = ClusterConnection.Open(parsed, isForNodes: true);
-        IReadOnlyList<Project> projects = cluster.Signer.Projects(cluster);
+        using ClusterConnection cluster = KitOptions.Open(parsed, isForNodes: true);
+        IReadOnlyList<Project> projects = cluster.Signer.ListProjects(cluster);
         RequestStatus[]? offered = cluster.Site is { } site ? [.. projects.Select(site.Offer)] : null;
         JsonAnswer.Print(parsed,
             () => new JsonObject { ["projects"] = JsonAnswer.List(projects, JsonOf), ["key"] = cluster.Signer.Member.Key },

@@ -1,102 +1,97 @@
 using System.Text.Json.Nodes;
-using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>Loads, prints and reports analyses for the <c>run</c> and <c>simulate</c> commands.</summary>
-internal abstract class StudySession : Session
+/// <summary>Waits for an analysis or tree run of <c>run</c> or <c>simulate</c>, and prints its result.</summary>
+internal sealed class StudySession(ParseResult parsed) : Session(parsed)
 {
-    /// <exception cref="UsageException">An option that applies only to training is given.</exception>
-    protected StudySession(ParseResult parsed)
-        : base(parsed)
+    /// <param name="formatResume">Returns the command that resumes the run, given further options.</param>
+    /// <returns>The exit code.</returns>
+    public int Execute(InProcessStudy run, Func<string[], string> formatResume) => Follow(run, (result, isInterrupted) =>
     {
-        if (parsed.GetValue(Options.Contributions))
+        bool hasSpentTime = result.End.Reason == RunEndReason.TimeSpent;
+        string command = formatResume(hasSpentTime ? ["--set", "run.time-budget=null"] : []);
+        if (result.Study is not { } study)
         {
-            throw new UsageException(
-                "--contributions measures model updates, but an analysis or tree run has none. Use validation.folds to compare "
-                + "the sites.");
-        }
-    }
-
-    protected StudyFile Load(ConfigSection root, SettingPlace place, ScenarioOverrides changes)
-    {
-        var file = new StudyFile(root, changes, options =>
-            SettingWarnings.Print(IneffectiveSettings.In(place, root, options,
-                place == SettingPlace.Simulate ? ScenarioSettings.Reference : null)));
-        foreach (string note in file.Notes)
-        {
-            (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(note));
+            return Fail(result, Summarise(result), isInterrupted, $"to resume: {command}");
         }
 
-        return file;
-    }
+        Print(result, study, Summarise(result).And("directory", run.Directory.Path));
+        return WriteFiles(() =>
+        {
+            StudyFacts facts = study.Facts with { Command = command };
+            IReadOnlyList<string>? missingWords = result.Options.Data.Csv.Table.MissingWords;
+            foreach (string path in StudyFiles.Write(run.Directory.Path, study.Result, facts, ReportDirectory, missingWords))
+            {
+                Say($"wrote {path}");
+            }
 
-    protected static StudyFacts FactsOf(StudyFile file, StudyHost host, QueryOutcome outcome, string command) =>
-        new(file.Options.Name, host)
+            if (result.Options.Study!.TrainsTrees)
+            {
+                string predict = CommandText.Of("predict", "--model", run.Directory.ModelPath, "--data", "FILE");
+                Say($"predict each row of a table: {predict}");
+            }
+
+            Say($"check the run's {facts.Rounds} rounds: {CommandText.Of("verify", "--store", $"{run.Directory.Store}")}");
+        });
+    });
+
+    /// <param name="command">The command that repeats the simulation.</param>
+    /// <returns>The exit code.</returns>
+    public int Execute(SimulatedStudy run, string command) => Follow(run, (result, isInterrupted) =>
     {
-        Purpose = file.Options.Description is { Length: > 0 } purpose ? purpose : null,
-        Plan = file.Options.Study,
-        Data = file.Options.Data.Request,
-        Permissions = file.Needs.Permissions,
-        Rounds = outcome.End.CommittedRounds,
-        ResultDigest = $"{Sha256Digest.Of(outcome.Result!)}",
-        Command = command,
-    };
+        SimulatedOutcome simulated = run.Simulated;
+        JsonObject summary = Summarise(result).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
+            .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
+        if (result.Study is not { } study)
+        {
+            return Fail(result, summary, isInterrupted, $"start again: {command}");
+        }
+
+        Print(result, study, summary);
+        int code = WriteFiles(() =>
+        {
+            string report = ReportDirectory is null
+                ? $"{command} --report DIR   writes a report"
+                : $"report   {StudyReport.Write(ReportDirectory, study.Result, study.Facts with { Command = command })}";
+            Say($"{result.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; the sites sent "
+                + $"{simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0} bytes");
+            Say(report);
+        });
+        if (result.Outcome == RunOutcome.Expired)
+        {
+            throw new PartialResultException($"the run has ended with a partial result: {result.End.Detail}");
+        }
+
+        return code;
+    });
+
+    /// <param name="finish">Receives the result and whether the user has interrupted the run, and returns the exit code.</param>
+    private static int Follow(LocalStudyRun run, Func<LocalStudyResult, bool, int> finish) => Interruptible(stop =>
+    {
+        stop.SayGoodbye = () => ErrorLine.Print("stopped without a result.");
+        LocalStudyResult result = run.Wait(cancellation: stop.Token);
+        return finish(result, stop.IsRequested);
+    });
 
     /// <summary>Returns the JSON fields that this summary shares with the summary of a training run.</summary>
-    protected static JsonObject SummaryOf(FederationOptions options, RunEnd end, RunOutcome outcome) => new()
+    private static JsonObject Summarise(LocalStudyResult result) => new()
     {
-        ["scenario"] = options.Name,
-        ["seed"] = options.Seed,
-        ["committedRounds"] = end.CommittedRounds,
-        ["endReason"] = end.Reason == RunEndReason.TargetReached ? "finished" : SettingType.Kebab(end.Reason),
-        ["outcome"] = SettingType.Kebab(outcome),
-        ["endDetail"] = end.Detail,
+        ["scenario"] = result.Run,
+        ["seed"] = result.Options.Seed,
+        ["committedRounds"] = result.CommittedRounds,
+        ["endReason"] = result.End.Reason == RunEndReason.TargetReached ? "finished" : SettingType.Kebab(result.End.Reason),
+        ["outcome"] = SettingType.Kebab(result.Outcome),
+        ["endDetail"] = result.End.Detail,
     };
 
-    /// <summary>Prints why the run has no result.</summary>
+    /// <summary>Writes the files after the result is printed, so that the result is not lost if the disk is full.</summary>
     /// <returns>The exit code.</returns>
-    protected int Fail(StudyFile file, JsonObject summary, RunEnd end, StopRequest stop, string howToGoOn)
+    private static int WriteFiles(Action write)
     {
-        if (WantsJson)
-        {
-            Console.Out.WriteLine(summary.ToJsonString());
-        }
-
-        if (end.Reason.IsCutShort())
-        {
-            ErrorLine.Print($"the run has ended without a result: {end.Detail}");
-            return ExitCode.Expired;
-        }
-
-        ErrorLine.Print(end.Reason == RunEndReason.Failed ? file.Locate(end.Detail)
-            : $"stopped without a result: {end.Detail}\n{howToGoOn}");
-        return stop.IsRequested ? ExitCode.Interrupted : ExitCode.Failed;
-    }
-
-    /// <summary>Prints the result before writing its files, so that the result is not lost if the disk is full.</summary>
-    /// <param name="write">Writes the files, and returns lines of text that list them.</param>
-    /// <returns>The exit code.</returns>
-    protected int Show(
-        JsonObject summary, LocalStudy study, byte[] bytes, StopRequest stop, Func<StudyResult, IReadOnlyList<string>> write)
-    {
-        StudyResult result = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
-        SiteComparison[] kept =
-            [.. study.Kept.Select(each => new SiteComparison(each.Site, each.Result)), .. Compare(study, stop)];
-        if (WantsJson)
-        {
-            Console.Out.WriteLine(JsonOf(summary, result, bytes, kept).ToJsonString());
-        }
-
-        foreach (string line in WantsJson ? []
-            : StudyText.Lines(result).Concat(SiteComparisons.Lines(kept)).Prepend("").Append(""))
-        {
-            Say(line);
-        }
-
         try
         {
-            write(result).ToList().ForEach(Say);
+            write();
             return ExitCode.Done;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -106,26 +101,41 @@ internal abstract class StudySession : Session
         }
     }
 
-    private SiteComparison[] Compare(LocalStudy study, StopRequest stop)
+    /// <summary>Prints why the run has no result.</summary>
+    /// <returns>The exit code.</returns>
+    private int Fail(LocalStudyResult result, JsonObject summary, bool isInterrupted, string howToResume)
     {
-        if (study.Deferred.Count == 0)
+        if (WantsJson)
         {
-            return [];
+            Console.Out.WriteLine(summary.ToJsonString());
         }
 
-        string? obstacle = LocalComparisons.Obstacle(study.SiteCount);
-        Say(obstacle is null ? LocalComparisons.Progress : LocalComparisons.Omitted(obstacle));
-        return obstacle is null ? LocalComparisons.Run(study.Deferred, study.Threads, stop.Token) : [];
+        if (result.End.Reason.IsCutShort())
+        {
+            ErrorLine.Print($"the run has ended without a result: {result.End.Detail}");
+            return ExitCode.Expired;
+        }
+
+        ErrorLine.Print(result.Failure ?? $"stopped without a result: {result.End.Detail}\n{howToResume}");
+        return isInterrupted ? ExitCode.Interrupted : ExitCode.Failed;
     }
 
-    private static JsonObject JsonOf(JsonObject summary, StudyResult result, byte[] bytes, SiteComparison[] kept)
+    private void Print(LocalStudyResult result, StoredStudy study, JsonObject summary)
     {
-        foreach ((string name, JsonNode? value) in StudyJson.ToObject(result))
+        if (!WantsJson)
+        {
+            List<string> lines = ["", .. StudyText.Lines(study.Result), .. SiteComparisons.Lines(result.Comparisons), ""];
+            lines.ForEach(Say);
+            return;
+        }
+
+        foreach ((string name, JsonNode? value) in StudyJson.ToObject(study.Result))
         {
             summary[name] = value?.DeepClone();
         }
 
-        return summary.And("resultDigest", $"{Sha256Digest.Of(bytes)}")
-            .And("comparisons", kept.Length == 0 ? null : SiteComparison.ToJson(kept));
+        summary.And("resultDigest", study.Facts.ResultDigest)
+            .And("comparisons", result.Comparisons is [] ? null : SiteComparison.ToJson(result.Comparisons));
+        Console.Out.WriteLine(summary.ToJsonString());
     }
 }

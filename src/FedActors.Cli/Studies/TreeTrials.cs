@@ -32,10 +32,10 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
 
     private static (TreeSummary?, string?) Start(ClusterConnection connection, ConfigSection root, CancellationToken stop)
     {
-        string run = connection.Start(SweepPlan.ReadTrees(root, isOnCluster: true)).RunId;
+        string run = new ClusterRunner(connection).Submit(SweepPlan.ReadTrees(root, isOnCluster: true), stop).Name;
         try
         {
-            StoredStudy study = ClusterResults.Fetch(connection, run, waits: true, stop);
+            StoredStudy study = ClusterResults.WaitForStudy(connection, run, stop);
             return study.Result.Partial is { } partial ? (null, partial.Notice()) : (TreeSummary.Of(study.Result), null);
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.RunEnded)
@@ -46,7 +46,11 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
 
     private (TreeSummary?, string?) Simulate(ConfigSection root, ScenarioOverrides changes, CancellationToken stop)
     {
-        QueryOutcome outcome = SimulatedStudy.Run(new StudyFile(root, changes), path, _ => { }, stop).Simulated.Outcome;
+        // The sweep has already warned of the settings, and prints one line for each trial.
+        var exportFailures = new MessageSink((kind, text) => ErrorLine.Warn(kind == MessageKind.ExportFailure ? [text] : []));
+        using var run = new SimulatedStudy(new LocalJob(path, changes), root, exportFailures) { ComparesSites = false };
+        run.Wait(cancellation: stop);
+        QueryOutcome outcome = run.Simulated.Outcome;
         stop.ThrowIfCancellationRequested();
         return outcome.Result is { } json ? (TreeSummary.Of(json), null) : (null, outcome.End.Detail);
     }

@@ -1,5 +1,5 @@
-using FedActors.Cli.Failures;
 using FedActors.Cli.Joining;
+using FedActors.Core;
 using FedActors.Core.Projects;
 using FedActors.Sites.Records;
 

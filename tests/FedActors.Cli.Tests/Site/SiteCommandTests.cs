@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Cli.Failures;
 using FedActors.Cli.Site;
+using FedActors.Core;
 using FedActors.Sites.Records;
 using FedActors.Sites.Terms;
 using static FedActors.Cli.Tests.Site.TestSite;

@@ -1,0 +1,137 @@
+using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeFiles;
+
+namespace FedActors.Analyses.Inference;
+
+/// <summary>A model file of any kind: boosted trees, a model that an analysis has fitted, or a network.</summary>
+internal sealed class SavedModel
+{
+    /// <summary>The name of the model in a run's directory.</summary>
+    public const string FileName = "model.safetensors";
+
+    private readonly ModelCard? _givenCard;
+
+    private SavedModel(string path, ModelCard card, ModelCard? givenCard)
+    {
+        Path = path;
+        Card = card with { Schema = givenCard?.Schema ?? card.Schema };
+        _givenCard = givenCard;
+    }
+
+    public string Path { get; }
+
+    public ModelCard Card { get; }
+
+    /// <summary>Reads a model's card, but not yet its tensors.</summary>
+    /// <param name="path">A model file, or the directory of a run.</param>
+    /// <param name="schemaFile">A JSON file with the model's columns and classes, or null for those in the model file.</param>
+    /// <exception cref="UsageException">A file does not exist.</exception>
+    /// <exception cref="MalformedInputException">The file is not a model.</exception>
+    public static SavedModel Open(string path, string? schemaFile = null)
+    {
+        path = FindFile(path);
+        using FileStream file = File.OpenRead(path);
+        ModelCard card = ModelCard.Read(SafetensorsReader.ReadNotes(file, path), path);
+        if (schemaFile is null)
+        {
+            return new SavedModel(path, card, givenCard: null);
+        }
+
+        string json = File.ReadAllText(InputFile.Require("--schema", schemaFile));
+        return new SavedModel(path, card, ModelCard.ReadJson(json, schemaFile));
+    }
+
+    /// <summary>Returns the boosted trees, or null if the file holds another kind of model.</summary>
+    public TreeModelFile? ReadTrees()
+    {
+        TreeModelFile? trees = TreeModelFile.Open(Path);
+        if (trees is not null && _givenCard is not null)
+        {
+            throw new UsageException(
+                "--schema does not apply to boosted trees, because the model file lists the columns. Remove the option.");
+        }
+
+        return trees;
+    }
+
+    /// <summary>Returns the model that an analysis has fitted, or null if the file holds another kind of model.</summary>
+    public FittedModel? ReadFitted()
+    {
+        FittedModel? fitted = FittedModelFile.Open(Path);
+        if (fitted is not null && _givenCard is not null)
+        {
+            throw new UsageException("--schema does not apply to a model produced by an analysis, because the model file "
+                + "contains the formula. Remove the option.");
+        }
+
+        return fitted;
+    }
+
+    /// <exception cref="MalformedInputException">The file does not hold a dense network.</exception>
+    public TrainedModel ReadDense() => TrainedModel.Open(Path, _givenCard);
+
+    /// <summary>Returns the last time for which a Cox model predicts survival.</summary>
+    /// <exception cref="UsageException">The model has no common baseline hazard.</exception>
+    public double ReadLastSurvivalTime()
+    {
+        if (ReadFitted()?.Cox?.Baseline is not [.., var last])
+        {
+            throw new UsageException(
+                "--time needs a Cox model with one baseline hazard: fit the model with baseline = \"common\" and no strata.");
+        }
+
+        return last.Time;
+    }
+
+    /// <summary>Whether a network can be run only by the script or module that trained it.</summary>
+    public bool NeedsOwnCode()
+    {
+        if (Card.Architecture is not null || ReadFitted() is not null)
+        {
+            return false;
+        }
+
+        if (Card.Schema?.Picture is not null)
+        {
+            return true;
+        }
+
+        // Another program wrote the file, so its tensors are read as dense layers.
+        if (Card.RunId is null)
+        {
+            return false;
+        }
+
+        // A run that records a schema also records the architecture of a dense network.
+        bool recordsSchema = Card.Schema is not null && _givenCard is null;
+        return recordsSchema || !HasOnlyDenseLayers();
+    }
+
+    private static string FindFile(string path)
+    {
+        string inRun = System.IO.Path.Combine(path, FileName);
+        if (File.Exists(inRun))
+        {
+            return inRun;
+        }
+
+        if (Directory.Exists(path) && Directory.GetFiles(path, "model-*.safetensors") is { Length: > 1 } several)
+        {
+            throw new UsageException(
+                $"{path} contains several models. Specify one: {string.Join(", ", several.Order(StringComparer.Ordinal))}.");
+        }
+
+        return InputFile.Require("--model", path);
+    }
+
+    /// <summary>A user's network can also have a field named layers, with convolutions or with gaps for activations.</summary>
+    private bool HasOnlyDenseLayers()
+    {
+        Dictionary<string, int> ranks = new WeightsFile(Path).Stored.Tensors
+            .Where(tensor => tensor.Dimensions.Length >= 2)
+            .Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
+            .ToDictionary(tensor => tensor.Name, tensor => tensor.Dimensions.Length);
+        return ranks.Count > 0
+            && Enumerable.Range(0, ranks.Count).All(layer => ranks.GetValueOrDefault($"layers.{layer}.weight") == 2);
+    }
+}

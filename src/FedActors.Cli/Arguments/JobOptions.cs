@@ -1,0 +1,75 @@
+namespace FedActors.Cli.Arguments;
+
+/// <summary>The options of <c>init</c> and <c>start</c> that choose what a run computes.</summary>
+internal static class JobOptions
+{
+    private static readonly Option<string?> Label = Options.Text("--label", "COLUMN", "Train a model that predicts this column.");
+
+    private static readonly Option<string?> Model = Options.Text("--model", "KIND|FILE", "With --label: softmax (logistic "
+        + "regression), logistic (the same for two classes), "
+        + "linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
+        + "resnet18, softmax or mlp. With either: your own network, as a .py script, a .dll (TorchSharp) or a .pt file "
+        + "(TorchScript). Alone: a Flower app's folder or an NVFlare script. Your code is sent to the sites, except that init "
+        + "for one machine sends only a script for tables or images, and lets the sites run other code in place. "
+        + "Default: softmax, linear with --regression, or cnn for images.");
+
+    private static readonly Option<string?> Class = Options.Text("--class", "NAME",
+        "With --model FILE.dll: the network's class, if the assembly has several. With an NVFlare script: what creates the "
+        + "initial model, such as model.Net.");
+
+    private static readonly Option<bool> Regression =
+        Options.Flag("--regression", "With --label: predict a number, not a class.");
+
+    private static readonly Option<string?> Analysis = Options.Text("--analysis", "KIND", "Compute statistics instead of "
+        + "training: describe (a table of all columns), glm (regression), cox or kaplan-meier (survival).");
+
+    private static readonly Option<string?> Formula = Options.Text("--formula", "FORMULA", JobSettings.FormulaHelp);
+
+    private static readonly Option<string?> Family = Options.Text("--family", "FAMILY", JobSettings.FamilyHelp);
+
+    private static readonly Option<string?> RunFile = Options.Text("--run", "FILE.conf",
+        "Use your own run file, for example with several analyses or a Python script.");
+
+    static JobOptions()
+    {
+        Model.CompletionSources.Add([.. JobSettings.BuiltInModels]);
+        Analysis.AcceptOnlyFromAmong(JobSettings.Describe, JobSettings.Glm, "cox", "kaplan-meier");
+        Family.AcceptOnlyFromAmong("binomial", "gaussian", "poisson");
+    }
+
+    public static Option<bool> Masks { get; } = Options.Flag("--masks",
+        "Use secure aggregation, so that the seed node sees only the sum of the sites' updates. It needs three sites.");
+
+    public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Class, Regression, Analysis, Formula, Family, RunFile];
+
+    /// <summary>Returns the first of <see cref="Chosen"/> that the user has given, or null.</summary>
+    public static Option? FindFirstGiven(ParseResult parsed) =>
+        Chosen.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
+
+    /// <param name="settings">The values of <c>--set</c>.</param>
+    /// <param name="file">The run file if the command takes one as its argument; otherwise null.</param>
+    public static RunJob Read(ParseResult parsed, IReadOnlyList<string> settings, string? file = null)
+    {
+        if (file is not null && FindFirstGiven(parsed) is { } option)
+        {
+            throw new UsageException(
+                $"{file} and {option.Name} both define the run. Specify only one of them; --set changes a file's settings.");
+        }
+
+        var job = new RunJob
+        {
+            File = file ?? parsed.GetValue(RunFile),
+            Label = parsed.GetValue(Label),
+            IsRegression = parsed.GetValue(Regression),
+            Model = parsed.GetValue(Model),
+            ModelClass = parsed.GetValue(Class),
+            Analysis = parsed.GetValue(Analysis),
+            Formula = parsed.GetValue(Formula),
+            Family = parsed.GetValue(Family),
+            IsMasked = parsed.GetValue(Masks),
+            Overrides = new() { Settings = settings },
+        };
+        JobSettings.RequireOneDefinition(job);
+        return job.File is null ? job : job with { File = ConfigurationFile.Require(job.File) };
+    }
+}

@@ -1,0 +1,119 @@
+namespace FedActors.Runs.Jobs;
+
+/// <summary>The automatic settings of a run that options describe, as <c>path=value</c> settings.</summary>
+internal static class RunDefaults
+{
+    public const string BoundedWait = "run.wait-max=auto";
+
+    private const int FewSites = 5;
+
+    private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
+    private static readonly string[] CohortSizes = ["run.cohort", "run.members-min", "run.uploads-min"];
+    private static readonly string[] FixedCohort =
+        ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
+
+    public static IEnumerable<string> KeepUnstated(ConfigSection stated, IEnumerable<string> defaults) =>
+        defaults.Where(setting => !stated.HasValue(setting.Split('=')[0]));
+
+    /// <summary>
+    /// Generated data for sites without files. The sites share one task and have equally many rows, so a run also learns
+    /// while some of them are absent. There is no partition, because <c>start</c> would warn of it in a copy of the run file.
+    /// </summary>
+    public static string[] ChooseGeneratedData(ConfigSection stated) => stated.HasValue("data.synthetic")
+        ? ["data.source=synthetic", "data.synthetic.examples-max=2000"]
+        :
+        [
+            "data.source=blobs", "data.blobs.classes=10", "data.blobs.features=20", "data.blobs.separation=0.8",
+            "data.blobs.examples=1000", "data.blobs.test-examples=200",
+        ];
+
+    /// <summary>Turns automatic training and compression on where they take effect.</summary>
+    /// <param name="parseWith">Parses the run with one more default.</param>
+    /// <param name="isGenerated">Whether the run uses the generated data of <c>init</c>.</param>
+    public static string[] ChooseTraining(Func<string, ConfigSection> parseWith, bool isGenerated)
+    {
+        const string Automatic = "training.automatic=true";
+        ConfigSection root = parseWith(Automatic);
+        FederationOptions tried = FederationReader.ReadForCluster(root);
+        List<string> settings = [];
+
+        // A client of another framework keeps the plain averaging that it was written for.
+        // What automatic training does with a strategy depends on the strategy, so it must be at hand.
+        if (tried is { IsAutomatic: true, Model.IsAdapted: false }
+            && tried.Strategy.Create(tried.Run.Local) is not RemoteStrategy)
+        {
+            settings.Add(Automatic);
+        }
+
+        settings.AddRange(ChooseLearningRate(tried, isGenerated));
+        if (tried is { Study: null, Run.AllowsAutomaticCompression: true } && !root.HasValue("compression"))
+        {
+            settings.Add("compression.automatic=true");
+        }
+
+        return [.. settings];
+    }
+
+    /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>
+    /// <param name="quorumMin">The lowest quorum to choose.</param>
+    public static IEnumerable<string> ChoosePacing(ConfigSection stated, int sites, int quorumMin)
+    {
+        bool isMasked = stated.String("aggregation.encryption", "none") != "none";
+        quorumMin = Math.Max(quorumMin, isMasked ? SecAggSetting.CohortMin : 1);
+        List<string> settings = [];
+        if (isMasked && sites <= FewSites && !stated.HasValue("privacy"))
+        {
+            // Otherwise a round could not begin with three sites. Among so few, the rate changes nothing else.
+            settings.Add("aggregation.dropout-rate=0");
+        }
+
+        settings.Add($"run.members-min={sites}");
+        bool hasRounds = stated.String("run.mode", "rounds") == "rounds";
+        if (hasRounds && !FixedPacing.Any(path => stated.Bool(path, false)))
+        {
+            settings.Add("run.deadline=auto");
+        }
+
+        if (hasRounds && !FixedCohort.Any(stated.HasValue))
+        {
+            settings.AddRange(SelectAllSites(stated, sites, quorumMin));
+        }
+        else if (!CohortSizes.Any(stated.HasValue))
+        {
+            settings.AddRange([$"run.cohort={sites}", $"run.uploads-min={sites}"]);
+        }
+
+        return settings;
+    }
+
+    /// <summary>At the default rate of 0.1, the first steps of these overshoot, and a short run does not recover.</summary>
+    private static string[] ChooseLearningRate(FederationOptions run, bool isGenerated)
+    {
+        if (run.Run.Automatic is { ChoosesOptimizer: true, Family: not ModelFamily.Own })
+        {
+            return [];
+        }
+
+        if (run.Model.Kind == ModelKind.Resnet18)
+        {
+            return ["training.learning-rate=0.003"];
+        }
+
+        return isGenerated ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
+    }
+
+    private static IEnumerable<string> SelectAllSites(ConfigSection stated, int sites, int quorumMin)
+    {
+        int majority = Math.Min(sites - 1, (sites / 2) + 1);
+        int quorum = Math.Max(quorumMin, Math.Min(majority, stated.Int("run.members-min", sites)));
+        yield return "run.cohort=all";
+        yield return $"run.uploads-min={Math.Min(sites, quorum)}";
+
+        // A user who has asked for fewer sites does not want the run to wait for the others' turn.
+        int members = stated.Int("run.members-min", 1);
+        if (!stated.HasValue("run.members-min") || members >= sites)
+        {
+            yield return $"run.shift-min={Math.Max(quorumMin, Math.Max(members, stated.Int("run.uploads-min", 1)))}";
+        }
+    }
+}

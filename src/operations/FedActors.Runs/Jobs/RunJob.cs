@@ -1,0 +1,46 @@
+namespace FedActors.Runs.Jobs;
+
+/// <summary>
+/// What a run computes, wherever it executes. One of <see cref="File"/>, <see cref="Label"/> and <see cref="Analysis"/> defines
+/// the run, or <see cref="Model"/> alone. <see cref="JobSettings"/> turns the choices into settings.
+/// </summary>
+internal sealed record RunJob
+{
+    /// <summary>The path of a run file.</summary>
+    public string? File { get; init; }
+
+    /// <summary>The column that a model predicts.</summary>
+    public string? Label { get; init; }
+
+    /// <summary>Whether <see cref="Label"/> is a number instead of a class.</summary>
+    public bool IsRegression { get; init; }
+
+    /// <summary>The kind of a built-in model, or the path of the user's own network.</summary>
+    public string? Model { get; init; }
+
+    /// <summary>The class of the user's own network.</summary>
+    public string? ModelClass { get; init; }
+
+    /// <summary>The kind of analysis: describe, glm, cox or kaplan-meier.</summary>
+    public string? Analysis { get; init; }
+
+    /// <summary>The analysis's model in R's notation.</summary>
+    public string? Formula { get; init; }
+
+    /// <summary>The family of a glm: binomial, gaussian or poisson.</summary>
+    public string? Family { get; init; }
+
+    /// <summary>Whether the run uses secure aggregation, whatever its file says.</summary>
+    public bool IsMasked { get; init; }
+
+    /// <summary>Changes to the settings that follow from the other members.</summary>
+    public ScenarioOverrides Overrides { get; init; } = new();
+
+    /// <summary>Returns <see cref="Overrides"/>, preceded by the setting for <see cref="IsMasked"/>.</summary>
+    public ScenarioOverrides CollectOverrides() =>
+        IsMasked ? Overrides with { Settings = ["aggregation.encryption=secagg-plus", .. Overrides.Settings] } : Overrides;
+
+    /// <summary>Returns the network that <see cref="Model"/> names, or null if it names a built-in model or nothing.</summary>
+    public OwnNetwork? FindOwnNetwork() =>
+        Model is null || JobSettings.BuiltInModels.Contains(Model) ? null : OwnNetwork.Find(Model, ModelClass);
+}

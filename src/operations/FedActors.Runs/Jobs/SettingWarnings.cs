@@ -1,0 +1,26 @@
+namespace FedActors.Runs.Jobs;
+
+/// <summary>Warns of each setting that has no effect where the run executes.</summary>
+internal static class SettingWarnings
+{
+    public static void Report(IEnumerable<IneffectiveSetting> settings, MessageSink messages) =>
+        messages.WarnAll(settings.Select(setting => $"{setting}"));
+
+    /// <param name="mode">The name of a mode that simulates several runs, and so does not cross-validate.</param>
+    public static void ReportValidation(FederationOptions options, string mode, MessageSink messages)
+    {
+        if (options is { Validation: not null, Study: null })
+        {
+            messages.Warn($"validation.folds has no effect in {mode}. To cross-validate, simulate a single run.");
+        }
+    }
+
+    /// <summary>Reads a run's settings, and warns of those that have no effect in the given place.</summary>
+    public static FederationOptions Read(SettingPlace place, ConfigSection root, MessageSink messages)
+    {
+        bool needsNoStrategy = place is SettingPlace.Start or SettingPlace.AnyFile;
+        FederationOptions options = needsNoStrategy ? FederationReader.ReadForCluster(root) : FederationReader.ReadAlone(root);
+        Report(IneffectiveSettings.In(place, root, options), messages);
+        return options;
+    }
+}

@@ -1,0 +1,126 @@
+using FedActors.Computations.InProcess;
+
+namespace FedActors.Runs.Local;
+
+/// <summary>Performs the steps of an analysis or tree run when its life cycle asks for them: agree on columns, compute.</summary>
+internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
+{
+    private LocalStudyResult? _result;
+
+    /// <summary>Whether each site then fits a model on its own rows, for comparison.</summary>
+    public bool ComparesSites { get; init; } = true;
+
+    protected MessageSink Messages => messages;
+
+    protected abstract StudyHost Host { get; }
+
+    /// <summary>The number of regions that the sites are grouped into, or 0 for none. It is read after the tables.</summary>
+    protected virtual int Regions => 0;
+
+    public static void RefuseContributions(bool areMeasured)
+    {
+        if (areMeasured)
+        {
+            throw new UsageException("--contributions measures model updates, but an analysis or tree run has none. Use "
+                + "validation.folds to compare the sites.");
+        }
+    }
+
+    public override LocalStudyResult Wait(Action<RoundRow>? onRound = null, CancellationToken cancellation = default)
+    {
+        using CancellationTokenSource stop = LinkToStop(cancellation);
+        return _result ??= Execute((_, happened) => ReportRound(happened, onRound), stop.Token);
+    }
+
+    public override ModelPlace SaveModel(string file, CancellationToken cancellation = default)
+    {
+        StoredStudy study = _result?.Study ?? throw RefuseMissingModel();
+        return StudyFiles.WriteModel(file, study, _result.Options.Data.Csv.Table.MissingWords);
+    }
+
+    protected abstract StudyFile LoadTables();
+
+    /// <param name="observe">Receives the events of the rounds.</param>
+    protected abstract QueryOutcome Compute(
+        FederationOptions options, LocalStudy study, Action<Instant, RunEvent> observe, CancellationToken stop);
+
+    /// <summary>Adds to the facts of a result what only this place knows.</summary>
+    protected virtual StudyFacts CompleteFacts(StudyFacts facts) => facts;
+
+    private LocalStudyResult Execute(Action<Instant, RunEvent> observe, CancellationToken stop)
+    {
+        StudyFile file = LoadTables();
+        FederationOptions options = file.Options;
+        RunKind kind = options.Study!.TrainsTrees ? RunKind.Trees : RunKind.Analysis;
+        var lifecycle = new LocalLifecycle(options.Name, kind, new RunPlan(RunPlan.OfAnalysis));
+        LocalStudy? study = null;
+        QueryOutcome? outcome = null;
+        lifecycle.Perform(step =>
+        {
+            switch (step)
+            {
+                case RunStep.FixCohort:
+                    study = file.Agree(Regions);
+                    return null;
+                case RunStep.Compute:
+                    outcome = Compute(options, study!, observe, stop);
+                    return outcome.End;
+                default:
+                    return null;
+            }
+        });
+
+        var result = new LocalStudyResult(options, outcome!.End, lifecycle.Outcome);
+        if (outcome.Result is not { } bytes)
+        {
+            return result with { Failure = outcome.End.Reason == RunEndReason.Failed ? file.Locate(outcome.End.Detail) : null };
+        }
+
+        StudyResult estimates = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
+        return result with
+        {
+            Study = new StoredStudy(estimates, CollectFacts(file, outcome.End, bytes)),
+            Comparisons = [.. study!.Kept.Select(each => new SiteComparison(each.Site, each.Result)), .. Compare(study, stop)],
+        };
+    }
+
+    private StudyFacts CollectFacts(StudyFile file, RunEnd end, byte[] result) => CompleteFacts(new(file.Options.Name, Host)
+    {
+        Purpose = file.Options.Description is { Length: > 0 } purpose ? purpose : null,
+        Plan = file.Options.Study,
+        Data = file.Options.Data.Request,
+        Permissions = file.Needs.Permissions,
+        Rounds = end.CommittedRounds,
+        ResultDigest = $"{Sha256Digest.Of(result)}",
+    });
+
+    private SiteComparison[] Compare(LocalStudy study, CancellationToken stop)
+    {
+        if (!ComparesSites || study.Deferred.Count == 0)
+        {
+            return [];
+        }
+
+        if (LocalComparisons.Obstacle(study.SiteCount) is { } obstacle)
+        {
+            messages.ReportProgress(LocalComparisons.Omitted(obstacle));
+            return [];
+        }
+
+        messages.ReportProgress(LocalComparisons.Progress);
+        return LocalComparisons.Run(study.Deferred, study.Threads, stop);
+    }
+}
+
+internal sealed record LocalStudyResult(FederationOptions Options, RunEnd End, RunOutcome Outcome)
+    : RunResult(Options.Name, Outcome, End.CommittedRounds)
+{
+    /// <summary>The estimates or trees, and how they were computed; null if the run has no result.</summary>
+    public StoredStudy? Study { get; init; }
+
+    /// <summary>How each site's own model compares with the federation's.</summary>
+    public IReadOnlyList<SiteComparison> Comparisons { get; init; } = [];
+
+    /// <summary>Why the run has failed, with the line of the run file if one is at fault; null if it has not failed.</summary>
+    public string? Failure { get; init; }
+}

@@ -1,0 +1,48 @@
+using FedActors.Computations.InProcess;
+
+namespace FedActors.Runs.Local;
+
+/// <summary>Computes an analysis or trees with the simulated network and faults that the run file describes.</summary>
+internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSink messages) : LocalStudyRun(messages)
+{
+    private ClusterOptions? _cluster;
+    private SimulatedOutcome? _simulated;
+
+    /// <summary>The virtual time and the traffic of the run.</summary>
+    public SimulatedOutcome Simulated => _simulated ?? throw new InvalidOperationException("The run has not ended.");
+
+    protected override StudyHost Host => StudyHost.Simulation;
+
+    protected override int Regions => _cluster!.Regions;
+
+    protected override StudyFile LoadTables()
+    {
+        var file = new StudyFile(root, job.Overrides, SettingPlace.Simulate, Messages);
+        FederationOptions options = file.Options;
+        RunOptions allSites = options.Run with { CohortSize = options.Data.Centres, Encryption = null };
+        _cluster = ScenarioReader.Read(root, options with { Run = allSites }, Path.GetDirectoryName(Path.GetFullPath(job.File))!);
+        HostSettings.RejectUnknown(root);
+        return file;
+    }
+
+    protected override QueryOutcome Compute(
+        FederationOptions options, LocalStudy study, Action<Instant, RunEvent> observe, CancellationToken stop)
+    {
+        var computation = new SimulatedComputation(study.Source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
+        {
+            Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = options.Configuration,
+        };
+        var exported = new ExportedRun { Options = options, IsVirtualTime = true };
+        using TreeProgress? progress = TreeProgress.Follow(study, exported, progressPath: null, Messages);
+        if (progress is not null)
+        {
+            observe += progress.Observe;
+        }
+
+        _simulated = SimulatedQueries.Run(_cluster!, computation, observe, stop);
+        progress?.End(_simulated.Outcome);
+        return _simulated.Checkpoint is { } checkpoint
+            ? _simulated.Outcome with { Result = study.Source.FinishEarly(checkpoint) }
+            : _simulated.Outcome;
+    }
+}

@@ -1,0 +1,64 @@
+using System.Diagnostics;
+using FedActors.Computations.InProcess;
+
+namespace FedActors.Runs.Local;
+
+/// <summary>
+/// Reports the progress of boosted trees trained in this process to the caller, the progress file and the exporters.
+/// </summary>
+internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageSink messages) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    private readonly RunExports _exports = BeginExports(run, messages);
+    private long _shownAt = Stopwatch.GetTimestamp();
+    private int _iteration;
+
+    /// <summary>Starts reporting a study's progress. Returns null if the study does not train trees.</summary>
+    public static TreeProgress? Follow(LocalStudy study, ExportedRun run, string? progressPath, MessageSink messages)
+    {
+        if (!run.Options.Study!.TrainsTrees)
+        {
+            return null;
+        }
+
+        ProgressFile? file = progressPath is null ? null : new ProgressFile(progressPath, messages);
+        var progress = new TreeProgress(run, file, messages);
+        study.Observe = progress.Observe;
+        return progress;
+    }
+
+    public void Observe(Instant now, RunEvent happened) => _exports.Observe(now, happened);
+
+    public void Observe(IterationReport report)
+    {
+        if (report.Iteration <= _iteration)
+        {
+            return;
+        }
+
+        _iteration = report.Iteration;
+        _exports.Iterate(report);
+        file?.Write(report);
+        if (Stopwatch.GetElapsedTime(_shownAt) >= Interval)
+        {
+            _shownAt = Stopwatch.GetTimestamp();
+            messages.ReportProgress(IterationText.Of(report));
+        }
+    }
+
+    public void End(QueryOutcome outcome) => _exports.End(outcome.End, outcome.Result is { } json ? TreeSummary.Of(json) : null);
+
+    public void Dispose()
+    {
+        _exports.Dispose();
+        file?.Dispose();
+    }
+
+    private static RunExports BeginExports(ExportedRun run, MessageSink messages)
+    {
+        var exports = RunExports.Of(run.Options.Export, Environment.GetEnvironmentVariable, messages.ReportExportFailure);
+        exports.Begin(run);
+        return exports;
+    }
+}

@@ -1,0 +1,278 @@
+using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeExports;
+using FedActors.Analyses.TreeFiles;
+
+namespace FedActors.Runs.Models;
+
+/// <summary>Writes a model from a file or from a cluster in a given format.</summary>
+/// <param name="destination">The output file, or the output folder for <see cref="ModelFormat.Peft"/>.</param>
+/// <param name="stated">The format; null to infer it from the destination's extension.</param>
+internal sealed class ModelExporter(string destination, ModelFormat? stated, MessageSink messages)
+{
+    private readonly string _extension = Path.GetExtension(destination).ToLowerInvariant();
+
+    /// <summary>The format of a model other than trees.</summary>
+    private ModelFormat Format => stated ?? _extension switch
+    {
+        ".onnx" => ModelFormat.Onnx,
+        ".xgboost" => ModelFormat.XGBoost,
+        _ => ModelFormat.Safetensors,
+    };
+
+    /// <summary>Checks that the destination can be written, before anything is read or downloaded.</summary>
+    public void RequireDestination()
+    {
+        if (Format == ModelFormat.Peft)
+        {
+            OutputPlace.RequireDirectory("--to", destination);
+            return;
+        }
+
+        OutputPlace.RequireFile("--to", destination);
+    }
+
+    /// <summary>Trees belong to no round, so the model of a given round is never written in their format.</summary>
+    public void RequireFormatFor(int? round)
+    {
+        if (stated == ModelFormat.XGBoost && round is not null)
+        {
+            throw RefuseXGBoost();
+        }
+    }
+
+    /// <exception cref="UsageException">The model cannot be written in this format.</exception>
+    public ExportedModel Export(SavedModel model)
+    {
+        if (Format == ModelFormat.Peft)
+        {
+            var adapted = new WeightsFile(model.Path);
+            string file = PeftExport.Write(adapted, destination, model.Path, messages);
+            return new ExportedModel(Identify(adapted), file, Format);
+        }
+
+        if (model.ReadTrees() is { } trees)
+        {
+            return WriteTrees(trees, facts: null);
+        }
+
+        if (stated == ModelFormat.XGBoost)
+        {
+            throw RefuseXGBoost();
+        }
+
+        if (model.ReadFitted() is { } fitted)
+        {
+            return WriteFitted(fitted);
+        }
+
+        if (Format != ModelFormat.Onnx && new WeightsFile(model.Path) is { Roles: not null } own)
+        {
+            // FedActors cannot evaluate a script's model, so its tensors are copied unchanged.
+            (own.Stored with { Notes = own.Notes }).Save(destination);
+            return new ExportedModel(Identify(own), destination, ModelFormat.Safetensors);
+        }
+
+        TrainedModel dense = model.ReadDense();
+        ModelFormat written = WriteDense(dense);
+        return new ExportedModel(Identify(dense.Card, dense.Digest), destination, written);
+    }
+
+    /// <param name="round">Null for the run's final model.</param>
+    /// <exception cref="UsageException">The model cannot be written in this format.</exception>
+    public ExportedModel Export(ClusterRun run, int? round, CancellationToken cancellation = default)
+    {
+        RequireFormatFor(round);
+        var fetcher = new ModelFetcher(run.Cluster, cancellation);
+        if (Format == ModelFormat.Peft)
+        {
+            return WriteAdapter(run.Cluster.Ask(client => client.ModelAsync(run.Name, round, cancellation)), fetcher);
+        }
+
+        if (run.FindNetwork(round, cancellation) is { } network)
+        {
+            return WriteNetwork(network, fetcher);
+        }
+
+        StoredStudy study = run.FetchStudySoFar(cancellation);
+        if (TreeModelFile.Of(study.Result) is { } trees)
+        {
+            return WriteTrees(trees, study.Facts);
+        }
+
+        return Format == ModelFormat.XGBoost ? throw RefuseXGBoost() : WriteFitted(StudyFiles.RequireOneModel(study));
+    }
+
+    /// <param name="cause">Why the model is a partial result; null if it is not.</param>
+    public static void WarnIfPartial(string? run, string? cause, MessageSink messages)
+    {
+        if (cause is not null)
+        {
+            messages.Warn($"the model of run {run} is a partial result ({cause}).");
+        }
+    }
+
+    private static UsageException RefuseXGBoost() =>
+        new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
+
+    private ExportedModel WriteNetwork(ModelPlace network, ModelFetcher fetcher)
+    {
+        if (Format == ModelFormat.XGBoost)
+        {
+            throw RefuseXGBoost();
+        }
+
+        string fetched = Format == ModelFormat.Onnx ? $"{destination}.safetensors" : destination;
+        fetcher.SaveNetwork(network, fetched);
+        WarnIfPartial(network.RunId, network.Partial, messages);
+        if (Format == ModelFormat.Onnx)
+        {
+            WriteDense(TrainedModel.Open(fetched));
+            File.Delete(fetched);
+        }
+
+        return new ExportedModel(network, destination, Format);
+    }
+
+    private ExportedModel WriteAdapter(ModelPlace network, ModelFetcher fetcher)
+    {
+        string fetched = $"{Path.TrimEndingDirectorySeparator(Path.GetFullPath(destination))}.{Guid.NewGuid():N}";
+        Directory.CreateDirectory(Path.GetDirectoryName(fetched)!);
+        try
+        {
+            fetcher.SaveNetwork(network, fetched);
+            WarnIfPartial(network.RunId, network.Partial, messages);
+            string file = PeftExport.Write(new WeightsFile(fetched), destination, $"the model of run {network.RunId}", messages);
+            return new ExportedModel(network, file, Format);
+        }
+        finally
+        {
+            File.Delete(fetched);
+        }
+    }
+
+    /// <returns>The format that was written.</returns>
+    private ModelFormat WriteDense(TrainedModel model)
+    {
+        if (Format != ModelFormat.Onnx)
+        {
+            DurableFile.Replace(destination, model.Write, isDurable: false);
+            return ModelFormat.Safetensors;
+        }
+
+        StudyFiles.WriteFile(destination, OnnxExport.Write(model));
+        WarnOfDerivedColumns(model.Card.Schema);
+        return ModelFormat.Onnx;
+    }
+
+    private ExportedModel WriteFitted(FittedModel model)
+    {
+        var place = new ModelPlace(model.Card.RunId ?? "", 0, $"{ModelFile.Digest(FittedModelFile.TensorOf(model))}", "");
+        if (Format != ModelFormat.Onnx)
+        {
+            StudyFiles.WriteFile(destination, FittedModelFile.Write(model));
+            return new ExportedModel(place, destination, ModelFormat.Safetensors) { IsOfStudy = true };
+        }
+
+        StudyFiles.WriteFile(destination, FittedOnnx.Write(model));
+        WarnOfDerivedColumns(model.Schema);
+        if (string.Join(", ", FittedOnnx.WideInputs(model)) is { Length: > 0 } wide)
+        {
+            messages.ReportStatus($"note: these inputs are float64, because float32 is not precise enough for them: {wide}");
+        }
+
+        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
+    }
+
+    /// <param name="facts">The facts of the run on a cluster, or null if the trees come from a file.</param>
+    private ExportedModel WriteTrees(TreeModelFile trees, StudyFacts? facts)
+    {
+        if (trees.Partial is { } partial)
+        {
+            messages.ReportStatus(partial.Notice());
+        }
+
+        ModelFormat format = stated is null && _extension == ".json" ? ModelFormat.XGBoost : Format;
+        StudyFiles.WriteFile(destination, format switch
+        {
+            ModelFormat.XGBoost => XGBoostJson.Write(trees),
+            ModelFormat.Onnx => TreeOnnx.Write(trees),
+            _ => trees.ToBytes(),
+        });
+        if (format != ModelFormat.Safetensors)
+        {
+            WarnOfDerivedColumns(trees.Schema);
+        }
+
+        var place = new ModelPlace(facts?.Run ?? "", 0, $"{trees.Digest}", "") { Partial = facts?.Partial };
+        return new ExportedModel(place, destination, format)
+        {
+            IsOfStudy = true,
+            ReaderModule = format == ModelFormat.XGBoost ? WriteXGBoostModule(trees) : null,
+        };
+    }
+
+    private string WriteXGBoostModule(TreeModelFile trees)
+    {
+        string module = Path.Combine(Path.GetDirectoryName(destination) ?? "", XGBoostJson.ModuleName);
+        DurableFile.Replace(module, XGBoostJson.WriteModule, isDurable: false);
+        string[] renamed =
+        [
+            .. trees.Model.Features.Zip(XGBoostJson.FeatureNames(trees.Model))
+                .Where(each => each.First.Name != each.Second)
+                .Select(each => $"\"{each.First.Name}\" to \"{each.Second}\""),
+        ];
+        if (renamed is not [])
+        {
+            messages.ReportStatus("note: XGBoost does not allow '[', ']' or '<' in feature names, so the export renames "
+                + string.Join(", ", renamed));
+        }
+
+        return module;
+    }
+
+    private void WarnOfDerivedColumns(Schema? schema)
+    {
+        Dictionary<string, string> features = DerivedColumn.Parse(schema?.Derived)
+            .Where(derived => DataRequest.Names(schema!.Columns.Select(column => column.Name), derived.Name))
+            .ToDictionary(derived => derived.Name, derived => $"{derived.Expression}");
+        if (features.Count > 0)
+        {
+            messages.Warn("this format cannot carry data.derive, so compute these columns before you call the model: "
+                + DerivedColumn.Describe(features));
+        }
+    }
+
+    private ModelPlace Identify(WeightsFile model) =>
+        Identify(ModelCard.Read(model.Notes, model.Path), new TensorFile(model.Stored.Tensors).Digest());
+
+    private ModelPlace Identify(ModelCard card, Sha256Digest digest)
+    {
+        WarnIfPartial(card.RunId, card.Partial, messages);
+        return new ModelPlace(card.RunId ?? "", card.Round ?? 0, $"{digest}", "") { Partial = card.Partial };
+    }
+}
+
+internal enum ModelFormat
+{
+    Safetensors,
+
+    /// <summary>Takes a table's raw columns as inputs.</summary>
+    Onnx,
+
+    /// <summary>XGBoost's JSON, for boosted trees.</summary>
+    XGBoost,
+
+    /// <summary>The adapter of a peft model, as a folder.</summary>
+    Peft,
+}
+
+/// <param name="Place">The model's run, round and digest. The run is empty if it is unknown.</param>
+/// <param name="File">The file with the model's numbers.</param>
+internal sealed record ExportedModel(ModelPlace Place, string File, ModelFormat Format)
+{
+    /// <summary>Whether the model is the result of an analysis or tree run, and so belongs to no round.</summary>
+    public bool IsOfStudy { get; init; }
+
+    /// <summary>The Python module that reads tables for an XGBoost model; otherwise null.</summary>
+    public string? ReaderModule { get; init; }
+}

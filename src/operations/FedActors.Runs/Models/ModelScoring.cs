@@ -1,0 +1,111 @@
+namespace FedActors.Runs.Models;
+
+/// <summary>
+/// Applies a model of any kind. A network that FedActors cannot evaluate itself gets a trainer process; all other models need
+/// only <see cref="Scoring.Open"/>.
+/// </summary>
+internal static class ModelScoring
+{
+    /// <param name="training">
+    /// The configuration that names the model's script or module, or null. A model file never names code, so that opening a file
+    /// from someone else cannot run any.
+    /// </param>
+    /// <exception cref="UsageException">The request does not fit the model, or its data do not exist.</exception>
+    /// <exception cref="MalformedInputException">The model or the data are unusable.</exception>
+    public static Scoring Open(SavedModel model, PredictionRequest request, ConfigSection? training, MessageSink messages)
+    {
+        if (model.ReadTrees() is not null)
+        {
+            return Scoring.Open(model, request);
+        }
+
+        Scoring.RequireFit(model, request, hasTrees: false);
+        return FindTrainer(model, training, messages) is { } trainer
+            ? OpenInTrainer(model, trainer, request, messages)
+            : Scoring.Open(model, request);
+    }
+
+    /// <summary>Returns the options that specify the model's trainer, or null if FedActors runs the model itself.</summary>
+    private static FederationOptions? FindTrainer(SavedModel model, ConfigSection? training, MessageSink messages)
+    {
+        if (training is not null && ReadRun(training) is { Model.IsOfProcess: true } run)
+        {
+            WarnOfOtherCode(model.Card, run, messages);
+            return UseTrainedSettings(model.Card, run, messages);
+        }
+
+        if (model.NeedsOwnCode())
+        {
+            throw new MalformedInputException(model.Path, "this model needs your script or module, but the model file does not "
+                + "identify it. Specify the configuration used for training with --config FILE.conf.");
+        }
+
+        return NetworkScorer.OptionsOf(model.Card.Architecture);
+    }
+
+    private static FederationOptions ReadRun(ConfigSection root) =>
+        root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadForCluster(root);
+
+    private static void WarnOfOtherCode(ModelCard card, FederationOptions run, MessageSink messages)
+    {
+        if (card.Code is not { } digest || run.Model is not { IsAdapted: false, CodeFile: { } file })
+        {
+            return;
+        }
+
+        if (!CodePacker.HasDigest(run.Model, digest))
+        {
+            string export = CommandText.Of("model", "export", "--run", card.RunId ?? "NAME", "--format", "code", "--to", "DIR");
+            messages.Warn($"{file} with its modules, model.files and model.class is not the code that trained this model "
+                + $"({ShownText.Shorten(digest, 12, "")}), so the predictions may be wrong. To get that code: {export}");
+        }
+    }
+
+    /// <summary>The weights fit only the settings of their training. A value can name a file, so they are shown.</summary>
+    private static FederationOptions UseTrainedSettings(ModelCard card, FederationOptions run, MessageSink messages)
+    {
+        if (card.Settings is not { } trained || trained == run.Model.Settings)
+        {
+            return run;
+        }
+
+        messages.Warn($"the code gets the model.settings that the model file records: {trained}. To override one, set it in "
+            + "trainer.settings.");
+        return run with { Model = run.Model with { Settings = trained } };
+    }
+
+    private static Scoring OpenInTrainer(SavedModel model, FederationOptions run, PredictionRequest request, MessageSink messages)
+    {
+        InputFile.RequireFileOrDirectory("--data", request.Data);
+        (Schema schema, InputKind input) = FindSchema(model.Card, run);
+        var network = NetworkScorer.Open(model.Path, schema, run, messages.ReportStatus);
+        try
+        {
+            IPredictor predictor = input == InputKind.Line
+                ? new TextPredictor(run.Data.Text, InputFile.Require("--data", request.Data), network.Scores.Score)
+                : network.Scores.Open(request.Data, request.Table, [.. request.KeptColumns]);
+            return new Scoring(predictor, model.Card with { Schema = schema }, input, request, network);
+        }
+        catch
+        {
+            network.Dispose();
+            throw;
+        }
+    }
+
+    private static (Schema Schema, InputKind Input) FindSchema(ModelCard card, FederationOptions run)
+    {
+        bool isText = run.Model.Kind == ModelKind.Lstm || run.Data.Source == DataSource.Text;
+        if (card.Schema is null && isText)
+        {
+            return (TextPredictor.SchemaOf(run.Data.Text), InputKind.Line);
+        }
+
+        Schema schema = card.Schema ?? NetworkScorer.ImageSchemaOf(run) ?? throw new UsageException(
+            "the model file does not describe the model's inputs and classes. Give them with "
+            + """--schema FILE.json, such as {"label":"class","picture":[1,28,28],"classes":["no","yes"]} for images; """
+            + "docs/reference/output-files.md#model-files has an example for tables. If the run's configuration names the "
+            + "images, --config FILE.conf is enough.");
+        return (schema, schema.Picture is null ? InputKind.Row : InputKind.Image);
+    }
+}

@@ -1,0 +1,46 @@
+namespace FedActors.Runs.Models;
+
+/// <summary>Writes a model's adapter as a directory that <c>from_pretrained</c> in the PEFT library can load.</summary>
+internal static class PeftExport
+{
+    /// <param name="source">A description of where the model came from, for error messages.</param>
+    /// <returns>The path of the file with the adapter's tensors.</returns>
+    /// <exception cref="MalformedInputException">
+    /// The model has no adapter, or the run also trained tensors outside the adapter.
+    /// </exception>
+    public static string Write(WeightsFile model, string directory, string source, MessageSink messages)
+    {
+        if (model.Roles is not { Adapter: { } adapter } roles)
+        {
+            throw new MalformedInputException(
+                source, "the file does not contain a peft adapter. For future runs, pass a peft model with one active adapter "
+                    + "to fedactors.tasks and, on a cluster, create the initial model with \"fedactors model first\". To get "
+                    + "the adapter from this file, or if you use prompt tuning, call fedactors.load(model, "
+                    + "FILE).save_pretrained(FOLDER) in Python.");
+        }
+
+        if (adapter.Lacks.Except(roles.Buffers).ToArray() is [_, ..] trained)
+        {
+            throw new MalformedInputException(source, $"the run also trained {TensorPatterns.Some(trained, 3)}, which the "
+                + "adapter does not include. List their modules in the adapter's modules_to_save, or export the whole model "
+                + "with --format safetensors.");
+        }
+
+        if (adapter.Lacks is [_, ..] buffers)
+        {
+            messages.Note($"the adapter does not include the buffers {TensorPatterns.Some(buffers, 3)}. If training changes "
+                + "them, list their modules in the adapter's modules_to_save.");
+        }
+
+        Dictionary<string, StoredTensor> named =
+            model.Stored.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
+        StoredTensor FindTensor(string name) => named.GetValueOrDefault(name)
+            ?? throw new MalformedInputException(source, $"the adapter tensor {name} is missing. Export the model again.");
+        StoredTensor[] tensors = [.. adapter.Names.Select(pair => FindTensor(pair.Key).Named(pair.Value))];
+        string file = Path.Combine(Directory.CreateDirectory(directory).FullName, "adapter_model.safetensors");
+        new TensorFile(tensors, new Dictionary<string, string> { ["format"] = "pt" }).Save(file);
+        DurableFile.Replace(Path.Combine(directory, "adapter_config.json"), stream =>
+            stream.Write(Encoding.UTF8.GetBytes(adapter.Config)), isDurable: false);
+        return file;
+    }
+}

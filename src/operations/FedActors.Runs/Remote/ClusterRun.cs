@@ -1,0 +1,182 @@
+namespace FedActors.Runs.Remote;
+
+/// <summary>A run on a cluster. It continues whether or not this process follows it.</summary>
+internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
+{
+    private static readonly TimeSpan ScoresPause = TimeSpan.FromMilliseconds(100);
+
+    public ClusterConnection Cluster => cluster;
+
+    public string Name => name;
+
+    public RunStatus FetchStatus(CancellationToken cancellation = default) =>
+        cluster.Ask(client => client.StatusOfAsync(name, cancellation));
+
+    public override ClusterResult Wait(Action<RoundRow>? onRound = null, CancellationToken cancellation = default)
+    {
+        ClusterResult result = WaitForEnd(onRound, advice: null, cancellation);
+        if (!result.HasResult)
+        {
+            return result;
+        }
+
+        if (result.Status.IsStudy)
+        {
+            return result with { Study = ClusterResults.WaitForStudy(cluster, name, cancellation) };
+        }
+
+        CentresSummary scores = WaitForScores(cancellation);
+        cancellation.ThrowIfCancellationRequested();
+        return result with { Scores = scores };
+    }
+
+    /// <summary>Like <see cref="Wait"/>, but fetches neither scores nor estimates.</summary>
+    /// <param name="advice">A line to add to the first report of a wait.</param>
+    public ClusterResult WaitForEnd(Action<RoundRow>? onRound, string? advice, CancellationToken cancellation)
+    {
+        var poller = new ClusterPoller(cluster.Messages) { Advice = advice };
+        int lastRound = 0;
+        return poller.Poll(() =>
+        {
+            RunStatus status = cluster.Ask(client => client.NextStatusAsync(name, cancellation));
+            while (onRound is not null && lastRound < status.Committed && FetchRounds(lastRound + 1) is [_, ..] rounds)
+            {
+                rounds.ToList().ForEach(onRound);
+                lastRound = rounds[^1].Round;
+            }
+
+            if (status.Phase == RunPhase.Ended)
+            {
+                return new ClusterResult(status);
+            }
+
+            if (status.Lifecycle is null)
+            {
+                // A seed node of an earlier release answers at once.
+                cancellation.WaitHandle.WaitOne(ClusterPoller.RetryPause);
+            }
+
+            if (IsStalled(status))
+            {
+                poller.ReportWait($"run {name}: {RunText.Explain(status, status.Detail!, status.Next)}");
+            }
+
+            return null;
+        }, cancellation);
+
+        IReadOnlyList<RoundRow> FetchRounds(int from) =>
+            cluster.Ask(client => client.RoundsAsync(name, from, cancellation: cancellation));
+    }
+
+    /// <summary>Waits until the sites have scored the model of the ended run, as far as they will.</summary>
+    /// <param name="impatience">Ends the wait with the scores that are there.</param>
+    public CentresSummary WaitForScores(CancellationToken impatience = default)
+    {
+        var poller = new ClusterPoller(cluster.Messages);
+        return poller.Poll(() =>
+        {
+            CentresSummary scores = cluster.Ask(client => client.CentresAsync(name, CancellationToken.None));
+            if (!scores.IsScoring || impatience.WaitHandle.WaitOne(ScoresPause))
+            {
+                return scores;
+            }
+
+            poller.ReportWait($"run {name} is waiting for its sites to score the model on their test rows");
+            return null;
+        }, CancellationToken.None);
+    }
+
+    public override void Stop(CancellationToken cancellation = default) =>
+        cluster.Ask(client => client.WishAsync(name, RunWish.Stop, cancellation));
+
+    public override void Pause(CancellationToken cancellation = default) =>
+        cluster.Ask(client => client.WishAsync(name, RunWish.Pause, cancellation));
+
+    public override void Resume(int? membersMin = null, int? uploadsMin = null, CancellationToken cancellation = default)
+    {
+        var order = new WishOrder(RunFilter.WordFor(RunWish.Run), membersMin, uploadsMin);
+        if (cluster.Ask(client => client.WishAsync(name, order, cancellation)) != order)
+        {
+            throw new UnsupportedByRunnerException($"run {name} was resumed, but --members-min and --uploads-min were ignored "
+                + "because the seed nodes run an earlier release. Upgrade the seed nodes.");
+        }
+    }
+
+    public override Steering Steer(Steering change, CancellationToken cancellation = default) =>
+        cluster.Ask(client => client.SteerAsync(name, change).WaitAsync(cancellation));
+
+    /// <summary>Starts the run again with other sites.</summary>
+    /// <returns>The new run, or this run if it has ended with a partial result instead.</returns>
+    public RunRow Restart(RestartOrder order, CancellationToken cancellation = default) =>
+        cluster.Ask(client => client.RestartAsync(name, order, cancellation));
+
+    public override ModelPlace SaveModel(string file, CancellationToken cancellation = default)
+    {
+        if (FindNetwork(round: null, cancellation) is not { } network)
+        {
+            return StudyFiles.WriteModel(file, FetchStudySoFar(cancellation));
+        }
+
+        new ModelFetcher(cluster, cancellation).SaveNetwork(network, file);
+        return network;
+    }
+
+    /// <summary>Returns where a round's network is kept, or null if the run's model is in the result of an analysis.</summary>
+    /// <param name="round">Null for the best round if the run tracks one, and otherwise the last.</param>
+    public ModelPlace? FindNetwork(int? round, CancellationToken cancellation = default)
+    {
+        try
+        {
+            return cluster.Ask(client => client.ModelAsync(name, round, cancellation));
+        }
+        catch (ProblemException error) when (error.Problem.Reason == Reasons.NoResult && round is null)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the result of an analysis, or the trees that the run has grown so far.</summary>
+    public StoredStudy FetchStudySoFar(CancellationToken cancellation = default) =>
+        cluster.Ask(client => client.ResultSoFarAsync(name, StoredStudyJson.Default.StoredStudy).WaitAsync(cancellation));
+
+    /// <summary>Whether the status says what holds the run up.</summary>
+    private static bool IsStalled(RunStatus run) =>
+        run.Detail is not null && (run.Lifecycle != LifecycleKind.Running || run.IsFailing || run.Phase == RunPhase.Collecting);
+}
+
+/// <summary>A run that this process has submitted.</summary>
+internal sealed class StartedClusterRun(ClusterConnection cluster, RunRow row, FederationOptions options)
+    : ClusterRun(cluster, row.RunId)
+{
+    /// <summary>The seed node's answer to the submission.</summary>
+    public RunRow Row => row;
+
+    /// <summary>The run's settings before it was signed.</summary>
+    public FederationOptions Options => options;
+}
+
+/// <param name="Status">The status of the ended run.</param>
+internal sealed record ClusterResult(RunStatus Status)
+    : RunResult(Status.RunId, ReadOutcome(Status), Status.Committed)
+{
+    /// <summary>Whether the run has finished, or has a partial result.</summary>
+    public bool HasResult => Outcome == RunOutcome.Finished || Status.Partial is not null;
+
+    /// <summary>The sites' scores of a trained network; otherwise null.</summary>
+    public CentresSummary? Scores { get; init; }
+
+    /// <summary>The result of an analysis or tree run; otherwise null.</summary>
+    public StoredStudy? Study { get; init; }
+
+    /// <exception cref="RunEndedException">The run has neither finished nor a partial result.</exception>
+    public ClusterResult RequireResult() => HasResult ? this : throw new RunEndedException(Status);
+
+    /// <summary>A seed node of an earlier release reports no outcome.</summary>
+    private static RunOutcome ReadOutcome(RunStatus ended) => ended switch
+    {
+        { Outcome: { } outcome } => outcome,
+        { IsFailing: true } => RunOutcome.Failed,
+        { Wish: RunWish.Stop } => RunOutcome.Stopped,
+        _ => RunOutcome.Finished,
+    };
+}

@@ -1,0 +1,78 @@
+namespace FedActors.Runs.Remote;
+
+/// <summary>Executes runs on a cluster. The caller owns the connection.</summary>
+internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
+{
+    private const int RunsSearched = 1000;
+
+    /// <summary>Whether a run starts at once, beside the active runs. Otherwise it is queued.</summary>
+    public bool IsConcurrent { get; init; }
+
+    public override StartedClusterRun Start(RunJob job, CancellationToken cancellation = default)
+    {
+        if (job.Overrides is not { DataDirectory: null, Threads: null, Folder: null })
+        {
+            throw new UnsupportedByRunnerException(
+                "on a cluster, each node has its own data and threads. Remove these overrides.");
+        }
+
+        return Submit(new RunComposer(cluster, cancellation).Compose(job), cancellation);
+    }
+
+    /// <summary>Packs the code of a run whose settings are complete, signs the run, and uploads and submits it.</summary>
+    public StartedClusterRun Submit(FederationOptions run, CancellationToken cancellation = default)
+    {
+        if (run.Data.Sql.Query is not null)
+        {
+            throw new MalformedInputException("data.sql.query", SqlSettings.OnlyAtSites);
+        }
+
+        if (IsConcurrent && cluster.LeaderStatus() is { Runs: null } earlier)
+        {
+            throw new MalformedInputException(
+                "--now",
+                $"seed node {earlier.Seed} runs an earlier release ({earlier.Software}), which supports only one run at a time. "
+                + "Upgrade the seed nodes, or remove --now to queue the run.");
+        }
+
+        using var upload = new RunUpload(cluster, cancellation);
+        FederationOptions prepared = upload.Prepare(run);
+        FederationOptions signed = cluster.Signer.Sign(prepared, cluster);
+        upload.Send(prepared);
+
+        // A request that is cancelled halfway may still start a run, of which the caller would have no handle.
+        cancellation.ThrowIfCancellationRequested();
+        RunRow row = RunSubmission.Send(signed, cluster.Messages, Send, SignWithoutCode);
+        return new StartedClusterRun(cluster, row, run);
+
+        FederationOptions SignWithoutCode() =>
+            cluster.Signer.Sign(prepared with { Model = prepared.Model with { Code = null } }, cluster);
+    }
+
+    /// <summary>Returns a handle of a run that was started earlier.</summary>
+    /// <param name="name">Null for the queue's current run, or for its newest run if it has no current one.</param>
+    public ClusterRun Attach(string? name, CancellationToken cancellation = default) =>
+        new(cluster, name ?? FindCurrentRun(cancellation));
+
+    private RunRow Send(string settings) =>
+        cluster.Ask(client => IsConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings));
+
+    private string FindCurrentRun(CancellationToken cancellation)
+    {
+        SeedStatus status = cluster.LeaderStatus();
+        if (RunText.OthersUnderWay(status) is { } others)
+        {
+            cluster.Messages.Warn(others);
+        }
+
+        if (status.Run is { } current)
+        {
+            return current.RunId;
+        }
+
+        var filter = new RunFilter { Limit = RunsSearched };
+        return cluster.Ask(client => client.RunsAsync(filter, cancellation)).LastOrDefault(run => !run.IsConcurrent)?.RunId
+            ?? throw new UsageException("the cluster has no run yet in its queue. Start one with `fedactors start FILE.conf`, or "
+                + "name a concurrent run with --run.");
+    }
+}

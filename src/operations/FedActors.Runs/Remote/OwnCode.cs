@@ -1,0 +1,136 @@
+namespace FedActors.Runs.Remote;
+
+/// <summary>What <c>start</c> and <c>init</c> both do with a user's code, and what they report about it.</summary>
+internal static class OwnCode
+{
+    /// <summary>Lists every file that the sites will receive.</summary>
+    public static void List(ModelOptions model, CodeArchive code, MessageSink messages)
+    {
+        int width = code.Files.Max(file => file.Name.Length);
+        messages.Inform($"Packed code {code.Digest}:");
+        foreach (CodeFile file in code.Files)
+        {
+            string note = file switch
+            {
+                { Name: CodeEntry.FileName } => ", generated: how the code is started",
+                { Name: ServerRecord.FileName } => ", generated: what its server asks of the sites",
+                { Text: null } => ", binary",
+                _ => "",
+            };
+            string size = Figures.Count(file.Content.Length, "byte");
+            messages.Inform($"  {file.Name.PadRight(width)}  {size}{note}");
+        }
+
+        if (DescribeOmissions(model, code) is { } notice)
+        {
+            messages.Inform(notice);
+        }
+    }
+
+    /// <summary>Runs the code until it has built its model. Returns the run with that model, unless it names its own.</summary>
+    /// <param name="agreed">Returns the shape of the sites' examples. It is called only if nothing else gives that.</param>
+    public static FederationOptions Initialise(
+        PreparedCode code, FederationOptions run, Func<InputShape> agreed, MessageSink messages)
+    {
+        if (run.Model.From is not null)
+        {
+            Try(code, run, messages);
+            return run;
+        }
+
+        InputShape? shape = code.NeedsShape(run) ? FindShape(run) ?? agreed() : null;
+        string size = Figures.Count(Run(code, run, shape, messages), "parameter");
+        messages.Inform($"Made the initial model{(shape is null ? "" : $" for {shape}")}: {size}.");
+        StartingModel first = new StartingModel(code.InitialModel).Identified(out _);
+        return run with { Model = run.Model with { From = first, MadeFor = shape?.ToString() } };
+    }
+
+    /// <summary>Checks code whose initial model is given, as far as that needs neither data nor the sites.</summary>
+    private static void Try(PreparedCode code, FederationOptions run, MessageSink messages)
+    {
+        if (run.Model.IsAdapted)
+        {
+            // Each site compares the recorded protections with the run, under its own waivers.
+            TrainerOptions waiving = run.Trainer with { WaivedProtections = TrainerSettings.Protections };
+            code.Run(run with { Trainer = waiving }, shape: null, _ => { });
+            return;
+        }
+
+        bool isSent = run.Model.Code is not { IsRequired: false };
+        if (isSent && PreparedCode.GetsRows(run))
+        {
+            InputShape? shape = FindShape(run);
+            if (shape is not null || !code.NeedsShape(run))
+            {
+                Run(code, run, shape, messages);
+                return;
+            }
+        }
+
+        code.RequireSyntax(run);
+    }
+
+    private static int Run(PreparedCode code, FederationOptions run, InputShape? shape, MessageSink messages)
+    {
+        try
+        {
+            return code.Run(run, shape, messages.ReportStatus);
+        }
+        catch (MalformedInputException error)
+        {
+            throw new MalformedInputException(
+                $"{(run.Model.From is null ? "making the initial model" : "trying the code")} on this machine",
+                code.InOwnFolder(error.Message, run.Model) + Advise(code, run));
+        }
+    }
+
+    private static string Advise(PreparedCode code, FederationOptions run)
+    {
+        if (code.Archive is { } packed && DescribeOmissions(run.Model, packed) is { } notice)
+        {
+            return $" {notice}";
+        }
+
+        if (code.IsConfined(run))
+        {
+            return " It ran in the sandbox, as at the sites: without the network, and with only its own files "
+                + "(docs/protect/sandbox.md). If the sites allow more, say so with "
+                + "--set trainer.sandbox.files=[PATH] or trainer.sandbox.kind=none.";
+        }
+
+        return run.Data.Source == DataSource.None && !run.Model.IsAdapted
+            ? " If the code needs a site's data to start, give it a sample here, or set model.from." : "";
+    }
+
+    private static InputShape? FindShape(FederationOptions run) =>
+        run.Data.Source == DataSource.Declared ? InputShape.StatedBy(run.Data) : MeasureGeneratedShape(run);
+
+    private static InputShape MeasureGeneratedShape(FederationOptions run)
+    {
+        ExampleSet like = ExampleLoader.Load(run, null).Train[0];
+        return new(like.FeatureCount, like.ClassCount, like.TargetCount, like.Picture?.ToArray());
+    }
+
+    private static string? DescribeOmissions(ModelOptions model, CodeArchive code)
+    {
+        Omission[] omitted = [.. CodePacker.ListOmissions(model)];
+        List<string> sentences =
+        [
+            .. omitted.GroupBy(each => each.Reason, each => each.Name)
+                .Select(names => $"Left out, because {names.Key}: {Cells.List([.. names])}."),
+        ];
+        string[] named = [.. CodePacker.LeftOut(model, code).Except(omitted.Select(each => each.Name))];
+        if (named is not [])
+        {
+            sentences.Add($"Left out, although the code names them: {string.Join(", ", named)}.");
+        }
+
+        if (sentences is [])
+        {
+            return null;
+        }
+
+        return $"{string.Join(' ', sentences)} If the sites need one and may see it, add it to model.files, as in "
+            + "--set 'model.files=[NAME]'.";
+    }
+}

@@ -1,0 +1,141 @@
+using System.Diagnostics;
+
+namespace FedActors.Runs.Remote;
+
+/// <summary>Turns a job into the settings of a cluster's run. A job without a file gets defaults for its sites.</summary>
+internal sealed class RunComposer(ClusterConnection cluster, CancellationToken cancellation)
+{
+    // A seed node that has just started or taken over reads its store first.
+    private static readonly TimeSpan LoadingMax = TimeSpan.FromSeconds(10);
+
+    // Nodes may have been started just before the run.
+    private static readonly TimeSpan ConnectingMax = TimeSpan.FromSeconds(5);
+
+    public FederationOptions Compose(RunJob job)
+    {
+        IReadOnlyList<string> chosen = JobSettings.Choose(job);
+        if (job.File is null && chosen is [])
+        {
+            throw new UsageException("fedactors start needs FILE.conf, or options that say what to compute: --label COLUMN "
+                + "trains a model, --model cnn classifies images, and --analysis KIND computes statistics.");
+        }
+
+        List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
+        FederationOptions run = job.File is { } file
+            ? ReadFile(ConfigurationLoader.Load(file, changes), cluster.Messages)
+            : AddDefaults(new RemoteRun([.. chosen, .. job.FindOwnNetwork()?.Settings(".") ?? [], .. changes]));
+        if (job.File is null || job.IsMasked)
+        {
+            PermissionNotice.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);
+        }
+
+        return run;
+    }
+
+    /// <summary>Bounds the run's waits unless the file has its own value, which may be null.</summary>
+    public static FederationOptions ReadFile(ConfigSection root, MessageSink messages)
+    {
+        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, messages);
+        return root.IsStated("run.wait-max") ? run : run with { Run = run.Run.WithAutomaticWait() };
+    }
+
+    private FederationOptions AddDefaults(RemoteRun plan)
+    {
+        if (plan.BringsCode)
+        {
+            RunUpload.RequireSupport(cluster);
+        }
+
+        IReadOnlyList<string>? listed = cluster.Signer.FindSites(plan.Project, cluster);
+        int sites = listed?.Count ?? CountKnownSites();
+
+        // A researcher cannot see which names other people's runs have taken.
+        string name = $"{plan.Kind}-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
+        ConfigSection root = RemoteRun.Parse(plan.Complete(name, sites));
+        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, cluster.Messages);
+        PermissionNotice.DescribeRun(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);
+        if (run.Study is null)
+        {
+            if (run.Run.SelectsAll && !plan.StatesSiteCount)
+            {
+                run = run with { Run = run.Run with { MembersMin = CountFirstSites(run.Run, listed) } };
+            }
+
+            cluster.Messages.ReportStatus(DescribeBeginning(run));
+        }
+
+        if (plan.BringsCode && RunCode.NamedBy(run.Model) is { } code)
+        {
+            run = run with { Model = run.Model with { Code = code with { IsRequired = true } } };
+        }
+
+        return run;
+    }
+
+    private static string DescribeBeginning(FederationOptions run)
+    {
+        string text =
+            $"The run begins with {Figures.Count(run.Run.MembersMin, "site")}, and each round needs {run.Run.UploadsMin}.";
+        if (run.Data is not { Request.Label: null, Source: DataSource.Declared })
+        {
+            return text;
+        }
+
+        text += " Without --label, it expects image folders.";
+        return run.Model.IsOfSiteCode ? $"{text} If your code loads its own data, add --set data.source=none." : text;
+    }
+
+    /// <summary>Returns the number of sites to begin with: those that are online if they form a quorum, and else all.</summary>
+    /// <param name="listed">The sites of the run's project, or null for all sites.</param>
+    private int CountFirstSites(RunOptions run, IReadOnlyList<string>? listed)
+    {
+        long began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            IReadOnlyList<string> allOffline = cluster.Ask(client => client.StatusAsync(cancellation)).OfflineSites ?? [];
+            string[] offline = [.. allOffline.Intersect(listed ?? allOffline)];
+            if (offline is [])
+            {
+                return run.MembersMin;
+            }
+
+            int online = run.MembersMin - offline.Length;
+            if (online < Math.Max(run.UploadsMin, Steering.MaskedMin(run)))
+            {
+                cluster.Messages.ReportStatus($"The run waits for sites that are offline: {Cells.List(offline)}.");
+                return run.MembersMin;
+            }
+
+            if (Stopwatch.GetElapsedTime(began) > ConnectingMax)
+            {
+                cluster.Messages.Warn($"the run begins without the sites that are offline: {string.Join(", ", offline)}. They "
+                    + $"join when they return. To wait for all sites, start a run with --set run.members-min={run.MembersMin}.");
+                return online;
+            }
+
+            cancellation.WaitHandle.WaitOne(ClusterPoller.RetryPause);
+        }
+    }
+
+    private int CountKnownSites()
+    {
+        long began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            SeedStatus status = cluster.Ask(client => client.StatusAsync(cancellation));
+            if (status.KnownSites is { } count)
+            {
+                return count;
+            }
+
+            if (Stopwatch.GetElapsedTime(began) > LoadingMax)
+            {
+                throw new MalformedInputException($"seed node {status.Seed}", "it does not report how many sites there are, "
+                    + $"because the cluster has no leader or runs an earlier release ({status.Software}). See `fedactors "
+                    + "status`, or describe the run in a file.");
+            }
+
+            cancellation.WaitHandle.WaitOne(ClusterPoller.RetryPause);
+        }
+    }
+}

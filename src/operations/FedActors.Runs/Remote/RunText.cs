@@ -1,0 +1,64 @@
+namespace FedActors.Runs.Remote;
+
+/// <summary>Messages about a cluster's runs, shared by several operations.</summary>
+internal static class RunText
+{
+    /// <summary>Returns why a run is waiting or how it ended, since when, and what to do.</summary>
+    public static string Explain(RunLife run, string detail, string? next)
+    {
+        string text = detail;
+        if (IsWaitingOrPaused(run) && run.Since is { } since)
+        {
+            text += $" (since {since.ToLocalTime():yyyy-MM-dd HH:mm:ss})";
+        }
+
+        if (run.WaitEnds is { } ends)
+        {
+            text += $". The wait runs out at {ends.ToLocalTime():yyyy-MM-dd HH:mm:ss} (run.wait-max)";
+        }
+
+        return next is null ? text : $"{text}. What to do: {next}";
+    }
+
+    /// <summary>
+    /// Returns a warning if a command without <c>--run</c> would apply to an ended or waiting run while other runs are still
+    /// active; otherwise null.
+    /// </summary>
+    public static string? OthersUnderWay(SeedStatus status)
+    {
+        if (status.Run is not { } current)
+        {
+            return null;
+        }
+
+        string applies = $"--run was not given, so this command applies to run {current.RunId}";
+        string[] active = [.. status.Concurrent.Where(run => run.Phase != RunPhase.Ended).Select(run => run.RunId)];
+        if (current.Phase == RunPhase.Ended && active is not [])
+        {
+            return $"{applies}, which has ended. Still active: {string.Join(", ", active)}; select one with --run.";
+        }
+
+        if (IsWaitingOrPaused(current) && status.Concurrent.FirstOrDefault(run => !run.IsConcurrent) is { } passing)
+        {
+            return $"{applies}, which is {RunFilter.WordFor(current.Lifecycle)}, and not to run {passing.RunId}.";
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Rejects a <c>--run</c> value other than the current run if the seed node is too old to select runs by name.
+    /// </summary>
+    public static void RequireKnown(SeedStatus status, string run)
+    {
+        if (status.Runs is null && status.Run?.RunId != run)
+        {
+            throw new MalformedInputException(
+                "--run",
+                $"seed node {status.Seed} runs an earlier release ({status.Software}), which reports only on its current run. "
+                + "Remove --run, or upgrade the seed nodes.");
+        }
+    }
+
+    private static bool IsWaitingOrPaused(RunLife run) => run.Lifecycle is LifecycleKind.Waiting or LifecycleKind.Paused;
+}

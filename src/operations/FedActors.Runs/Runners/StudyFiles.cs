@@ -1,0 +1,68 @@
+using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeFiles;
+
+namespace FedActors.Runs.Runners;
+
+/// <summary>Writes the output of an analysis or tree run: the result as JSON, the models and the report.</summary>
+internal static class StudyFiles
+{
+    /// <param name="report">The report's directory, or null to use a subfolder of the output directory.</param>
+    /// <param name="missingWords">The strings that denote missing values in the tables, which <c>predict</c> needs.</param>
+    /// <returns>The paths of the files to show to the user.</returns>
+    public static IReadOnlyList<string> Write(
+        string directory, StudyResult result, StudyFacts facts, string? report = null, IReadOnlyList<string>? missingWords = null)
+    {
+        List<(string Name, byte[] Bytes)> files =
+            [("result.json", Encoding.UTF8.GetBytes(StudyJson.ToObject(result).ToJsonString()))];
+        if (facts.Plan is { } plan)
+        {
+            files.AddRange(FittedModelFile.All(plan, result, facts.Run, missingWords));
+        }
+
+        if (TreeModelFile.Of(result, missingWords) is { } trees)
+        {
+            files.Add((SavedModel.FileName, trees.ToBytes()));
+        }
+
+        Directory.CreateDirectory(directory);
+        foreach ((string name, byte[] bytes) in files)
+        {
+            WriteFile(Path.Combine(directory, name), bytes);
+        }
+
+        report ??= Path.Combine(directory, "report");
+        string page = Path.Combine(report, Path.GetFileName(StudyReport.Write(report, result, facts)));
+        return [.. files.Select(file => Path.Combine(directory, file.Name)), page];
+    }
+
+    /// <summary>Writes the run's trees, or the one model that it has fitted.</summary>
+    public static ModelPlace WriteModel(string file, StoredStudy study, IReadOnlyList<string>? missingWords = null)
+    {
+        if (TreeModelFile.Of(study.Result, missingWords) is { } trees)
+        {
+            WriteFile(file, trees.ToBytes());
+            return new ModelPlace(study.Facts.Run, 0, $"{trees.Digest}", "") { Partial = study.Facts.Partial };
+        }
+
+        FittedModel fitted = RequireOneModel(study, missingWords);
+        WriteFile(file, FittedModelFile.Write(fitted));
+        return new ModelPlace(study.Facts.Run, 0, $"{ModelFile.Digest(FittedModelFile.TensorOf(fitted))}", "");
+    }
+
+    /// <exception cref="UsageException">The run has fitted no model, or several.</exception>
+    public static FittedModel RequireOneModel(StoredStudy study, IReadOnlyList<string>? missingWords = null)
+    {
+        string run = study.Facts.Run;
+        return FittedModelFile.Models(study.Facts.Plan ?? new StudyPlan([]), study.Result, run, missingWords) switch
+        {
+            [var only] => only,
+            [] => throw new UsageException(
+                $"run {run} did not fit a model; {CommandText.Of("results", "--run", run)} shows its result."),
+            var several => throw new UsageException($"run {run} fitted {several.Count} models. Save them all with "
+                + $"{CommandText.Of("results", "--run", run, "--to", "DIR")}, then export one with --model FILE."),
+        };
+    }
+
+    public static void WriteFile(string file, byte[] bytes) =>
+        DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
+}

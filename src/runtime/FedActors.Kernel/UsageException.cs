@@ -1,0 +1,4 @@
+namespace FedActors.Core;
+
+/// <summary>The caller's options are invalid. The message explains what is allowed. The command line exits with code 2.</summary>
+internal class UsageException(string message) : Exception(message);
