@@ -12,7 +12,7 @@ public sealed class PlainCodeTests
 
     // Add a folder or file when it has been rewritten.
     private static readonly Regex Model = new(
-        @"FedActors\.Reports/Views/|Core/Findings/(Finding|LossCheck|Model)|FedActors\.Runs/"
+        @"FedActors\.Reports/Views/|Core/Findings/(Finding|LossCheck|Model)|FedActors\.Runs/|Analyses/Inference/"
         + @"|/(RunProgress|RunSnapshot|SiteStates|StoredResult|DisclosedScores|UnscoredRun|RunStatusText|SeedStatusText)\.cs");
 
     private static IEnumerable<SourceFile> ModelFiles => SourceTree.Sources.Where(file => Model.IsMatch(file.Path));

@@ -21,11 +21,12 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
     }
 
     protected override QueryOutcome Compute(
-        FederationOptions options, LocalStudy study, Action<Instant, RunEvent> observe, CancellationToken stop)
+        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
+        CancellationToken stop)
     {
         _directory = RunDirectory.Prepare(ChooseOutput(options.Name), options.Name);
         bool wasEmpty = _directory.IsEmpty();
-        QueryOutcome outcome = ComputeInStore(options, study, observe, stop);
+        QueryOutcome outcome = ComputeInStore(options, study, source, observe, stop);
         if (outcome.End.Reason == RunEndReason.Failed && wasEmpty && output.Store is null)
         {
             // The stored rounds of a failed run would prevent the corrected run from starting.
@@ -62,7 +63,8 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
     }
 
     private QueryOutcome ComputeInStore(
-        FederationOptions options, LocalStudy study, Action<Instant, RunEvent> observe, CancellationToken stop)
+        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
+        CancellationToken stop)
     {
         ClientId[] sites = [.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))];
         RunOptions run = options.Run.ForQueries(new QueryOptions([.. sites], study.Study.IsMasked) { Names = study.Study.Sites });
@@ -75,7 +77,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
         }
 
         QueryOutcome outcome = InProcessQueries.Run(
-            run, options.Configuration, study.Source, study.AnswererOf, options.ThreadCount,
+            run, options.Configuration, source, study.AnswererOf, options.ThreadCount,
             stored, stored.Models, observe, stop);
         progress?.End(outcome);
         _lastRecord = stored.Last(run.RunId);

@@ -40,9 +40,11 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     protected abstract StudyFile LoadTables();
 
+    /// <param name="source">Asks the study's queries.</param>
     /// <param name="observe">Receives the events of the rounds.</param>
     protected abstract QueryOutcome Compute(
-        FederationOptions options, LocalStudy study, Action<Instant, RunEvent> observe, CancellationToken stop);
+        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
+        CancellationToken stop);
 
     /// <summary>Adds to the facts of a result what only this place knows.</summary>
     protected virtual StudyFacts CompleteFacts(StudyFacts facts) => facts;
@@ -54,6 +56,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         RunKind kind = options.Study!.TrainsTrees ? RunKind.Trees : RunKind.Analysis;
         var lifecycle = new LocalLifecycle(options.Name, kind, new RunPlan(RunPlan.OfAnalysis));
         LocalStudy? study = null;
+        WatchedSource? source = null;
         QueryOutcome? outcome = null;
         lifecycle.Perform(step =>
         {
@@ -61,9 +64,10 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
             {
                 case RunStep.FixCohort:
                     study = file.Agree(Regions);
+                    source = new WatchedSource(study.Source);
                     return null;
                 case RunStep.Compute:
-                    outcome = Compute(options, study!, observe, stop);
+                    outcome = Compute(options, study!, source!, observe, stop);
                     return outcome.End;
                 default:
                     return null;
@@ -71,9 +75,15 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         });
 
         var result = new LocalStudyResult(options, outcome!.End, lifecycle.Outcome);
+        if (outcome.End.Reason == RunEndReason.Failed)
+        {
+            string? located = source!.Failure is { } failure ? file.Locate(failure) : null;
+            result = result with { Failure = located ?? outcome.End.Detail };
+        }
+
         if (outcome.Result is not { } bytes)
         {
-            return result with { Failure = outcome.End.Reason == RunEndReason.Failed ? file.Locate(outcome.End.Detail) : null };
+            return result;
         }
 
         StudyResult estimates = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;

@@ -26,9 +26,10 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
     }
 
     protected override QueryOutcome Compute(
-        FederationOptions options, LocalStudy study, Action<Instant, RunEvent> observe, CancellationToken stop)
+        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
+        CancellationToken stop)
     {
-        var computation = new SimulatedComputation(study.Source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
+        var computation = new SimulatedComputation(source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
         {
             Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = options.Configuration,
         };

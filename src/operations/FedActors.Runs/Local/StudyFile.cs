@@ -90,14 +90,13 @@ internal sealed class StudyFile
         }
     }
 
-    /// <summary>Adds the file and line to a failure message that names a setting.</summary>
-    public string Locate(string failure) => (
-        from analysis in Options.Study!.Analyses
-        from setting in analysis.Settings.Keys
-        let start = new AnalysisFailedException(analysis.Name, new AnalysisException("") { Setting = setting }).Message
-        where failure.StartsWith(start, StringComparison.Ordinal)
-        select Place(analysis.Name, new AnalysisException(failure[start.Length..]) { Setting = setting }).Message)
-        .FirstOrDefault(failure);
+    /// <summary>Returns a failure's message with the file and line, or null if no setting is at fault.</summary>
+    public string? Locate(AnalysisFailedException failure)
+    {
+        bool namesSetting = failure.Cause.Setting is { } setting && Options.Study!.Analyses
+            .Any(analysis => analysis.Name == failure.Analysis && analysis.Settings.ContainsKey(setting));
+        return namesSetting ? Place(failure.Analysis, failure.Cause).Message : null;
+    }
 
     private HoconException Place(string analysis, AnalysisException error) => TreeSettings.AreIn(Root)
         ? Root.Error(TreeRun.PathOf(Root, error.Setting), error.Message)
