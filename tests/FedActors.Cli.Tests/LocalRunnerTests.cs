@@ -7,7 +7,6 @@ using FedActors.Runs.Jobs;
 using FedActors.Runs.Local;
 using FedActors.Runs.Messages;
 using FedActors.Runs.Runners;
-using Shared;
 
 namespace FedActors.Cli.Tests;
 

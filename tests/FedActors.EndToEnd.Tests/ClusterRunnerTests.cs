@@ -1,7 +1,7 @@
+using FedActors.Cli.Tests;
 using FedActors.Runs.Messages;
 using FedActors.Runs.Remote;
 using FedActors.Runs.Runners;
-using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 

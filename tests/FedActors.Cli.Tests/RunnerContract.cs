@@ -6,7 +6,7 @@ using FedActors.Runs.Local;
 using FedActors.Runs.Messages;
 using FedActors.Runs.Runners;
 
-namespace Shared;
+namespace FedActors.Cli.Tests;
 
 /// <summary>What every place does with a job, without the command line.</summary>
 public abstract class RunnerContract : IDisposable
