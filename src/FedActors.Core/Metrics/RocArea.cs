@@ -22,8 +22,8 @@ internal static class RocArea
             othersBelow += othersInBin;
         }
 
-        double pairs = caseCount * othersBelow;
-        return pairs == 0 ? null : wins / pairs;
+        // The order of the divisions decides the last digit, and so the digest of an analysis's result.
+        return caseCount == 0 || othersBelow == 0 ? null : wins / caseCount / othersBelow;
     }
 
     /// <summary>The same for single scores.</summary>
