@@ -47,7 +47,7 @@ public static class ProjectArrows
         ["Cli"] =
         [
             "Simulation", "Federation", "Data", "Configuration", "Reports", "Computations", "Sites",
-            "Daemon", "Export", "Runs", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses", "Torch",
+            "Daemon", "Runs", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses", "Torch",
         ],
     };
 
