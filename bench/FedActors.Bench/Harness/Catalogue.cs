@@ -46,7 +46,7 @@ internal static class Catalogue
             + "round", ExportBench.Run),
         new("learning", "accuracy of strategies, robust rules and compression in their intended scenarios, compared with FedAvg",
             WorldBench.Malicious, WorldBench.Slow, StrategyBench.Stragglers, CompressedLearningBench.Run, StrategyBench.Rounds,
-            StrategyBench.Centres) { QuickParts = 4 },
+            StrategyBench.Centres, SyntheticBench.Run) { QuickParts = 4 },
         new("heart", "heart disease in four hospitals: accuracy compared with published "
             + "results", HeartBench.Published, HeartBench.AsFound),
         new("quality-linear", "default linear and softmax models on fresh rows, compared with scikit-learn", QualityBench.Linear),

@@ -42,15 +42,20 @@ internal static class StrategyBench
         }
     }
 
-    /// <summary>Measures accuracy if nine of the ten sites in each round complete only part of their work.</summary>
+    /// <summary>
+    /// Measures accuracy if nine of the ten sites in each round complete only part of their work. An independent implementation
+    /// averaged 0.648, 0.774 and 0.842 over four data sets from this generator, with this ranking on each.
+    /// </summary>
     public static void Stragglers(BenchReport report)
     {
         for (int set = 0; set < (report.IsQuick ? 1 : 4); set++)
         {
-            double dropped = PublishedSettings.WithStragglers("name = fedavg", false, set), free = PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 0", true, set);
+            double dropped = PublishedSettings.WithStragglers("name = fedavg", false, set);
+            double free = PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 0", true, set);
+            double held = PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 1", true, set);
             report.Peer($"Synthetic(1,1), data set {set}: FedAvg, 90 % stragglers dropped", dropped, "accuracy");
-            report.Ours("stragglers' partial work kept (FedProx, mu = 0)", free, "accuracy", atLeast: dropped);
-            report.Ours("partial work kept, with the proximal term (FedProx, mu = 1)", PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 1", true, set), "accuracy", atLeast: free);
+            report.Ours("stragglers' partial work kept (FedProx, mu = 0)", free, "accuracy", atLeast: dropped + 0.01);
+            report.Ours("partial work kept, with the proximal term (FedProx, mu = 1)", held, "accuracy", atLeast: free + 0.01);
         }
     }
 

@@ -34,25 +34,16 @@ public sealed class LearningMarkTests(ITestOutputHelper output)
         Assert.InRange(MeanOfLast(Fashion(), 10), 0.76, 0.83);
 
     /// <summary>
-    /// An independent implementation gave 0.625 to 0.865 on four data sets, with a mean of 0.738. That is a standard deviation
-    /// of about 0.10, or 0.05 for a mean of four. This test draws four other sets: each must be near that range, and the mean
-    /// within two standard errors.
+    /// An independent implementation gave 0.625 to 0.865 on four other data sets. The benchmark <c>learning</c> checks
+    /// three more data sets and the mean.
     /// </summary>
     [Fact]
     public void Synthetic_1_1_is_learnt_by_plain_averaging()
     {
-        double[] accuracies = [.. Enumerable.Range(1, 4).Select(seed => MeanOfLast(
-            WithoutStragglers(seed), 10))];
-        output.WriteLine($"mean of four {accuracies.Average():0.0000}");
-        Assert.All(accuracies, accuracy => Assert.InRange(accuracy, 0.55, 0.92));
-        Assert.InRange(accuracies.Average(), 0.66, 0.84);
-    }
+        Played played = Played.Of("synthetic", "seed=2");
 
-    private static Played WithoutStragglers(int seed)
-    {
-        Played played = Played.Of("synthetic", $"seed={seed}");
         Assert.Equal((2000, 0), (played.Summary.ClientUpdates, played.Summary.Stragglers));
-        return played;
+        Assert.InRange(MeanOfLast(played, 10), 0.55, 0.92);
     }
 
     [Fact]

@@ -17,21 +17,6 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
     public static TheoryData<int> DataSets { get; } =
         Environment.GetEnvironmentVariable("FEDACTORS_FULL_SWEEPS") == "1" ? [0, 1, 2, 3] : [0];
 
-    /// <summary>
-    /// An independent implementation averaged 0.842, 0.774 and 0.648 over four data sets from this generator, with this ranking
-    /// on each.
-    /// </summary>
-    [Theory]
-    [MemberData(nameof(DataSets))]
-    public void With_nine_stragglers_of_ten_partial_work_beats_dropping_them_and_a_proximal_term_beats_both(int dataSet)
-    {
-        double held = PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 1", true, dataSet);
-        double free = PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 0", true, dataSet);
-        double dropped = PublishedSettings.WithStragglers("name = fedavg", false, dataSet);
-        output.WriteLine($"data set {dataSet}: held together {held:0.000}, partial work kept {free:0.000}, dropped {dropped:0.000}");
-        Assert.True(held > free + 0.01 && free > dropped + 0.01, $"{held:0.000} > {free:0.000} > {dropped:0.000}");
-    }
-
     /// <summary>The expected values were generated with numpy 1.24.</summary>
     [Theory]
     [InlineData(0, new[] { 789, 1322, 1791, 2169, 1905, 10749, 2514, 598, 149, 363 })]
@@ -51,10 +36,10 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
         Assert.Equal(examplesByClass, found);
     }
 
-    /// <summary>The ranking also holds if partial work results from slow machines instead of random assignment.</summary>
+    /// <summary>The benchmark <c>learning</c> checks this ranking in the larger setting of the FedProx paper.</summary>
     [Theory]
     [MemberData(nameof(DataSets))]
-    public void With_nine_slow_machines_of_ten_too(int dataSet)
+    public void With_nine_slow_machines_of_ten_partial_work_beats_dropping_them_and_a_proximal_term_beats_both(int dataSet)
     {
         int seed = dataSet + 1;
         double held = OfSlowMachines(seed), free = OfSlowMachines(seed, "strategy.name=fedavg"), dropped = OfSlowMachines(seed, "strategy.name=fedavg", "run.task-sizing.enabled=false");
