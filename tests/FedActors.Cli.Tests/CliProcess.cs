@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Shared;
 
 namespace FedActors.Cli.Tests;
 
@@ -51,11 +52,7 @@ internal sealed class CliProcess : IDisposable
     }
 
     /// <summary>Sends SIGINT, like Ctrl-C.</summary>
-    public void Interrupt()
-    {
-        using Process kill = Process.Start("kill", ["-INT", $"{_process.Id}"]);
-        kill.WaitForExit();
-    }
+    public void Interrupt() => Signals.Send(_process.Id, ProcessSignal.Interrupt);
 
     /// <summary>
     /// Sends SIGINT and waits for the process to exit. The program allows itself two seconds, but a busy machine may delay it,

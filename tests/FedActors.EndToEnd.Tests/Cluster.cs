@@ -88,7 +88,7 @@ internal sealed class Cluster : IDisposable
     /// Starts the only seed node with a resource limit, such as its heap size, set through an environment variable.
     /// </summary>
     public HostProcess PoorSeed(string variable, string value) =>
-        Keep(HostProcess.PoorSeed(Log, "seed-1", _federation.KitOf("seed-1"), new Dictionary<string, string> { [variable] = value }));
+        Keep(HostProcess.PoorSeed(Log, "seed-1", _federation.KitOf("seed-1"), variable, value));
 
     /// <summary>Starts or restarts the seed node with the given one-based number in a separate process.</summary>
     public HostProcess SeedOf(int number, params string[] settings) =>
@@ -166,7 +166,10 @@ internal sealed class Cluster : IDisposable
         return InProcessFederation.Run(options, task, journal, models, new RunLog(() => 0), CancellationToken.None);
     }
 
-    /// <summary>Stops all processes. Their logs are in the test's output, which is shown if the test fails.</summary>
+    /// <summary>Adds the log to the current test's output, which is shown if the test fails.</summary>
+    public void ShowLog() => TestContext.Current.TestOutputHelper?.WriteLine($"{Log}");
+
+    /// <summary>Stops all processes, and shows their log.</summary>
     public void Dispose()
     {
         // Stop the in-process sites in parallel, because each takes a moment to leave the cluster.
@@ -177,7 +180,7 @@ internal sealed class Cluster : IDisposable
             proxy.DisposeAsync().AsTask().GetAwaiter().GetResult();
         }
 
-        TestContext.Current.TestOutputHelper?.WriteLine($"{Log}");
+        ShowLog();
         _federation.Dispose();
     }
 

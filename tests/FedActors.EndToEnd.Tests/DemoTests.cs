@@ -8,8 +8,6 @@ namespace FedActors.EndToEnd.Tests;
 /// <summary>Tests the demo as a user starts it, both to completion and killed midway.</summary>
 public sealed class DemoTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
     private readonly string _directory = Directory.CreateTempSubdirectory("fedactors-demo-test-").FullName;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -19,12 +17,12 @@ public sealed class DemoTests : IDisposable
     [Fact]
     public async Task The_demo_tells_the_story_of_the_readme_and_leaves_a_model_a_report_and_no_process()
     {
-        using Process demo = Start();
-        string link = (await LineAsync(demo, "Dashboard: ")).Split(' ')[1];
+        using WatchedProcess demo = Start();
+        string link = AwaitDashboard(demo).Split(' ')[1];
         using var browser = new HttpClient(new HttpClientHandler { UseProxy = false });
         Assert.Contains("<html", await browser.GetStringAsync(link, Cancellation), StringComparison.Ordinal);
-        string output = await demo.StandardOutput.ReadToEndAsync(Cancellation);
-        Assert.Equal((0, ""), await EndAsync(demo));
+        Assert.Equal((0, ""), (demo.AwaitExit(), demo.Errors));
+        string output = demo.Output;
 
         string shown = File.ReadAllText(Path.Combine(Cluster.Root, "README.md")).Split("```text varies\n")[1].Split("```")[0];
         Assert.Empty(new ShownOutput(shown, FiguresVary: true).LinesMissingFrom(output));
@@ -42,50 +40,48 @@ public sealed class DemoTests : IDisposable
     }
 
     [Fact]
-    public async Task A_seed_node_that_dies_by_itself_fails_the_demo_with_its_last_lines()
+    public void A_seed_node_that_dies_by_itself_fails_the_demo_with_its_last_lines()
     {
-        using Process demo = Start();
-        await LineAsync(demo, "Dashboard: ");
+        using WatchedProcess demo = Start();
+        AwaitDashboard(demo);
         Process.GetProcessById(Assert.Single(
             ChildrenOf(demo, 5), child => CommandOf(child).Contains("FedActors.Seed.dll", StringComparison.Ordinal))).Kill();
 
-        (int code, string errors) = await EndAsync(demo);
-        Assert.Equal(1, code);
-        Assert.Matches("(?s)seed-1 exited with code 137.*\"event\":", errors);
-        Assert.DoesNotContain("Next:", await demo.StandardOutput.ReadToEndAsync(Cancellation), StringComparison.Ordinal);
+        Assert.Equal(1, demo.AwaitExit());
+        Assert.Matches("(?s)seed-1 exited with code 137.*\"event\":", demo.Errors);
+        Assert.DoesNotContain("Next:", demo.Output, StringComparison.Ordinal);
         Assert.Empty(Leftovers());
     }
 
     [Fact]
-    public async Task Ctrl_C_leaves_no_process_and_no_key()
+    public void Ctrl_C_leaves_no_process_and_no_key()
     {
-        using Process demo = Start();
+        using WatchedProcess demo = Start();
         int[] children = ChildrenOf(demo, 5);
         Assert.NotEmpty(Leftovers());
 
         // A terminal sends the signal to the children too.
-        using Process signal = Process.Start("sh", ["-c", $"kill -INT {string.Join(' ', children)} {demo.Id}"]);
-        Assert.Equal(ExitCode.Interrupted, (await EndAsync(demo)).Code);
+        Array.ForEach([.. children, demo.Id], process => Signals.Send(process, ProcessSignal.Interrupt));
+        Assert.Equal(ExitCode.Interrupted, demo.AwaitExit());
         Assert.Empty(Leftovers());
     }
 
     [Fact]
     public void Whatever_the_demo_has_started_dies_with_it()
     {
-        using Process demo = Start();
+        using WatchedProcess demo = Start();
         IReadOnlyList<int> children = ChildrenOf(demo, 5);
         demo.Kill();
-        demo.WaitForExit();
         Assert.All(children,
             child => StandingCluster.Until($"process {child} to end with the demo", () => CommandOf(child) == ""));
     }
 
-    private Process Start() =>
-        Process.Start(new ProcessStartInfo("dotnet", [BuiltProgram.PathOf("FedActors.Cli"), "demo", "--no-browser"])
+    private WatchedProcess Start() =>
+        new(new ProcessStartInfo("dotnet", [BuiltProgram.PathOf("FedActors.Cli"), "demo", "--no-browser"])
         {
-            RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = _directory,
+            WorkingDirectory = _directory,
             Environment = { ["TMPDIR"] = _directory },
-        })!;
+        });
 
     /// <summary>Returns the demo's temporary kits, and the command lines of the processes that use them.</summary>
     private string[] Leftovers() =>
@@ -95,28 +91,11 @@ public sealed class DemoTests : IDisposable
             .Where(command => command.Contains(_directory, StringComparison.Ordinal)),
     ];
 
-    private static async Task<string> LineAsync(Process demo, string start)
-    {
-        while (await demo.StandardOutput.ReadLineAsync(Cancellation) is { } line)
-        {
-            if (line.StartsWith(start, StringComparison.Ordinal))
-            {
-                return line;
-            }
-        }
-
-        throw new InvalidOperationException($"The demo has ended early: {await EndAsync(demo)}");
-    }
-
-    private static async Task<(int Code, string Errors)> EndAsync(Process demo)
-    {
-        string errors = await demo.StandardError.ReadToEndAsync(Cancellation).WaitAsync(Patience, Cancellation);
-        await demo.WaitForExitAsync(Cancellation);
-        return (demo.ExitCode, errors);
-    }
+    private static string AwaitDashboard(WatchedProcess demo) =>
+        demo.AwaitLine("the dashboard's link", line => line.StartsWith("Dashboard: ", StringComparison.Ordinal));
 
     /// <summary>Waits until the process has started at least the given number of children, and returns their IDs.</summary>
-    private static int[] ChildrenOf(Process process, int least)
+    private static int[] ChildrenOf(WatchedProcess process, int least)
     {
         int[] children = [];
         StandingCluster.Until("the children", () => (children = Children(process.Id)).Length >= least || process.HasExited);

@@ -1,131 +1,90 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>A seed node or node in a separate process that logs JSON lines. It exits when the test process exits.</summary>
 internal sealed class HostProcess : Site
 {
-    private readonly Process _process;
-    private readonly Task<string> _errors;
-    private readonly ManualResetEventSlim _hasEnded = new();
+    private readonly WatchedProcess _process;
 
-    private HostProcess(
-        ClusterLog log, string name, string program, string[] arguments, IReadOnlyDictionary<string, string>? environment = null)
+    private HostProcess(ClusterLog log, string name, ProcessStartInfo start)
         : base(log, name)
     {
-        var start = new ProcessStartInfo("dotnet")
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.ArgumentList.Add(Shared.BuiltProgram.PathOf(program));
-        foreach (string argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
-        // A federation trusts only its own authority, and loading the system's roots takes each process a tenth of a second.
-        start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
-        start.ArgumentList.Add("--with-parent");
-        foreach ((string variable, string value) in environment ?? new Dictionary<string, string>())
-        {
-            start.Environment[variable] = value;
-        }
-
-        _process = Process.Start(start)!;
-        Id = _process.Id;
+        _process = new WatchedProcess(start, ReadLine);
         log.Note($"test: {name} started as process {Id}");
-        _errors = _process.StandardError.ReadToEndAsync();
-        new Thread(Listen) { IsBackground = true }.Start();
+        _process.OutputEnd.ContinueWith(_ => log.NoteEnd(name, _process.Errors), TaskScheduler.Default);
     }
 
     /// <summary>The process ID.</summary>
-    public int Id { get; }
+    public int Id => _process.Id;
 
     /// <inheritdoc/>
     public override bool IsRunning => !_process.HasExited;
 
     /// <inheritdoc/>
-    protected override bool IsSilent => _hasEnded.IsSet;
+    protected override bool IsSilent => _process.OutputEnd.IsCompleted;
 
     /// <summary>Starts a seed node with the configuration of a kit.</summary>
     public static HostProcess Seed(ClusterLog log, string name, string kit, params string[] settings) =>
-        new(log, name, "FedActors.Seed", Arguments(kit, "seed-node", settings));
+        new(log, name, DescribeStart("FedActors.Seed", kit, ["seed-node.log.format=json", .. settings]));
 
-    /// <summary>Starts a seed node with restricted resources.</summary>
-    /// <param name="log">The cluster's log.</param>
-    /// <param name="name">The site's name.</param>
-    /// <param name="kit">The directory of the site's kit.</param>
-    /// <param name="environment">The resource limits, as environment variables of the .NET runtime.</param>
-    public static HostProcess PoorSeed(ClusterLog log, string name, string kit, IReadOnlyDictionary<string, string> environment) =>
-        new(log, name, "FedActors.Seed", Arguments(kit, "seed-node", []), environment);
+    /// <summary>Starts a seed node with a resource limit, which is an environment variable of the .NET runtime.</summary>
+    public static HostProcess PoorSeed(ClusterLog log, string name, string kit, string variable, string value)
+    {
+        ProcessStartInfo start = DescribeStart("FedActors.Seed", kit, ["seed-node.log.format=json"]);
+        start.Environment[variable] = value;
+        return new(log, name, start);
+    }
 
     /// <summary>Starts a node with the configuration of a kit.</summary>
     public static HostProcess Node(ClusterLog log, string name, string kit, params string[] settings) =>
-        new(log, name, "FedActors.Node", Arguments(kit, "node", settings));
+        new(log, name, DescribeStart("FedActors.Node", kit, ["node.log.format=json", .. settings]));
 
     /// <summary>Sends SIGKILL and waits until all output has been read.</summary>
     public void Kill()
     {
         Log.Note($"test: SIGKILL to {Name}");
         _process.Kill();
-        _process.WaitForExit();
-        _hasEnded.Wait();
+        _process.AwaitExit();
     }
 
     /// <summary>Sends SIGTERM.</summary>
-    public override void Terminate() => Signal("TERM");
+    public override void Terminate() => Signal(ProcessSignal.Terminate);
 
-    /// <summary>Sends a signal by name, such as STOP or CONT.</summary>
-    public void Signal(string name)
+    public void Signal(ProcessSignal signal)
     {
-        Log.Note($"test: SIG{name} to {Name}");
-        using Process kill = Process.Start("kill", [$"-{name}", $"{Id}"]);
-        kill.WaitForExit();
+        Log.Note($"test: signal {signal} to {Name}");
+        _process.Signal(signal);
     }
 
     /// <inheritdoc/>
-    public override (int Code, string Errors) End()
-    {
-        Assert.True(_process.WaitForExit(Patience), $"{Name} still runs.");
-        _hasEnded.Wait(Patience);
-        return (_process.ExitCode, _errors.GetAwaiter().GetResult());
-    }
+    public override (int Code, string Errors) End() => (_process.AwaitExit(), _process.Errors);
 
     /// <inheritdoc/>
-    public override void Dispose()
-    {
-        if (!_process.HasExited)
-        {
-            _process.Kill();
-            _process.WaitForExit();
-        }
+    public override void Dispose() => _process.Dispose();
 
-        _process.Dispose();
+    private static ProcessStartInfo DescribeStart(string program, string kit, string[] settings)
+    {
+        IEnumerable<string> options = settings.SelectMany(setting => new[] { "--set", setting });
+        var start = new ProcessStartInfo("dotnet", [BuiltProgram.PathOf(program), "--kit", kit, .. options, "--with-parent"]);
+
+        // A federation trusts only its own authority, and loading the system's roots takes each process a tenth of a second.
+        start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
+        return start;
     }
 
-    private static string[] Arguments(string kit, string section, string[] settings) =>
-        ["--kit", kit, .. settings.Prepend($"{section}.log.format=json").SelectMany(setting => new[] { "--set", setting })];
-
-    private void Listen()
+    private void ReadLine(string line)
     {
-        while (_process.StandardOutput.ReadLine() is { } line)
+        try
         {
-            try
-            {
-                Log.Add(this, JsonDocument.Parse(line).RootElement);
-            }
-            catch (JsonException)
-            {
-                // The last line of a killed process may be incomplete.
-                Log.Note($"{Name} said: {line}");
-            }
+            Log.Add(this, JsonDocument.Parse(line).RootElement);
         }
-
-        string errors = _errors.GetAwaiter().GetResult();
-        Log.Note($"{Name} has ended{(errors.Length > 0 ? $": {errors}" : "")}");
-        _hasEnded.Set();
+        catch (JsonException)
+        {
+            // The last line of a killed process may be incomplete.
+            Log.Note($"{Name} said: {line}");
+        }
     }
 }

@@ -5,6 +5,7 @@ using FedActors.Daemon;
 using FedActors.Daemon.Logging;
 using FedActors.Node.Hosting;
 using FedActors.Seed.Hosting;
+using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -62,7 +63,7 @@ internal sealed class HostedSite : Site
     /// <inheritdoc/>
     public override (int Code, string Errors) End()
     {
-        Assert.True(_ended.Wait(Patience), $"{Name} still runs.");
+        Assert.True(_ended.Wait(WatchedProcess.Patience), $"{Name} still runs.");
         return _ended.Result;
     }
 
@@ -92,7 +93,7 @@ internal sealed class HostedSite : Site
             (exit, errors) = (HostFailure.Report(error), error.Message);
         }
 
-        Log.Note($"{Name} has ended{(errors.Length > 0 ? $": {errors}" : "")}");
+        Log.NoteEnd(Name, errors);
         return ((int)exit, errors);
     }
 

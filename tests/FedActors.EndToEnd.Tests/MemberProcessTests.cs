@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -25,10 +26,10 @@ public sealed class MemberProcessTests
 
         // The seed node learns of the membership first. A node that is suspended before it learns of it would have to rejoin.
         node.Until("cluster");
-        node.Signal("STOP");
+        node.Signal(ProcessSignal.Stop);
         await UntilAsync("away");
         seed.UntilRound(seed.LastRound() + 2);
-        node.Signal("CONT");
+        node.Signal(ProcessSignal.Continue);
         await UntilAsync("up");
         Assert.DoesNotContain(node.Said("cluster"), line => line.Text("text")!.Contains("rejoining", StringComparison.Ordinal));
 
@@ -63,7 +64,7 @@ public sealed class MemberProcessTests
         node.Until("cluster");
         node.Until("task");
 
-        seed.Signal("STOP");
+        seed.Signal(ProcessSignal.Stop);
         node.Terminate();
 
         Assert.Equal((0, ""), node.End());

@@ -2,6 +2,7 @@ using Contracts.Postgres;
 using FedActors.Core.Rounds;
 using FedActors.Storage;
 using FedActors.Storage.Audit;
+using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -31,9 +32,9 @@ public sealed class RegionLeaderTests
         killed.Kill();
         HostProcess stopped = UntilHandedUp(north, killed);
         Assert.False(above.HasSaid("round-failed"));
-        stopped.Signal("STOP");
+        stopped.Signal(ProcessSignal.Stop);
         HostProcess last = UntilHandedUp(north, killed, stopped);
-        stopped.Signal("CONT");
+        stopped.Signal(ProcessSignal.Continue);
         stopped.Until("stepped-down");
 
         string model = above.Until("run-ended").GetProperty("model").GetString()!;

@@ -77,8 +77,8 @@ internal sealed class Rehearsal(SixNodes six, PostgresServer database, int seed)
         else
         {
             Count($"{what} stopped");
-            process.Signal("STOP");
-            RepairAfter(Between(1, 6), target, () => process.Signal("CONT"));
+            process.Signal(ProcessSignal.Stop);
+            RepairAfter(Between(1, 6), target, () => process.Signal(ProcessSignal.Continue));
         }
     }
 

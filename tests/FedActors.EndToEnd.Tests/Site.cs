@@ -7,9 +7,6 @@ namespace FedActors.EndToEnd.Tests;
 /// <param name="name">The site's name.</param>
 internal abstract class Site(ClusterLog log, string name) : IDisposable
 {
-    // Generous, because the cores may be shared with builds and other tests.
-    protected static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
-
     /// <summary>The site's name.</summary>
     public string Name => name;
 

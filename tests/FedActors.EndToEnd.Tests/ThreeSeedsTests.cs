@@ -1,4 +1,5 @@
 using Contracts.Postgres;
+using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -48,7 +49,7 @@ public sealed class ThreeSeedsTests
         HostProcess stopped = six.LeadingProcess();
         int mark = six.Log.Count;
         TimeSpan at = six.Log.Elapsed;
-        stopped.Signal("STOP");
+        stopped.Signal(ProcessSignal.Stop);
         SaidLine leads, round;
         try
         {
@@ -63,7 +64,7 @@ public sealed class ThreeSeedsTests
         }
         finally
         {
-            stopped.Signal("CONT");
+            stopped.Signal(ProcessSignal.Continue);
         }
 
         SaidLine down = stopped.Await("stepped-down", after: mark);

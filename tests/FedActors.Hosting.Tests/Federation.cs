@@ -35,7 +35,7 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
     public string Directory => _federation.Path;
 
     /// <summary>The log lines of all hosts.</summary>
-    public ConcurrentQueue<string> Said { get; } = new();
+    public LineLog<string> Said { get; } = new();
 
     /// <summary>
     /// The warnings and errors of all hosts, except reconnection warnings, which a slow seed node causes on a busy machine.
@@ -113,12 +113,10 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
     /// <summary>Waits until a host has logged the text.</summary>
     public async Task SaysAsync(string text)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        while (!Said.Any(said => said.Contains(text, StringComparison.Ordinal)))
-        {
-            Assert.False(patience.IsCancellationRequested, $"nobody said '{text}'");
-            await Task.Delay(20, TestContext.Current.CancellationToken);
-        }
+        string? line = await Task.Factory.StartNew(
+            () => Said.Await(said => said.Contains(text, StringComparison.Ordinal), WatchedProcess.Patience),
+            TestContext.Current.CancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Assert.True(line is not null, $"nobody said '{text}'");
     }
 
     /// <summary>
@@ -180,7 +178,7 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return host;
     }
 
-    private sealed class SaidLog(ConcurrentQueue<string> said, ConcurrentQueue<string> warned) : ILoggerProvider, ILogger
+    private sealed class SaidLog(LineLog<string> said, ConcurrentQueue<string> warned) : ILoggerProvider, ILogger
     {
         public ILogger CreateLogger(string categoryName) => this;
 
@@ -192,13 +190,13 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             string line = $"{logLevel}: {formatter(state, exception)}";
-            said.Enqueue(line);
+            said.Add(line);
             if (logLevel >= LogLevel.Warning && eventId.Name is not ("not-connected" or "disconnected"))
             {
                 warned.Enqueue(line);
             }
         }
 
-        public void Dispose() => said.Enqueue("the log ends");
+        public void Dispose() => said.Add("the log ends");
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Contracts.Postgres;
 using FedActors.Bench.Harness;
+using Shared;
 
 namespace FedActors.Bench.Cluster;
 
@@ -115,7 +116,7 @@ internal static class ConcurrentRunsBench
 
         int[] before = [.. fleets.Select(fleet => fleet.Rounds.Latest)];
         long began = Stopwatch.GetTimestamp();
-        trio.Seeds[leader].Signal(ProcessFacts.Kill);
+        trio.Seeds[leader].Signal(ProcessSignal.Kill);
         if (!waiting.Wait(Patience))
         {
             throw new TimeoutException($"{waiting.CurrentCount} runs have not resumed. {string.Join(' ', fleets.Select(fleet => fleet.Trouble()))}");

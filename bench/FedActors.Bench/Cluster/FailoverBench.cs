@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Contracts.Postgres;
 using FedActors.Bench.Harness;
+using Shared;
 
 namespace FedActors.Bench.Cluster;
 
@@ -17,7 +18,7 @@ internal static class FailoverBench
 
     public static void Killed(BenchReport report)
     {
-        Gaps gaps = Measure(report, report.IsQuick ? 3 : 50, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Kill));
+        Gaps gaps = Measure(report, report.IsQuick ? 3 : 50, (trio, leader) => trio.Seeds[leader].Signal(ProcessSignal.Kill));
         report.Ours("leader killed, until the new leader counts an update, median", gaps.Counted.Percentile(0.5) / 1000, "s", atMost: 1, note: Note(gaps));
         report.Ours("leader killed, until the new leader counts an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 2);
     }
@@ -25,14 +26,15 @@ internal static class FailoverBench
     /// <summary>Suspends the leader with SIGSTOP, so that its connections stay open but it does not respond.</summary>
     public static void Stopped(BenchReport report)
     {
-        Gaps gaps = Measure(report, report.IsQuick ? 1 : 10, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Stop));
+        Gaps gaps = Measure(report, report.IsQuick ? 1 : 10, (trio, leader) => trio.Seeds[leader].Signal(ProcessSignal.Stop));
         report.Ours("leader hangs, until the new leader counts an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 4, note: Note(gaps));
     }
 
     /// <summary>Stops the leader gracefully, as in an upgrade.</summary>
     public static void Resigned(BenchReport report)
     {
-        Gaps gaps = Measure(report, report.IsQuick ? 2 : 20, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Terminate));
+        Gaps gaps =
+            Measure(report, report.IsQuick ? 2 : 20, (trio, leader) => trio.Seeds[leader].Signal(ProcessSignal.Terminate));
         report.Ours("leader hands over, until the new leader counts an update, median", gaps.Counted.Percentile(0.5), "ms", atMost: 300, note: Note(gaps));
         report.Ours("leader hands over, until the new leader counts an update, worst", gaps.Counted.Percentile(1), "ms");
     }
@@ -42,11 +44,14 @@ internal static class FailoverBench
     /// </summary>
     public static void Members(BenchReport report)
     {
-        (string Harm, int Signal, int Times, double SecondsMax)[] harms =
-            [("killed", ProcessFacts.Kill, 5, 0.35), ("hangs", ProcessFacts.Stop, 1, 4), ("hands over", ProcessFacts.Terminate, 3, 0.3)];
+        (string Harm, ProcessSignal Signal, int Times, double SecondsMax)[] harms =
+        [
+            ("killed", ProcessSignal.Kill, 5, 0.35), ("hangs", ProcessSignal.Stop, 1, 4),
+            ("hands over", ProcessSignal.Terminate, 3, 0.3),
+        ];
         Run(report, areMembers: true, (trio, fleet) =>
         {
-            foreach ((string harm, int signal, int times, double secondsMax) in harms)
+            foreach ((string harm, ProcessSignal signal, int times, double secondsMax) in harms)
             {
                 Gaps gaps = Repeat(trio, fleet, report.IsQuick ? 1 : times, (trio, leader) => trio.Seeds[leader].Signal(signal));
                 report.Ours($"leader {harm}, one member unreachable, until an update is "
@@ -85,7 +90,7 @@ internal static class FailoverBench
                 // Vary the delay so that handovers occur at every stage of a round. Training starts soon after a round ends.
                 Thread.Sleep(600 * i / times);
                 int leader = trio.Leader.Index;
-                trio.Seeds[leader].Signal(ProcessFacts.Terminate);
+                trio.Seeds[leader].Signal(ProcessSignal.Terminate);
                 fleet.AwaitPast(fleet.Rounds.Latest + 1, RoundMax);
                 trio.Restart(leader);
             }
@@ -102,7 +107,7 @@ internal static class FailoverBench
 
     /// <summary>Kills the leader repeatedly, and returns the times until the next leader counted an update.</summary>
     public static Delays Kill(SeedTrio trio, LoadFleet fleet, int times) =>
-        Repeat(trio, fleet, times, (_, leader) => trio.Seeds[leader].Signal(ProcessFacts.Kill)).Counted;
+        Repeat(trio, fleet, times, (_, leader) => trio.Seeds[leader].Signal(ProcessSignal.Kill)).Counted;
 
     private static SeedPlan Plan(PostgresServer postgres) => new() { Cohort = Nodes, Store = postgres.Address("bench") };
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Shared;
 
 namespace FedActors.Bench.Cluster;
 
@@ -10,15 +11,12 @@ internal sealed class LoadChild : IDisposable
 
     private static readonly TimeSpan TrainMax = TimeSpan.FromSeconds(60);
 
-    private readonly Process _process;
-    private readonly Lock _reading = new();
+    private readonly LineLog<string> _rounds = new();
+    private readonly WatchedProcess _process;
+    private int _awaited;
 
-    public LoadChild(string kit, string seed, TimeSpan training) => _process = Process.Start(new ProcessStartInfo("dotnet",
-        [Programs.Bench, Word, kit, seed, $"{(long)training.TotalMilliseconds}"])
-    {
-        RedirectStandardInput = true,
-        RedirectStandardOutput = true,
-    })!;
+    public LoadChild(string kit, string seed, TimeSpan training) => _process = new WatchedProcess(
+        new ProcessStartInfo("dotnet", [Programs.Bench, Word, kit, seed, $"{(long)training.TotalMilliseconds}"]), _rounds.Add);
 
     public int Id => _process.Id;
 
@@ -37,26 +35,19 @@ internal sealed class LoadChild : IDisposable
     /// <summary>Waits until the node starts training and returns the round number.</summary>
     public int AwaitTraining()
     {
-        lock (_reading)
-        {
-            Task<string?> line = _process.StandardOutput.ReadLineAsync();
-            return line.Wait(TrainMax) && line.Result is { } round
-                ? int.Parse(round, System.Globalization.CultureInfo.InvariantCulture)
-                : throw new TimeoutException($"The node received no training task within {TrainMax.TotalSeconds} s.");
-        }
+        string round = _rounds.Await(_ => true, TrainMax, from: _awaited++, () => _process.OutputEnd.IsCompleted)
+            ?? throw new TimeoutException($"The node received no task within {TrainMax.TotalSeconds} s. {_process.Errors}");
+        return int.Parse(round, System.Globalization.CultureInfo.InvariantCulture);
     }
 
-    public void Signal(int signal) => ProcessFacts.Signal(Id, signal);
+    public void Signal(ProcessSignal signal)
+    {
+        if (!_process.Signal(signal))
+        {
+            throw new InvalidOperationException($"The node has exited by itself. {_process.Errors}");
+        }
+    }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        if (!_process.HasExited)
-        {
-            _process.Kill();
-            _process.WaitForExit();
-        }
-
-        _process.Dispose();
-    }
+    public void Dispose() => _process.Dispose();
 }

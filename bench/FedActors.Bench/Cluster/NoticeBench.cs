@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using FedActors.Bench.Harness;
+using Shared;
 
 namespace FedActors.Bench.Cluster;
 
@@ -22,7 +23,7 @@ internal static class NoticeBench
             int round = child.AwaitTraining(), line = seed.LineCount;
             Thread.Sleep(300);
             long began = Stopwatch.GetTimestamp();
-            child.Signal(ProcessFacts.Kill);
+            child.Signal(ProcessSignal.Kill);
             noticed.Add(began, seed.Await("left", RoundMax, from: line).At);
             fleet.AwaitPast(round, RoundMax);
             closed.Add(began, fleet.Rounds.EndOf(round + 1));
@@ -41,7 +42,7 @@ internal static class NoticeBench
         {
             int round = child.AwaitTraining();
             long began = Stopwatch.GetTimestamp();
-            child.Signal(ProcessFacts.Stop);
+            child.Signal(ProcessSignal.Stop);
             fleet.AwaitPast(round, RoundMax);
             cost.Add(began, fleet.Rounds.EndOf(round + 1));
         });

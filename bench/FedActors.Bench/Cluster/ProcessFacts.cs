@@ -1,14 +1,10 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Reads process statistics from /proc and sends signals to processes.</summary>
-internal static partial class ProcessFacts
+/// <summary>Reads process statistics from /proc.</summary>
+internal static class ProcessFacts
 {
-    /// <summary>SIGKILL, SIGTERM, SIGCONT and SIGSTOP.</summary>
-    public const int Kill = 9, Terminate = 15, Continue = 18, Stop = 19;
-
     // Linux always reports processor time in hundredths of a second.
     private const double TicksPerSecond = 100;
 
@@ -52,17 +48,5 @@ internal static partial class ProcessFacts
         return seconds;
     }
 
-    public static void Signal(int process, int signal)
-    {
-        if (kill(process, signal) != 0)
-        {
-            throw new InvalidOperationException($"Cannot send signal {signal} to process {process}: "
-                + $"{Marshal.GetLastPInvokeErrorMessage()}.");
-        }
-    }
-
     private static string Invariant(FormattableString text) => FormattableString.Invariant(text);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int kill(int process, int signal);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using FedActors.Bench.Harness;
+using Shared;
 
 namespace FedActors.Bench.Cluster;
 
@@ -13,17 +14,16 @@ internal sealed class SeedProcess : IDisposable
 
     private static readonly ConcurrentDictionary<SeedProcess, byte> Running = new();
 
-    private readonly Process _process;
-    private readonly List<SeedLine> _lines = [];
-    private readonly List<string> _others = [];
-    private bool _isOver;
+    private readonly LineLog<SeedLine> _lines = new();
+    private readonly LineLog<string> _others = new();
+    private readonly WatchedProcess _process;
 
-    private SeedProcess(Process process, string name)
+    private SeedProcess(string name, string configuration, string program)
     {
-        (_process, Name) = (process, name);
+        var start = new ProcessStartInfo("dotnet", [program, "--config", configuration, "--with-parent"]);
+        start.Environment.Remove(BenchChild.YoungestGeneration);
+        (_process, Name) = (new WatchedProcess(start, ReadLine), name);
         Running[this] = 0;
-        new Thread(() => Follow(process.StandardOutput)) { IsBackground = true }.Start();
-        new Thread(() => Follow(process.StandardError)) { IsBackground = true }.Start();
     }
 
     public string Name { get; }
@@ -35,16 +35,7 @@ internal sealed class SeedProcess : IDisposable
 
     public bool HasExited => _process.HasExited;
 
-    public int LineCount
-    {
-        get
-        {
-            lock (_lines)
-            {
-                return _lines.Count;
-            }
-        }
-    }
+    public int LineCount => _lines.Count;
 
     /// <summary>Starts a seed node and waits until it is listening.</summary>
     public static SeedProcess Start(string name, string configuration)
@@ -54,80 +45,41 @@ internal sealed class SeedProcess : IDisposable
         return seed;
     }
 
-    public static SeedProcess Launch(string name, string configuration) => Launch(name, configuration, Programs.Seed);
+    public static SeedProcess Launch(string name, string configuration) => new(name, configuration, Programs.Seed);
 
     /// <summary>Starts a node without waiting for it. Nodes use the same log format as seed nodes.</summary>
-    public static SeedProcess LaunchNode(string name, string configuration) => Launch(name, configuration, Programs.Node);
-
-    private static SeedProcess Launch(string name, string configuration, string program)
-    {
-        var start = new ProcessStartInfo("dotnet", [program, "--config", configuration, "--with-parent"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.Environment.Remove(BenchChild.YoungestGeneration);
-        return new SeedProcess(Process.Start(start)!, name);
-    }
+    public static SeedProcess LaunchNode(string name, string configuration) => new(name, configuration, Programs.Node);
 
     public void AwaitServing() => Address = Await("serving", StartMax).Word("address")!;
 
     /// <summary>Waits for the first log line with the given event name, searching from the given index.</summary>
     public SeedLine Await(string happened, TimeSpan patience, Func<SeedLine, bool>? where = null, int from = 0)
     {
-        long began = Stopwatch.GetTimestamp();
-        lock (_lines)
+        bool Fits(SeedLine line) => line.Happened == happened && where?.Invoke(line) != false;
+        return _lines.Await(Fits, patience, from, () => _process.OutputEnd.IsCompleted)
+            ?? throw new TimeoutException($"Process {Name} did not log '{happened}' within {patience.TotalSeconds:0.#} s. "
+                + $"Its last log lines:\n{Tail()}");
+    }
+
+    public IReadOnlyList<SeedLine> Lines(string happened, int from = 0) =>
+        _lines.FindAll(line => line.Happened == happened, from);
+
+    public string Tail() => string.Join('\n', _lines.TakeLast(15).Select(line => $"  {line.Happened}: {line.Text}")
+        .Concat(_others.Concat(_process.Lines).TakeLast(15).Select(line => $"  | {line}")));
+
+    public void Signal(ProcessSignal signal)
+    {
+        if (!_process.Signal(signal))
         {
-            for (int i = from; ;)
-            {
-                for (; i < _lines.Count; i++)
-                {
-                    if (_lines[i].Happened == happened && where?.Invoke(_lines[i]) != false)
-                    {
-                        return _lines[i];
-                    }
-                }
-
-                TimeSpan left = patience - Stopwatch.GetElapsedTime(began);
-                if (left <= TimeSpan.Zero || (_isOver && _process.HasExited))
-                {
-                    throw new TimeoutException($"Process {Name} did not log '{happened}' within {patience.TotalSeconds:0.#} s. "
-                        + $"Its last log lines:\n{Tail()}");
-                }
-
-                Monitor.Wait(_lines, left < TimeSpan.FromSeconds(1) ? left : TimeSpan.FromSeconds(1));
-            }
+            throw new InvalidOperationException($"Process {Name} has exited by itself. Its last log lines:\n{Tail()}");
         }
     }
 
-    public IReadOnlyList<SeedLine> Lines(string happened, int from = 0)
-    {
-        lock (_lines)
-        {
-            return [.. _lines.Skip(from).Where(line => line.Happened == happened)];
-        }
-    }
-
-    public string Tail()
-    {
-        lock (_lines)
-        {
-            return string.Join('\n', _lines.TakeLast(15).Select(line => $"  {line.Happened}: {line.Text}").Concat(_others.TakeLast(15).Select(line => $"  | {line}")));
-        }
-    }
-
-    public void Signal(int signal) => ProcessFacts.Signal(Id, signal);
-
-    public void Kill()
-    {
-        _process.Kill();
-        _process.WaitForExit();
-    }
+    public void Kill() => _process.Kill();
 
     public static void KillAll()
     {
-        foreach (SeedProcess seed in Running.Keys.Where(seed => !seed.HasExited))
+        foreach (SeedProcess seed in Running.Keys)
         {
             seed.Kill();
         }
@@ -136,47 +88,25 @@ internal sealed class SeedProcess : IDisposable
     /// <summary>Stops the process gracefully, and kills it if it does not exit in time.</summary>
     public void Dispose()
     {
-        if (!_process.HasExited)
+        if (!_process.TryStop(StopMax))
         {
-            Signal(ProcessFacts.Continue);
-            Signal(ProcessFacts.Terminate);
-            if (!_process.WaitForExit(StopMax))
-            {
-                Console.Error.WriteLine($"bench: process {Name} did not stop within {StopMax.TotalSeconds} s and will be "
-                    + $"killed. Its last log lines:\n{Tail()}");
-                Kill();
-            }
+            Console.Error.WriteLine($"bench: process {Name} did not stop within {StopMax.TotalSeconds} s and will be "
+                + $"killed. Its last log lines:\n{Tail()}");
         }
 
-        Running.TryRemove(new KeyValuePair<SeedProcess, byte>(this, 0));
+        Running.TryRemove(this, out _);
         _process.Dispose();
     }
 
-    private void Follow(StreamReader output)
+    private void ReadLine(string text)
     {
-        while (output.ReadLine() is { } text)
+        if (SeedLine.Read(text, Stopwatch.GetTimestamp()) is not { } line)
         {
-            long now = Stopwatch.GetTimestamp();
-            SeedLine? line = SeedLine.Read(text, now);
-            lock (_lines)
-            {
-                if (line is null)
-                {
-                    _others.Add(text);
-                }
-                else if (_lines.Count < LinesMax)
-                {
-                    _lines.Add(line);
-                }
-
-                Monitor.PulseAll(_lines);
-            }
+            _others.Add(text);
         }
-
-        lock (_lines)
+        else if (_lines.Count < LinesMax)
         {
-            _isOver = true;
-            Monitor.PulseAll(_lines);
+            _lines.Add(line);
         }
     }
 }

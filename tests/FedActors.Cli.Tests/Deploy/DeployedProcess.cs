@@ -1,23 +1,16 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
+using Shared;
 
 namespace FedActors.Cli.Tests.Deploy;
 
 /// <summary>A program of a deployment or one of its tools, optionally with a clock that is set back.</summary>
 internal sealed class DeployedProcess : IDisposable
 {
-    // Generous, because the cores may be shared with builds and other tests.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
-    private readonly Process _process;
-    private readonly ConcurrentQueue<string> _lines = new();
+    private readonly WatchedProcess _process;
 
     public DeployedProcess(string directory, string[] command, int daysAgo = 0)
     {
-        var start = new ProcessStartInfo(command[0], command[1..])
-        {
-            WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = directory };
         start.Environment.Remove("FEDACTORS_KIT");
         start.Environment["NO_PROXY"] = start.Environment["no_proxy"] = "127.0.0.1,localhost";
         if (daysAgo > 0)
@@ -27,18 +20,14 @@ internal sealed class DeployedProcess : IDisposable
             start.Environment["FAKETIME_FORCE_MONOTONIC_FIX"] = "0";
         }
 
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
-        _process.ErrorDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = new WatchedProcess(start);
     }
 
     /// <summary>The path of libfaketime; null if it is not installed.</summary>
     public static string? FakeTime { get; } = !OperatingSystem.IsLinux() ? null : Directory.GetDirectories("/usr/lib")
         .Select(directory => Path.Combine(directory, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists);
 
-    public string Output => string.Join('\n', _lines);
+    public string Output => _process.Printed;
 
     /// <summary>Finds a program beside the tests' Python or on the PATH. Skips the test if there is none.</summary>
     public static string Tool(string name)
@@ -54,21 +43,18 @@ internal sealed class DeployedProcess : IDisposable
     public static string Run(string directory, string[] command, int daysAgo = 0)
     {
         using var run = new DeployedProcess(directory, command, daysAgo);
-        Assert.True(run._process.WaitForExit(Patience), $"{command[0]} still runs: {run.Output}");
-        run._process.WaitForExit();
-        Assert.True(run._process.ExitCode == 0, $"{string.Join(' ', command)} has failed: {run.Output}");
+        run._process.RequireExit();
         return run.Output;
     }
 
-    public Task UntilLogged(string text) =>
-        Until($"'{text}'", () => Task.FromResult(Output.Contains(text, StringComparison.Ordinal)));
+    public Task UntilLogged(string text) => Task.Run(() => _process.AwaitLine(text));
 
     /// <summary>Waits for a condition, and fails if the process ends first.</summary>
     public async Task Until(string wanted, Func<Task<bool>> holds)
     {
-        for (long began = Stopwatch.GetTimestamp(); !await holds();)
+        for (var waited = Stopwatch.StartNew(); !await holds();)
         {
-            Assert.True(!_process.HasExited && Stopwatch.GetElapsedTime(began) < Patience, $"Expected {wanted} after: {Output}");
+            Assert.True(!_process.HasExited && waited.Elapsed < WatchedProcess.Patience, $"Expected {wanted} after: {Output}");
             await Task.Delay(100, TestContext.Current.CancellationToken);
         }
     }
@@ -76,17 +62,7 @@ internal sealed class DeployedProcess : IDisposable
     /// <summary>Stops the process with SIGTERM, as its supervisor would.</summary>
     public void Dispose()
     {
-        if (!_process.HasExited)
-        {
-            using Process signal = Process.Start("kill", [$"{_process.Id}"]);
-            signal.WaitForExit();
-        }
-
-        if (!_process.WaitForExit(Patience))
-        {
-            _process.Kill();
-        }
-
+        _process.TryStop(WatchedProcess.Patience);
         _process.Dispose();
     }
 }
