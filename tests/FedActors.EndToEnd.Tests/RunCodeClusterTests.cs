@@ -3,27 +3,29 @@ using FedActors.Sites.Records;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>A standing cluster whose nodes have no script trains the scripts that their stewards approve.</summary>
-public sealed class RunCodeClusterTests : IDisposable
+public sealed class RunCodeClusterTests : IClassFixture<SharedCluster>, IDisposable
 {
-    private const string Secret = "huntington";
+    private const string Secret = "huntington", Node = "node-0";
 
-    private readonly StandingCluster _cluster = new(sites: 1);
-    private readonly Site _node;
+    private readonly StandingCluster _cluster;
 
-    public RunCodeClusterTests()
+    public RunCodeClusterTests(SharedCluster shared)
     {
         ScriptClusterTests.RequirePython();
-        File.WriteAllText(_cluster.PathOf("rows.txt"), Secret);
-        _cluster.Seed();
+        _cluster = shared.Open(sites: 1, cluster =>
+        {
+            File.WriteAllText(cluster.PathOf("rows.txt"), Secret);
+            cluster.Seed();
 
-        // The sandbox has its own tests, and is not available everywhere.
-        _node = _cluster.Node(0, "data.source=none", "data.csv=null", "node.policy.cell-min=1", "trainer.sandbox.kind=none",
-            "trainer.silence-max=8s", $"trainer.settings.rows=\"{_cluster.PathOf("rows.txt")}\"");
+            // The sandbox has its own tests, and is not available everywhere.
+            cluster.Node(0, "data.source=none", "data.csv=null", "node.policy.cell-min=1", "trainer.sandbox.kind=none",
+                "trainer.silence-max=8s", $"trainer.settings.rows=\"{cluster.PathOf("rows.txt")}\"");
+        });
     }
 
-    private string Kit => _cluster.Cluster.KitOf("node-0");
+    private string Kit => _cluster.Cluster.KitOf(Node);
 
-    public void Dispose() => _cluster.Dispose();
+    public void Dispose() => _cluster.Cluster.ShowLog();
 
     [Fact]
     public void Each_script_trains_after_its_approval_and_its_text_leaves_only_if_released()
@@ -48,7 +50,7 @@ public sealed class RunCodeClusterTests : IDisposable
         Assert.Equal(0, OperatorCommand.Try("site", "failure", "misfit", "--kit", Kit).Code);
         Assert.DoesNotContain(Secret, status, StringComparison.Ordinal);
         Assert.Empty(
-            _cluster.Cluster.Log.All(line => line.Who != _node && line.Sentence.Contains(Secret, StringComparison.Ordinal)));
+            _cluster.Cluster.Log.All(line => line.Who.Name != Node && line.Sentence.Contains(Secret, StringComparison.Ordinal)));
 
         string[] failure = ["site", "failure", "broken", "--kit", Kit];
         Assert.Equal(2, OperatorCommand.Try([.. failure, "--release", "000000000000"]).Code);
@@ -115,7 +117,8 @@ public sealed class RunCodeClusterTests : IDisposable
         (int code, string errors) = _cluster.Start(
             run, $"data.source = none, model {{ kind = python, script = train.py }}, run {{ rounds = 2, cohort = 1 }}\n{more}");
         Assert.True(code == 0, errors);
-        _node.Until("decision", line => StandingCluster.Text(line, "run") == run);
+        _cluster.Cluster.Log.Until(
+            $"the decision on {run}", line => (line.Who.Name, line.Event) == (Node, "decision") && line.Text("run") == run);
     }
 
     private string Approve(string run, string outcome)

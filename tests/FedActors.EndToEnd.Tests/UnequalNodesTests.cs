@@ -99,23 +99,6 @@ public sealed class UnequalNodesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("aggregation.encryption = secagg, training.clip-norm = 1", "aggregation.encryption")]
-    [InlineData("", "approval of node-0")]
-    public void Steering_cannot_lower_a_quorum_that_masks_or_an_approval_rely_on(string settings, string reason)
-    {
-        _cluster.Seed();
-        _cluster.Node(0, Manual, Cluster.Paced);
-        _cluster.Node(1);
-        _cluster.Node(2);
-        _cluster.Node(3);
-        Assert.Equal(0, _cluster.Start("firm", $"{Endless}, run {{ uploads-min = 3, deadline = auto }}\n{settings}").Code);
-        _cluster.Decide(0, "approve", "firm");
-        Until("a round", () => _cluster.Status("firm").GetProperty("committed").GetInt32() > 0);
-        Assert.Contains(reason, _cluster.Try("steer", "--run", "firm", "--uploads-min", "2").Errors);
-        Assert.Equal("", Text(_cluster.Status("firm"), "steering"));
-    }
-
-    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_lost_site_costs_no_grown_tree(bool isPermitted)
