@@ -22,6 +22,10 @@ is_stale() {
       "$root/.editorconfig" \( -name bin -o -name obj -o -name __pycache__ \) -prune -o -newer "$1" \( -type f -o -type d \) -print -quit 2>/dev/null)" ]]
 }
 
+# is_precompiled: whether a build has precompiled this tree, or has tried to. Later builds must then precompile too, because they
+# would otherwise replace programs whose stamps say that they are precompiled.
+is_precompiled() { [[ -d "$root/artifacts/ready" || -f "$stamps/cli" ]]; }
+
 # tune_runtime: saves processor time in the build, the tests and the hundreds of short-lived processes that they start.
 tune_runtime() {
   # Optimise a method after 1,024 calls instead of 30, and without profiling it first.
@@ -85,6 +89,7 @@ lacks_precompiler() {
 # build STAMP PROJECT: builds the project if a source file is newer than the stamp. Prints the compiler's output only on failure.
 build() {
   local stamp="$stamps/$1" project="$root/$2" log begun options=()
+  local documentation="$root/artifacts/obj/FedActors.Kernel/release/FedActors.Kernel.xml"
   is_stale "$stamp" || return 0
   require_dotnet
   mkdir -p "$stamps"
@@ -100,13 +105,17 @@ build() {
     quick-*) options=(-p:RunAnalyzers=false) ;;
     *) [[ -f "$stamp" ]] || options=(-p:RunAnalyzers=false -p:Features=run-nullable-analysis=never) ;;
   esac
-  # Only later builds and packages need reference assemblies and XML documentation. Once they exist, omitting them would recompile.
-  if [[ "$1" =~ ^(cli|bench)$ && ${#options[@]} != 0 && ! -f "$root/artifacts/obj/FedActors.Kernel/release/FedActors.Kernel.xml" ]]; then
-    options+=(-p:ProduceReferenceAssembly=false -p:GenerateDocumentationFile=false)
+  # Only later builds and packages need XML documentation. Once it exists, omitting it would recompile.
+  if [[ "$1" =~ ^(cli|demo|bench)$ && ${#options[@]} != 0 && ! -f "$documentation" ]]; then
+    options+=(-p:GenerateDocumentationFile=false)
   fi
+  # Decided under the lock, because the build that this one has waited for may have precompiled.
+  if [[ "$1" =~ ^(demo$|quick-) ]] && ! is_precompiled; then options+=(-p:Precompile=false); fi
   begun="$(mktemp "$stamps/$1.XXXXXX")"
   log="$(mktemp)"
-  if [[ -t 2 ]]; then printf 'fedactors: building %s ...\r' "$(basename "$2")" >&2
+  if [[ "$1" == cli && -f "$stamps/demo" ]] && ! is_precompiled; then
+    printf 'fedactors: precompiling the programs, so that they start faster; this happens once and takes a minute or two\n' >&2
+  elif [[ -t 2 ]]; then printf 'fedactors: building %s ...\r' "$(basename "$2")" >&2
   elif [[ ! -f "$stamp" ]]; then printf 'fedactors: building %s; the first build takes a few minutes\n' "$(basename "$2")" >&2; fi
   if ! compile "$project" ${options[@]+"${options[@]}"} 2>&1 | follow "$project" "$log" &&
     ! { lacks_precompiler "$log" && : >"$log" && Precompile=false compile "$project" ${options[@]+"${options[@]}"} 2>&1 | follow "$project" "$log"; }; then

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using FedActors.Cli.Arguments;
 using FedActors.Cli.Commands;
+using Shared;
 
 namespace FedActors.Cli.Tests;
 
@@ -12,7 +13,9 @@ public sealed class LauncherTests : IDisposable
         case "$1" in
           --version) echo 10.0.100 ;;
           restore) : ;;
-          build) echo begins >> "$(dirname "$0")/builds"; sleep 0.3; echo ends >> "$(dirname "$0")/builds" ;;
+          build)
+            if [[ "$*" == *Precompile=false* ]]; then echo false; else echo true; fi >> "$(dirname "$0")/precompiles"
+            echo begins >> "$(dirname "$0")/builds"; sleep 0.3; echo ends >> "$(dirname "$0")/builds" ;;
           *) echo "${*:6}" >> "$(dirname "$1")/filters"; cat "$(dirname "$1")/summary"; exit "$(cat "$(dirname "$1")/code")" ;;
         esac
         """;
@@ -132,6 +135,35 @@ public sealed class LauncherTests : IDisposable
     }
 
     [Fact]
+    public void The_first_demo_does_not_wait_for_precompilation_and_the_next_command_announces_it()
+    {
+        AddProject("FedActors.Cli", 0, passed: 0, failed: 0, skipped: 0);
+        Launch("fedactors", "--help");
+        Launch("fedactors", "demo");
+        Assert.Equal(["false"], File.ReadAllLines(_directory["bin/precompiles"]));
+
+        Assert.Contains("precompiling", Launch("fedactors", "status").Errors);
+        Assert.Equal("", Launch("fedactors", "status").Errors);
+        Assert.Equal("", Launch("fedactors", "demo").Errors);
+        Assert.Equal(["false", "true"], File.ReadAllLines(_directory["bin/precompiles"]));
+    }
+
+    [Theory]
+    [InlineData("demo")]
+    [InlineData("test", "--quick")]
+    public void A_precompiled_clone_stays_precompiled_after_a_change(params string[] arguments)
+    {
+        AddProject("FedActors.Cli", 0, passed: 0, failed: 0, skipped: 0);
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
+        Launch("fedactors", "status");
+        File.WriteAllText(_directory["src/Changed.cs"], "");
+
+        Launch("fedactors", arguments);
+
+        Assert.Equal(["true", "true"], File.ReadAllLines(_directory["bin/precompiles"]));
+    }
+
+    [Fact]
     public void A_failed_test_fails_the_launcher()
     {
         AddProject("One.Tests", 2, passed: 3, failed: 2, skipped: 0);
@@ -239,7 +271,7 @@ public sealed class LauncherTests : IDisposable
 
     private CliOutcome Launch(string script, params string[] arguments)
     {
-        var start = new ProcessStartInfo("bash") { WorkingDirectory = _directory.Path, RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("bash") { WorkingDirectory = _directory.Path };
         start.ArgumentList.Add(_directory[script]);
         foreach (string argument in arguments)
         {
@@ -250,11 +282,8 @@ public sealed class LauncherTests : IDisposable
         start.Environment["XDG_CACHE_HOME"] = _directory["cache"];
         start.Environment["FEDACTORS_INSTALL"] = _installs ? "1" : "0";
         start.Environment.Remove("FEDACTORS_PYTHON");
-        using Process process = Process.Start(start)!;
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        string output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return new CliOutcome(process.ExitCode, output, errors.GetAwaiter().GetResult());
+        using var process = new WatchedProcess(start);
+        return new CliOutcome(process.AwaitExit(), process.Output, process.Errors);
     }
 
     private static string LastLine(CliOutcome outcome) => outcome.Output.TrimEnd().Split('\n')[^1];
