@@ -5,7 +5,7 @@ namespace FedActors.Seed.Operations;
 /// at different times.
 /// </summary>
 /// <param name="patience">How long to wait for more sites' evaluations before reporting or updating the metrics.</param>
-internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILogger log, TimeSpan patience)
+internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILogger log, TimeSpan patience, TimeProvider time)
 {
     private int _isDue;
 
@@ -28,7 +28,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
             return;
         }
 
-        await Task.Delay(patience);
+        await Task.Delay(patience, time);
         Finish(run);
     }
 

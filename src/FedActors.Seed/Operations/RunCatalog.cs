@@ -51,7 +51,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
         FederationOptions options = (OwnRun?.Name == run ? TableTraining.AsBegun(OwnRun, known) : StoredColumns.OptionsOf(known))
             ?? StartedRuns.Unreadable(run);
-        var progress = new RunProgress(() => state.Now, options, state.Idle.Exports) { Record = RecordOf(run) };
+        var progress = new RunProgress(() => state.Now, state.Time, options, state.Idle.Exports) { Record = RecordOf(run) };
         progress.Lead(default);
         progress.Change(Store.Steering.Of(run));
         progress.Resume(default, StoredEnds.LastOf(Store, run), known.Wish);

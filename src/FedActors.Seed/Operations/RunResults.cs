@@ -141,7 +141,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         });
     }
 
-    private JudgedModels JudgedModelsOf(RunProgress led) => new(Centres, log, OthersMax)
+    private JudgedModels JudgedModelsOf(RunProgress led) => new(Centres, log, OthersMax, state.Time)
     {
         Told = led.Exports.Judge, NamedTold = (round, named) => led.Exports.JudgeNamed(round, named), Leaks = _leaks,
     };

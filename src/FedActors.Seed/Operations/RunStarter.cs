@@ -31,7 +31,7 @@ internal sealed class RunStarter(
                 installed.Strategy.Catalogue);
             if (caller.MayStartIn(run.Project))
             {
-                StoredProjects.Require(runs.Store, run, TimeProvider.System.GetUtcNow());
+                StoredProjects.Require(runs.Store, run, state.Time.GetUtcNow());
             }
         }
         catch (MalformedInputException error)

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>The queued and ended runs that exist only in the store, as the dashboard shows them. Thread-safe.</summary>
-internal sealed class InactiveRuns(RunCatalog catalog)
+internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
 {
     private const int RunsMax = 50;
 
@@ -49,7 +49,7 @@ internal sealed class InactiveRuns(RunCatalog catalog)
     {
         SqlRunRecords records = catalog.Store.Records;
         IReadOnlyList<RunEntry> active = records.List(new RunFilter { State = "active" });
-        if (active is [] && _last is { Count: > 0 } last && TimeProvider.System.GetElapsedTime(last.ReadAt) < IdleReuse
+        if (active is [] && _last is { Count: > 0 } last && time.GetElapsedTime(last.ReadAt) < IdleReuse
             && last.Entries.All(entry => entry.Record?.End is not null)
             && records.List(new RunFilter { Limit = 1 }).All(newest => last.Entries.Any(entry => entry.Run.RunId == newest.Run.RunId)))
         {
@@ -58,7 +58,7 @@ internal sealed class InactiveRuns(RunCatalog catalog)
 
         RunEntry[] entries =
             [.. active.Take(RunsMax).UnionBy(records.List(new RunFilter { Limit = RunsMax }), entry => entry.Run.RunId)];
-        return new Listing(entries, entries.Length < RunsMax ? 0 : records.Count(), TimeProvider.System.GetTimestamp());
+        return new Listing(entries, entries.Length < RunsMax ? 0 : records.Count(), time.GetTimestamp());
     }
 
     private static PageRun RowOf(RunEntry entry)

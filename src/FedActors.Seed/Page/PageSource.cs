@@ -5,7 +5,7 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
 {
     private readonly PageFile _file = PageFile.Load();
     private readonly PageBeat _beat = new();
-    private readonly InactiveRuns _inactive = new(view.Catalog);
+    private readonly InactiveRuns _inactive = new(view.Catalog, view.State.Time);
     private readonly ConditionalWeakTable<RunProgress, RunPage> _pages = [];
 
     public ReadOnlyMemory<byte> Html => _file.Html;

@@ -5,6 +5,7 @@ internal sealed class RunProgress
 {
     private readonly Lock _gate = new();
     private readonly Func<Instant> _clock;
+    private readonly TimeProvider _time;
     private readonly SiteStates _siteStates = new();
 
     // The options include the operators' changes, which _steering keeps.
@@ -18,9 +19,11 @@ internal sealed class RunProgress
     // The epoch in which this seed node leads; null if it does not.
     private Epoch? _epoch;
 
-    public RunProgress(Func<Instant> clock, FederationOptions options, RunExports exports)
+    public RunProgress(Func<Instant> clock, TimeProvider time, FederationOptions options, RunExports exports)
     {
         _clock = clock;
+        _time = time;
+        Scores = new ScoreWait(time);
         _options = options;
         Exports = exports;
         RunId = options.Run.RunId;
@@ -38,7 +41,7 @@ internal sealed class RunProgress
 
     public RunExports Exports { get; }
 
-    public ScoreWait Scores { get; } = new();
+    public ScoreWait Scores { get; }
 
     public CommittedRounds Rounds { get; } = new();
 
@@ -341,7 +344,7 @@ internal sealed class RunProgress
         {
             case RunEvent.JournalTrouble trouble:
                 int round = trouble.Round.Value;
-                DateTimeOffset since = _storeTrouble?.Round == round ? _storeTrouble.Since : TimeProvider.System.GetUtcNow();
+                DateTimeOffset since = _storeTrouble?.Round == round ? _storeTrouble.Since : _time.GetUtcNow();
                 _storeTrouble = new Alarm.StoreTrouble(round, trouble.Reason, since, IsConcurrent ? RunId : null);
                 break;
             case RunEvent.RoundFailed or RunEvent.RoundCommitted:

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.State;
 
 /// <summary>Tracks whether test scores of an ended run can still arrive.</summary>
-internal sealed class ScoreWait
+internal sealed class ScoreWait(TimeProvider time)
 {
     // A node that does not poll for the run's steps never says that it has no scores.
     private static readonly TimeSpan ReportsMax = TimeSpan.FromSeconds(5);
@@ -18,8 +18,8 @@ internal sealed class ScoreWait
     /// <param name="haveEvaluated">Returns whether all of them have said that they have evaluated the model.</param>
     public void Release(Func<bool> haveEvaluated)
     {
-        long began = TimeProvider.System.GetTimestamp();
-        _isEvaluating = () => !HasAsked && TimeProvider.System.GetElapsedTime(began) < ReportsMax && !haveEvaluated();
+        long began = time.GetTimestamp();
+        _isEvaluating = () => !HasAsked && time.GetElapsedTime(began) < ReportsMax && !haveEvaluated();
     }
 
     /// <param name="hasSessions">Whether sites can be connected to the run.</param>

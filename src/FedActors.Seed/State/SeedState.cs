@@ -23,10 +23,12 @@ internal sealed class SeedState : IDisposable
 
     /// <param name="own">The run in the seed node's configuration file, or the default options.</param>
     /// <param name="openExports">Opens the exporters for one run; null for no exporters.</param>
-    public SeedState(Func<Instant> clock, FederationOptions own, Func<RunExports>? openExports = null)
+    /// <param name="time">The source of dates and durations; null for the system's.</param>
+    public SeedState(Func<Instant> clock, FederationOptions own, Func<RunExports>? openExports = null, TimeProvider? time = null)
     {
+        Time = time ?? TimeProvider.System;
         (_clock, _openExports) = (clock, openExports ?? (() => RunExports.Of(_ => { })));
-        Idle = new RunProgress(clock, own, RunExports.Muted());
+        Idle = new RunProgress(clock, Time, own, RunExports.Muted());
 
         // Report mistakes in the export settings now, and not when the first run begins.
         _openExports().Dispose();
@@ -48,6 +50,8 @@ internal sealed class SeedState : IDisposable
 
     public Instant Now => _clock();
 
+    public TimeProvider Time { get; }
+
     /// <summary>The runs that this leader has offered to sites, in that order, including the last few that have ended.</summary>
     public IReadOnlyList<RunProgress> Runs => _runs;
 
@@ -68,7 +72,7 @@ internal sealed class SeedState : IDisposable
     {
         lock (_gate)
         {
-            var added = new RunProgress(_clock, options, _openExports()) { Record = record };
+            var added = new RunProgress(_clock, Time, options, _openExports()) { Record = record };
             added.Lead(_epoch);
             IEnumerable<RunProgress> ended = _runs.Where(old => old.HasEnded && old != Current).OrderBy(old => old.Record?.Since);
             Remove([.. ended.SkipLast(EndedKeptMax).Union(_runs.Where(old => old.RunId == added.RunId))]);
@@ -122,7 +126,7 @@ internal sealed class SeedState : IDisposable
         {
             _storeTrouble = happened switch
             {
-                LeadershipEvent.StoreLost lost => (lost.Reason, TimeProvider.System.GetUtcNow()),
+                LeadershipEvent.StoreLost lost => (lost.Reason, Time.GetUtcNow()),
                 LeadershipEvent.StoreBack => null,
                 _ => _storeTrouble,
             };

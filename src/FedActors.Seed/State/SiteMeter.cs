@@ -1,7 +1,7 @@
 namespace FedActors.Seed.State;
 
 /// <summary>A training run's measurements of its sites on the leader. Thread-safe.</summary>
-internal sealed class SiteMeter(string run, FederationStore store, int dimension, bool selectsAll)
+internal sealed class SiteMeter(string run, FederationStore store, int dimension, bool selectsAll, TimeProvider time)
 {
     // Bounds the delay of a takeover if a long run has no stored measurements.
     private const int RecalledMax = 1000;
@@ -10,7 +10,7 @@ internal sealed class SiteMeter(string run, FederationStore store, int dimension
 
     private readonly Lock _gate = new(), _saving = new();
     private readonly SiteTracker _tracker = Resume(run, store, dimension, selectsAll);
-    private long _savedAt = TimeProvider.System.GetTimestamp();
+    private long _savedAt = time.GetTimestamp();
     private volatile bool _isChanged;
 
     public FleetEstimate Fleet => _gate.Read(_tracker.Fleet.Copy);
@@ -32,9 +32,9 @@ internal sealed class SiteMeter(string run, FederationStore store, int dimension
     {
         lock (_saving)
         {
-            if (_isChanged && (isFinal || TimeProvider.System.GetElapsedTime(_savedAt) > SaveInterval))
+            if (_isChanged && (isFinal || time.GetElapsedTime(_savedAt) > SaveInterval))
             {
-                (_isChanged, _savedAt) = (false, TimeProvider.System.GetTimestamp());
+                (_isChanged, _savedAt) = (false, time.GetTimestamp());
                 FleetEstimate fleet = Fleet;
                 store.Steering.Save(run, fleet);
                 Saved?.Invoke(fleet);

@@ -53,7 +53,10 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
 
         (var warnings, var code) = (new ParticipationLog(run), new CodeLog(run));
         SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
-            : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll) { Saved = warnings.Check };
+            : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll, run.Term.Seed.State.Time)
+            {
+                Saved = warnings.Check,
+            };
         double BytesOf(UpdateCompression compression) => task.Shape.Dimension * compression.BitsPerValue / 8;
         LeaderTimeline? timeline = run.Progress.Timeline = meter is null ? null
             : new LeaderTimeline(run.Name, run.Store, run.Term.Epoch, run.Term.Seed.Clock)

@@ -238,7 +238,7 @@ public sealed class SeedViewTests : IDisposable
         using var said = new StringWriter();
         using (var log = new HostLog(new LogOptions(), said, TimeProvider.System))
         {
-            await new JudgedModels(_view.Centres, log, TimeSpan.Zero).HearAsync("trial");
+            await new JudgedModels(_view.Centres, log, TimeSpan.Zero, _state.Time).HearAsync("trial");
         }
 
         Assert.Contains("run trial: the model of round 2 has accuracy 88.6 %, AUC ", $"{said}", StringComparison.Ordinal);
