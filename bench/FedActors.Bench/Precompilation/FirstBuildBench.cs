@@ -20,8 +20,10 @@ internal static class FirstBuildBench
     public static void Run(BenchReport report)
     {
         string? other = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
-        (double Build, double Whole) own = Measure(report, Path.GetFullPath("../../../..", AppContext.BaseDirectory));
+        (double Build, double Demo, double Whole) own =
+            Measure(report, Path.GetFullPath("../../../..", AppContext.BaseDirectory));
         report.Ours("first build", own.Build, "s");
+        report.Ours("to the end of the demo", own.Demo, "s");
         report.Ours("README with its builds", own.Whole, "s");
         if (other is null)
         {
@@ -29,14 +31,16 @@ internal static class FirstBuildBench
             return;
         }
 
-        (double Build, double Whole) earlier = Measure(report, other);
+        (double Build, double Demo, double Whole) earlier = Measure(report, other);
         report.Peer("first build: another clone", earlier.Build, "s");
         report.Peer("README with its builds: another clone", earlier.Whole, "s");
         report.Ours("first build: over the other clone", own.Build / earlier.Build, "times");
+        report.Peer("to the end of the demo: another clone", earlier.Demo, "s");
+        report.Ours("to the end of the demo: over the other clone", own.Demo / earlier.Demo, "times", atMost: 0.65);
         report.Ours("README with its builds: over the other clone", own.Whole / earlier.Whole, "times", atMost: 0.6);
     }
 
-    private static (double Build, double Whole) Measure(BenchReport report, string repository)
+    private static (double Build, double Demo, double Whole) Measure(BenchReport report, string repository)
     {
         string clone = Directory.CreateTempSubdirectory("fedactors-build-").FullName;
         try
@@ -46,7 +50,8 @@ internal static class FirstBuildBench
             report.Progress($"building a clone of {repository}");
             double build = Execute(clone, "./fedactors demo --help");
             report.Progress($"built in {build:0} s; following its README");
-            return (build, build + Execute(clone, CommandsOf(File.ReadAllText(Path.Combine(clone, "README.md")))));
+            double demo = build + Execute(clone, "./fedactors demo --no-browser");
+            return (build, demo, demo + Execute(clone, CommandsOf(File.ReadAllText(Path.Combine(clone, "README.md")))));
         }
         finally
         {
@@ -54,7 +59,7 @@ internal static class FirstBuildBench
         }
     }
 
-    /// <summary>Returns every command except <c>test</c>, changed only where the reader would press Ctrl-C.</summary>
+    /// <summary>Returns every command except <c>demo</c> and <c>test</c>, changed only where a reader presses Ctrl-C.</summary>
     private static string CommandsOf(string readme)
     {
         string[] blocks = [.. Regex.Matches(readme, @"(?ms)^```(?:ba)?sh\n(.*?)^```$").Select(block => block.Groups[1].Value)];
@@ -64,7 +69,7 @@ internal static class FirstBuildBench
         string script = string.Concat(blocks.Select(block => stopsItself || !block.Contains(" &\n", StringComparison.Ordinal)
             ? block
             : $"{{\n{block}}} >cluster.log\nuntil grep -q 'counted [0-9]' cluster.log; do sleep 1; done\n{StopJobs}; wait\n"));
-        return Regex.Replace(script, @"(?m)^\./fedactors test\b.*\n", "")
+        return Regex.Replace(script, @"(?m)^\./fedactors (demo|test)\b.*\n", "")
             .Replace(" init ", $" init --port {FreePorts.Take()} ", StringComparison.Ordinal)
             .Replace(" up study", " up study --exit-when-run-ends", StringComparison.Ordinal);
     }

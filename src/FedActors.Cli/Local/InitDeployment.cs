@@ -21,7 +21,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         string[] settings = FirstRun(job, [.. isOfSeed[false]]);
         FederationOptions? run = settings is [] ? null
             : SettingWarnings.Read(
-                SettingPlace.Start, RemoteRun.Parse([.. network?.Settings(".") ?? [], .. settings]), Terminal.Errors);
+                SettingPlace.Start, RemoteRun.Parse([.. network?.ListSettings(".") ?? [], .. settings]), Terminal.Errors);
         string[] notices = run is null ? [] :
         [
             $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.MembersMin), "site")} to join.",
@@ -58,7 +58,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         code.RememberPython(run.Trainer);
         code.Pack(run, agreed: null);
         File.AppendAllText(
-            federation.SeedFile, HoconText.Lines(network.Settings(Path.GetDirectoryName(Path.GetFullPath(network.File))!)));
+            federation.SeedFile, HoconText.Lines(network.ListSettings(Path.GetDirectoryName(Path.GetFullPath(network.File))!)));
     }
 
     private void RefuseWhatSitesDecide(bool hasDistinctClasses, string[] changes)
@@ -79,7 +79,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
     /// <summary>Returns the settings of the run that the seed node starts by itself, if the options describe one.</summary>
     private string[] FirstRun(RunJob job, string[] changes)
     {
-        IReadOnlyList<string> chosen = JobSettings.Choose(job);
+        IReadOnlyList<string> chosen = JobSettings.ChooseForCluster(job);
         ConfigSection stated = RemoteRun.Parse([.. chosen, .. changes]);
         if (job.File is not null || stated.HasValue("model.from"))
         {

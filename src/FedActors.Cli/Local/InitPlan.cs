@@ -88,7 +88,7 @@ internal sealed class InitPlan
         + "settings. To try different settings, also change the run's name.\n"
         + HoconText.Lines(_defaults)
         + (_runFile is null ? "" : $"include required({HoconText.PathFrom(directory, _runFile)})\n")
-        + HoconText.Lines([.. Network?.Settings(directory) ?? [], .. _runSettings]);
+        + HoconText.Lines([.. Network?.ListSettings(directory) ?? [], .. _runSettings]);
 
     /// <summary>Returns the lines that describe a site's data and policy in the given kit's node.conf.</summary>
     public string NodeText(InitSite site, string kit) =>
@@ -119,7 +119,7 @@ internal sealed class InitPlan
         HoconText.Lines(defaults)
             + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n"),
         LocalFederation.RunFileName,
-        [.. Network?.Settings(".") ?? [], .. _runSettings]);
+        [.. Network?.ListSettings(".") ?? [], .. _runSettings]);
 
     private bool NeedsSiteData(ConfigSection stated)
     {

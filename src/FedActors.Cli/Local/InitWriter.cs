@@ -84,7 +84,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             return;
         }
 
-        string model = !plan.SendsCode ? network.Text(federation.Root)
+        string model = !plan.SendsCode ? network.FormatFile(federation.Root)
             : "# `fedactors predict --config` reads this file: the run's script and settings, with this machine's Python.\n"
                 + $"include required({HoconText.Quoted(LocalFederation.RunFileName)})\n";
         DurableFile.Write(federation.NetworkFile, model + (network.Kind != ModelKind.Python ? ""

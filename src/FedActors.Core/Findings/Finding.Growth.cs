@@ -1,6 +1,6 @@
 namespace FedActors.Core.Findings;
 
-// Findings on sites that join a run after it has begun.
+// Findings on sites that join a run after it has begun. They are raised when a site offers its columns.
 [JsonDerivedType(typeof(WordsLeftOut), "words-left-out")]
 [JsonDerivedType(typeof(SiteLeftOut), "site-left-out")]
 [JsonDerivedType(typeof(GrowthAssumed), "growth-assumed")]

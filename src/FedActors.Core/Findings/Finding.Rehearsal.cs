@@ -1,6 +1,6 @@
 namespace FedActors.Core.Findings;
 
-// Findings on how a run in one process differs from the real federation.
+// Findings on how a run in one process differs from the real federation. They are raised while its settings are read.
 [JsonDerivedType(typeof(KeyUnused), "key-unused")]
 [JsonDerivedType(typeof(SettingsNotSimulated), "settings-not-simulated")]
 internal partial record Finding

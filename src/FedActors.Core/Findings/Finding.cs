@@ -5,8 +5,9 @@ namespace FedActors.Core.Findings;
 /// <c>simulate</c> and clusters alike.
 /// </summary>
 /// <remarks>
-/// Each <c>Finding.*.cs</c> file holds one subject. To add a warning, declare its record, its rule and its name in JSON in that
-/// file, and add the rule to the file's list. The terminal, the JSON, the report and the dashboard then show it.
+/// Each <c>Finding.*.cs</c> file holds one subject. To add a warning about a trained model, choose a file that has a list of
+/// rules. Declare the record, its rule and its name in JSON there, and add the rule to the list. The terminal, the JSON, the
+/// report and the dashboard then show it.
 /// </remarks>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is", IgnoreUnrecognizedTypeDiscriminators = true)]
 internal partial record Finding

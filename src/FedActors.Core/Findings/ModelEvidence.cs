@@ -18,7 +18,10 @@ internal sealed record ModelEvidence(RunOptions Run)
     /// <summary>The model's scores on the pooled test rows; null if the sites hold none.</summary>
     public ModelSummary? Summary { get; init; }
 
-    /// <summary>Each site's participation and scores.</summary>
+    /// <summary>
+    /// Each site's participation and scores. A site's policy, masks and privacy can withhold any of them: a score is then null,
+    /// and the number of training examples is 0. A rule must stay silent if it lacks a figure.
+    /// </summary>
     public CentresSummary Sites { get; init; } = CentresSummary.Of(centres: 0, new ParticipationBook());
 
     /// <summary>False if the sites are parts of an artificial partition, which cannot disagree on a column's meaning.</summary>
@@ -33,7 +36,7 @@ internal sealed record ModelEvidence(RunOptions Run)
     /// <summary>The findings on the sites' tables, which were raised when the sites agreed on their columns.</summary>
     public IReadOnlyList<Finding> OnData { get; init; } = [];
 
-    /// <summary>Returns the name of the site with the given number.</summary>
+    /// <summary>Returns a site's name, given its <see cref="CentreRow.Centre"/>. Every site has one here.</summary>
     public Func<int, string> NameSite { get; init; } = site => $"site {site}";
 
     /// <summary>The round of the exported model, which is the best one if the run keeps that; 0 before the first round.</summary>

@@ -47,7 +47,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         RunProgress? led = state.Find(run);
         RunRecord? record = led?.Record ?? runs.RecordOf(run);
         ScoreExpectation wait = led?.Scores.Expect(hasSessions: led.Sessions is not null) ?? ScoreExpectation.Nothing;
-        CentresSummary sites = new StoredResult(runs, known).Render(ReadParticipation(run), record, wait, _leaks);
+        CentresSummary sites = new StoredResult(runs, known).Summarise(ReadParticipation(run), record, wait, _leaks);
         return sites.Rows.Count > CentresSummary.RowsMax ? sites with { Rows = [] } : sites;
     }
 

@@ -2,7 +2,7 @@ using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Operations;
 
-/// <summary>Reads from the store what is known about one run's model, and renders the view of it as the sites' summary.</summary>
+/// <summary>Reads from the store what is known about one run's model, and returns its view as the sites' summary.</summary>
 internal sealed class StoredResult
 {
     private readonly RunCatalog _runs;
@@ -36,6 +36,8 @@ internal sealed class StoredResult
         // Sites evaluate a round's model during the next round, or after the run's last round.
         bool hasNext = exported < last.Round.Value;
         RoundRecord? next = hasNext ? runs.Journal().Read(last.RunId, exported + 1, 1).SingleOrDefault() : null;
+
+        // Take the source that covers most sites: the final sum, the sites' own reports, or the next round's record.
         PooledMetrics?[] sources =
         [
             StoredScores.NamedOf(last, runs.Store),
@@ -45,9 +47,10 @@ internal sealed class StoredResult
         return sources.OfType<PooledMetrics>().MaxBy(each => each.Sites) ?? PooledMetrics.Of(last.Round.Value, last.Metrics);
     }
 
+    /// <summary>Reads the scores, applies disclosure control, and adds the result of the run's view.</summary>
     /// <param name="participation">The sites with their participation, and without scores.</param>
     /// <param name="wait">The run's wait for scores, as it was before this object read the store.</param>
-    public CentresSummary Render(CentresSummary participation, RunRecord? record, ScoreExpectation wait, LeakWatch leaks)
+    public CentresSummary Summarise(CentresSummary participation, RunRecord? record, ScoreExpectation wait, LeakWatch leaks)
     {
         var scores = new DisclosedScores(
             Store.Reports.Of(_run).ToDictionary(site => site.Client, site => site.Report),

@@ -90,10 +90,12 @@ internal sealed record UnscoredRun(
             evidence = evidence with { Summary = scores with { IsOptimistic = isOptimistic } };
         }
 
-        // A privacy budget does not pay for checks of single sites.
+        // A privacy budget does not pay for checks of single sites, and client-level privacy also hides who took part.
         if (Run is not { Privacy: null, Local.ExamplePrivacy: null })
         {
-            return evidence with { OnData = Differences };
+            ParticipationBook known = Run.Privacy is null ? Participation : new ParticipationBook();
+            CentresSummary unscored = CentreSurvey.Take(Task, known, model: null, contributions: null, Summary.Threads);
+            return evidence with { Sites = unscored, OnData = Differences };
         }
 
         bool hasRealSites = Task.Table?.Examples.Names is not null;

@@ -19,7 +19,7 @@ internal static class ConditionText
             sentences.Add(DescribeDeparted(state.Departed));
         }
 
-        sentences.AddRange(DescribeUndecided(state.Undecided));
+        sentences.AddRange(DescribeUndecided(state.NotAccepted));
         if (state is { Wait: { } wait, Notice: not RunNotice.Waiting })
         {
             sentences.Add($"It is waiting for {LifecycleText.NameAwaited(wait)}");

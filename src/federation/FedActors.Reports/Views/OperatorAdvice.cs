@@ -39,7 +39,7 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
             return $"no action is needed while these sites prepare for the run or finish others";
         }
 
-        if (notice is RunNotice.Shortage && state.Undecided.Count > 0)
+        if (notice is RunNotice.Shortage && state.NotAccepted.Count > 0)
         {
             return $"contact these sites: they can see the request with `fedactors site pending`, and the reason for declining "
                 + $"it with `fedactors site log`. {new NextStep.Stop()} ends the run";

@@ -1,6 +1,11 @@
 namespace FedActors.Reports.Views;
 
-/// <summary>The state of a run, and the reasons for it.</summary>
+/// <summary>
+/// The state of a run, and the reasons for it. It is derived in three layers, each of which overrules the one before: the events
+/// of the rounds, what the seed node knows of the sites, and the stored record.
+/// </summary>
+/// <param name="Phase">What the run is doing.</param>
+/// <param name="Wish">What operators want it to do.</param>
 internal sealed record RunCondition(RunPhase Phase, RunWish Wish, int Committed)
 {
     /// <summary>Null until the run has ended.</summary>
@@ -15,19 +20,21 @@ internal sealed record RunCondition(RunPhase Phase, RunWish Wish, int Committed)
     /// <summary>Whether the run has ended as declined, or is waiting after a site declined and all others have decided.</summary>
     public bool IsDeclined { get; init; }
 
+    // The reasons follow. ConditionText words them in this order.
+
     /// <summary>The main reason why the run is not progressing; null if it is.</summary>
     public RunNotice? Notice { get; init; }
 
     /// <summary>The sites that have left, if that is why the run lacks sites.</summary>
     public IReadOnlyList<string> Departed { get; init; } = [];
 
-    /// <summary>The decisions of the sites that have not accepted the run.</summary>
-    public IReadOnlyList<SiteVerdict> Undecided { get; init; } = [];
+    /// <summary>The sites that are still deciding, or have declined the run.</summary>
+    public IReadOnlyList<SiteVerdict> NotAccepted { get; init; } = [];
 
     /// <summary>Whom the run waits for, according to its record; null if it does not wait.</summary>
     public LifecycleState.Waiting? Wait { get; init; }
 
-    /// <summary>The sites that the run waits for after it has begun. An operator can end such a wait.</summary>
+    /// <summary>The sites of <see cref="Wait"/> if the run has begun, so that an operator can end the wait.</summary>
     public IReadOnlyList<string> Absent { get; init; } = [];
 
     public static RunCondition Derive(RunFacts facts)
@@ -60,9 +67,10 @@ internal sealed record RunCondition(RunPhase Phase, RunWish Wish, int Committed)
 
     private RunCondition AddSites(ClusterFacts cluster)
     {
-        bool allHaveDeclined = cluster.Verdicts.Count > 0 && cluster.Verdicts.All(site => site.Decision == Acceptance.Declined);
-        bool isDeclined = allHaveDeclined && Phase == RunPhase.Waiting;
-        RunCondition state = this with { Undecided = cluster.Verdicts, IsDeclined = isDeclined };
+        bool someHaveDeclined = cluster.Verdicts.Any(site => site.Decision == Acceptance.Declined);
+        bool someAreDeciding = cluster.Verdicts.Any(site => site.Decision != Acceptance.Declined);
+        bool isDeclined = Phase == RunPhase.Waiting && someHaveDeclined && !someAreDeciding;
+        RunCondition state = this with { NotAccepted = cluster.Verdicts, IsDeclined = isDeclined };
         if (Notice is not RunNotice.RoundShortage shortage)
         {
             return state;
@@ -82,9 +90,9 @@ internal sealed record RunCondition(RunPhase Phase, RunWish Wish, int Committed)
     private RunCondition ApplyRecord(RunRecord record, ClusterFacts? cluster)
     {
         RunCondition state = this with { Outcome = record.End?.Outcome, PartialCause = record.FindPartialCause(Committed) };
-        if (Phase == RunPhase.Paused)
+        if (Phase == RunPhase.Paused && record.State is not LifecycleState.Paused)
         {
-            // Only the record says whether an operator still wants the run to pause.
+            // The rounds also pause if the run loses its place to another run, which is not an operator's pause.
             state = state.ReplaceReasons(null) with { Phase = RunPhase.Waiting, Wish = RunWish.Run };
         }
 
@@ -112,5 +120,5 @@ internal sealed record RunCondition(RunPhase Phase, RunWish Wish, int Committed)
             Phase = RunPhase.Ended, IsFailing = end.IsResumable, IsDeclined = end.Outcome == RunOutcome.Declined,
         };
 
-    private RunCondition ReplaceReasons(RunNotice? notice) => this with { Notice = notice, Departed = [], Undecided = [] };
+    private RunCondition ReplaceReasons(RunNotice? notice) => this with { Notice = notice, Departed = [], NotAccepted = [] };
 }

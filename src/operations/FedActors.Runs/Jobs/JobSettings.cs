@@ -19,7 +19,7 @@ internal static class JobSettings
     public static IReadOnlyList<string> BuiltInModels { get; } = [.. TableModels.Union(ImageModels)];
 
     /// <summary>Returns the settings of a job whose data are on other machines. A model without a label is for images.</summary>
-    public static IReadOnlyList<string> Choose(RunJob job)
+    public static IReadOnlyList<string> ChooseForCluster(RunJob job)
     {
         bool needsTables = job.Label is not null || job.Analysis is not null || job.IsRegression;
         bool hasImages = !needsTables && (ImageModels.Contains(job.Model) || job.FindOwnNetwork() is not null);
@@ -112,7 +112,7 @@ internal static class JobSettings
         bool isRegression = job.IsRegression || job.Model == Linear;
         string usualKind = isRegression ? Linear : "softmax";
         string kind = FindModelKind(job, network, TableModels, "tables") ?? usualKind;
-        if (isRegression && kind is "softmax" or "logistic")
+        if (isRegression && (kind is "softmax" or "logistic"))
         {
             throw new UsageException($"--model {kind} predicts classes, but --regression predicts a number. Remove one of them.");
         }
@@ -161,6 +161,7 @@ internal static class JobSettings
         return job.Model;
     }
 
+    /// <summary>Throws "OPTION applies only with NEEDED" if the job has one of the options.</summary>
     private static void Refuse(RunJob job, string needed, params string[] options)
     {
         if (ListGiven(job, options) is [var option, ..])

@@ -8,6 +8,7 @@ internal sealed record OwnNetwork(ModelKind Kind, string File, string? Class)
     public bool IsAdapted => Kind is ModelKind.Flower or ModelKind.Nvflare;
 
     /// <summary>Returns the network at a path, or null if the path is neither a network's file nor a Flower app.</summary>
+    /// <exception cref="UsageException">The file is missing, or is a script that cannot receive tasks.</exception>
     public static OwnNetwork? Find(string path, string? className)
     {
         switch (Path.GetExtension(path).ToLowerInvariant())
@@ -27,13 +28,13 @@ internal sealed record OwnNetwork(ModelKind Kind, string File, string? Class)
     }
 
     /// <summary>Returns the text of network.conf for the given directory.</summary>
-    public string Text(string directory) =>
+    public string FormatFile(string directory) =>
         "# Your network. `fedactors predict --config` reads this file, and nodes that have installed the code include it.\n"
         + $"model.kind = {SettingType.Kebab(Kind)}\n"
-        + HoconText.Lines(Settings(directory));
+        + HoconText.Lines(ListSettings(directory));
 
     /// <summary>Returns the settings that name the code, with a path relative to the given directory.</summary>
-    public string[] Settings(string directory)
+    public string[] ListSettings(string directory)
     {
         string setting = Kind == ModelKind.Module ? "model.assembly" : "model.script";
         string file = $"{setting}={HoconText.PathFrom(directory, File)}";

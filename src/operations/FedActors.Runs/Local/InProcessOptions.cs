@@ -18,5 +18,6 @@ internal sealed record InProcessOptions
     /// <summary>The path of a <see cref="ProgressFile"/>, or null.</summary>
     public string? ProgressPath { get; init; }
 
+    /// <summary>Whether to estimate how much each site's updates have improved the model.</summary>
     public bool MeasuresContributions { get; init; }
 }

@@ -33,24 +33,12 @@ internal sealed class InProcessTraining : TrainingBackend
     {
         FederationOptions options = SettingWarnings.Read(SettingPlace.Run, root, messages);
         RunDirectory directory = RunDirectory.Prepare(output, options.Name);
-        EarlierStart? earlier = directory.Earlier;
-
-        // The release that began the run may have had other defaults, which the run keeps.
-        if (earlier?.Epochs is { } epochs && epochs != options.Run.Local.Epochs && !root.HasValue("training.epochs"))
-        {
-            root = job.LoadForProcess($"training.epochs={epochs}");
-            options = FederationReader.ReadAlone(root);
-        }
-
-        if (!root.HasValue("run.deadline"))
-        {
-            options = AdaptedClients.AsBegun(options, earlier?.Configuration);
-        }
-
+        options = KeepEarlierDefaults(options, directory.Earlier, job, root);
         options = options with { Threads = job.Overrides.Threads ?? options.Threads };
         job.NoteSimulatorSettings(root, messages);
         DownloadedImages.Require(options.Data, job.Overrides.DataDirectory, messages);
-        FederatedTask task = FederatedTaskFactory.Create(KeepEarlierLayout(options, earlier), job.Overrides.DataDirectory);
+        FederatedTask task =
+            FederatedTaskFactory.Create(KeepEarlierLayout(options, directory.Earlier), job.Overrides.DataDirectory);
         task.Processes?.Output.Heard = messages.RelayTrainerOutput;
         return new InProcessTraining(options, task, directory, output.MeasuresContributions, messages);
     }
@@ -88,6 +76,19 @@ internal sealed class InProcessTraining : TrainingBackend
         {
             _stored.Dispose();
         }
+    }
+
+    /// <summary>The release that began a resumed run may have had other defaults, which the run keeps.</summary>
+    private static FederationOptions KeepEarlierDefaults(
+        FederationOptions options, EarlierStart? earlier, LocalJob job, ConfigSection root)
+    {
+        if (earlier?.Epochs is { } epochs && epochs != options.Run.Local.Epochs && !root.HasValue("training.epochs"))
+        {
+            options = FederationReader.ReadAlone(job.LoadForProcess($"training.epochs={epochs}"));
+        }
+
+        // Code for Flower and NVFlare has a default deadline of its own.
+        return root.HasValue("run.deadline") ? options : AdaptedClients.AsBegun(options, earlier?.Configuration);
     }
 
     /// <summary>A resumed run keeps the columns, the test rows and the tensors with which it began.</summary>

@@ -98,6 +98,7 @@ internal sealed class RunDirectory
         }
     }
 
+    /// <summary>Reads what an existing store holds of the run, and rejects a start that would overwrite a run.</summary>
     private void InspectStore(InProcessOptions output, string name)
     {
         using FederationStore store = StoreFactory.Open(Store, new StoreOptions { ReadOnly = true });
@@ -147,7 +148,7 @@ internal sealed class RunDirectory
         ? Directory.EnumerateFileSystemEntries(Path).Select(entry => System.IO.Path.GetFileName(entry))
         : [];
 
-    /// <summary>Rejects a directory that contains files other than a run's output.</summary>
+    /// <summary>Rejects a directory that holds more than a run leaves behind before its first round.</summary>
     private void RequireUnused()
     {
         if (ListEntries().Except([LockName, ColumnsName]).Order(StringComparer.Ordinal).FirstOrDefault() is { } foreign)

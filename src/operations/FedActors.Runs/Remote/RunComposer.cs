@@ -13,7 +13,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
 
     public FederationOptions Compose(RunJob job)
     {
-        IReadOnlyList<string> chosen = JobSettings.Choose(job);
+        IReadOnlyList<string> chosen = JobSettings.ChooseForCluster(job);
         if (job.File is null && chosen is [])
         {
             throw new UsageException("fedactors start needs FILE.conf, or options that say what to compute: --label COLUMN "
@@ -23,7 +23,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
         FederationOptions run = job.File is { } file
             ? ReadFile(ConfigurationLoader.Load(file, changes), cluster.Messages)
-            : AddDefaults(new RemoteRun([.. chosen, .. job.FindOwnNetwork()?.Settings(".") ?? [], .. changes]));
+            : AddDefaults(new RemoteRun([.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes]));
         if (job.File is null || job.IsMasked)
         {
             PermissionNotice.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);

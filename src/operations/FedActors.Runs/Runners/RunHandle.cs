@@ -3,7 +3,7 @@ namespace FedActors.Runs.Runners;
 /// <summary>A started run. Disposing the handle releases what this process holds; a cluster's run continues.</summary>
 internal abstract class RunHandle : IDisposable
 {
-    /// <summary>Follows the run until it has ended and its model is scored. The result says whether it has finished.</summary>
+    /// <summary>Follows the run until it has ended and its model is scored. The result has its outcome.</summary>
     /// <param name="onRound">Receives each committed round once, in order, on any thread. It must return quickly.</param>
     /// <param name="cancellation">Ends the wait. A run that executes in this process then stops too.</param>
     public abstract RunResult Wait(Action<RoundRow>? onRound = null, CancellationToken cancellation = default);
@@ -15,6 +15,7 @@ internal abstract class RunHandle : IDisposable
     /// <exception cref="UnsupportedByRunnerException">The run is not on a cluster.</exception>
     public abstract void Pause(CancellationToken cancellation = default);
 
+    /// <summary>Continues a paused, failed or expired run.</summary>
     /// <param name="membersMin">The new <c>run.members-min</c>, or null to keep it.</param>
     /// <param name="uploadsMin">The new <c>run.uploads-min</c>, or null to keep it.</param>
     /// <exception cref="UnsupportedByRunnerException">The run is not on a cluster.</exception>
