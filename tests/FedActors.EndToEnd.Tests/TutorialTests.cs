@@ -105,7 +105,7 @@ public sealed class TutorialTests : IDisposable
     public async Task The_manual_of_analyses_shows_the_output_of_its_sample()
     {
         _clone.Copy("samples/Visits/study.conf", "samples/Visits/visits.csv");
-        await FollowAsync(Page("../ANALYSES"));
+        await FollowAsync(Page("../models/analyses"));
     }
 
     [Fact]

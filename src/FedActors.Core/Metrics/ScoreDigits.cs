@@ -34,7 +34,7 @@ public static class ScoreDigits
     }
 
     /// <summary>Returns the step in which an accuracy or R2 lies, which is all that a masked sum discloses of it.</summary>
-    public static int FindStep(double score) => Math.Clamp((int)(score * Steps), 0, Steps - 1);
+    internal static int FindStep(double score) => Math.Clamp((int)(score * Steps), 0, Steps - 1);
 
     /// <summary>Encodes one site's counts.</summary>
     public static void Write(ScoreCounts counts, bool tellsStep, Span<float> part)
