@@ -186,11 +186,17 @@ internal sealed class AssociationTable : IDisposable
 
     private void TakeNew(in Frame frame)
     {
+        // Read the handler once, because an actor system that shuts down removes it without the lock.
+        if (Opened is not { } opened)
+        {
+            return;
+        }
+
         Association association;
         lock (_opening)
         {
             (ulong id, MemberName sender) = (frame.Association, frame.Sender);
-            if (Opened is null || _ended.Any(ended => ended.Association == id) || _associations.ContainsKey(frame.Association))
+            if (_ended.Any(ended => ended.Association == id) || _associations.ContainsKey(frame.Association))
             {
                 return;
             }
@@ -205,7 +211,7 @@ internal sealed class AssociationTable : IDisposable
             _associations[frame.Association] = association = new Association(frame.Association, sender, this);
         }
 
-        Opened(association);
+        opened(association);
         association.Receive(frame);
     }
 
