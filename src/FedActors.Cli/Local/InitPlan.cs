@@ -183,11 +183,16 @@ internal sealed class InitPlan
         }
 
         yield return $"data.centres={Sites.Count}";
-        foreach (string setting in UsesSiteData
-            ? ["data.source=declared"]
-                : _runFile is null && !stated.HasValue("data.source") ? RunDefaults.ChooseGeneratedData(stated) : [])
+        if (UsesSiteData)
         {
-            yield return setting;
+            yield return "data.source=declared";
+        }
+        else if (_runFile is null && !stated.HasValue("data.source"))
+        {
+            foreach (string setting in RunDefaults.ChooseGeneratedData(stated))
+            {
+                yield return setting;
+            }
         }
     }
 

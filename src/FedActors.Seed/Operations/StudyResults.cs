@@ -105,10 +105,12 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
 
         string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
         string? detail = status?.Detail?.TrimEnd('.');
-        string? end = run.Study is null && runs.Journal().Last(run.Name) is not null
-            ? "its cross-validation folds were not scored; see the event \"validation\" in the leader's log"
-            : status is { Phase: RunPhase.Ended } ? detail
-            : null;
+        string? end = status is { Phase: RunPhase.Ended } ? detail : null;
+        if (run.Study is null && runs.Journal().Last(run.Name) is not null)
+        {
+            end = "its cross-validation folds were not scored; see the event \"validation\" in the leader's log";
+        }
+
         return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
             : new Problem(409, Reasons.NoResult,
                 $"Run {run.Name} has no result yet: {detail ?? "it is still running"}{advice}.", Retryable: false);
