@@ -13,9 +13,14 @@ public sealed class TrainedNetwork : IDisposable
     private readonly Schema? _schema;
 
     private TrainedNetwork(string path, NetworkSource? source, object? settings = null)
+        : this(new WeightsFile(Directory.Exists(path) ? Path.Combine(path, "model.safetensors") : path), source, settings)
+    {
+    }
+
+    internal TrainedNetwork(WeightsFile file, NetworkSource? source, object? settings = null)
     {
         TorchLibrary.Load();
-        var file = new WeightsFile(Directory.Exists(path) ? Path.Combine(path, "model.safetensors") : path);
+        string path = file.Path;
         ModelCard card = ModelCard.Read(file.Notes, path);
         source ??= card.Architecture is not { } built ? null
             : NetworkSource.Parse(built.Kind == "cnn" ? ["cnn", .. built.Layers ?? ConvolutionalNetwork.Usual] : [built.Kind]);
@@ -34,7 +39,7 @@ public sealed class TrainedNetwork : IDisposable
         }
 
         var tensors = new NetworkTensors(Module);
-        if (_schema is not null)
+        if (_schema is { Label.Name: not DataRequest.NoLabel } && Module is nn.Module<Tensor, Tensor>)
         {
             _network = new NetworkProbe(tensors, SentExamples.Sample(start)).Fit(_network, start, Console.Error.WriteLine);
         }
@@ -86,6 +91,14 @@ public sealed class TrainedNetwork : IDisposable
 
     /// <summary>Frees the module's tensors.</summary>
     public void Dispose() => Module.Dispose();
+
+    /// <summary>Returns each encoded row's class probabilities, or its value in the label's units.</summary>
+    internal double[] Score(float[] features, int rows)
+    {
+        var scores = new double[rows * _schema!.OutputCount];
+        new NetworkScores(_schema, Evaluate, _network.MixesRows).Score(features, scores);
+        return scores;
+    }
 
     /// <summary>Without a schema, the size of an lstm's alphabet follows from its tensors.</summary>
     private static TrainerMessage.Start StartOf(WeightsFile file, ModelCard card) => new()

@@ -11,11 +11,20 @@ internal sealed class SavedModel
 
     private readonly ModelCard? _givenCard;
 
-    private SavedModel(string path, ModelCard card, ModelCard? givenCard)
+    // Null if the model is read from its file.
+    private readonly byte[]? _content;
+
+    private SavedModel(string path, byte[]? content, string? schemaFile)
     {
         Path = path;
-        Card = card with { Schema = givenCard?.Schema ?? card.Schema };
-        _givenCard = givenCard;
+        _content = content;
+        ModelCard card = ModelCard.Read(Read(SafetensorsReader.ReadNotes), path);
+        if (schemaFile is not null)
+        {
+            _givenCard = ModelCard.ReadJson(File.ReadAllText(InputFile.Require("--schema", schemaFile)), schemaFile);
+        }
+
+        Card = card with { Schema = _givenCard?.Schema ?? card.Schema };
     }
 
     public string Path { get; }
@@ -27,24 +36,19 @@ internal sealed class SavedModel
     /// <param name="schemaFile">A JSON file with the model's columns and classes, or null for those in the model file.</param>
     /// <exception cref="UsageException">A file does not exist.</exception>
     /// <exception cref="MalformedInputException">The file is not a model.</exception>
-    public static SavedModel Open(string path, string? schemaFile = null)
-    {
-        path = FindFile(path);
-        using FileStream file = File.OpenRead(path);
-        ModelCard card = ModelCard.Read(SafetensorsReader.ReadNotes(file, path), path);
-        if (schemaFile is null)
-        {
-            return new SavedModel(path, card, givenCard: null);
-        }
+    public static SavedModel Open(string path, string? schemaFile = null) => new(FindFile(path), content: null, schemaFile);
 
-        string json = File.ReadAllText(InputFile.Require("--schema", schemaFile));
-        return new SavedModel(path, card, ModelCard.ReadJson(json, schemaFile));
-    }
+    /// <summary>Reads a model from the bytes of its file.</summary>
+    /// <param name="name">The model's name in messages.</param>
+    /// <exception cref="MalformedInputException">The bytes are not a model.</exception>
+    public static SavedModel FromBytes(byte[] content, string name) => new(name, content, schemaFile: null);
+
+    public WeightsFile ReadWeights() => _content is null ? new(Path) : new(TensorFile.Read(_content, Path), Path);
 
     /// <summary>Returns the boosted trees, or null if the file holds another kind of model.</summary>
     public TreeModelFile? ReadTrees()
     {
-        TreeModelFile? trees = TreeModelFile.Open(Path);
+        TreeModelFile? trees = Read(TreeModelFile.Read);
         if (trees is not null && _givenCard is not null)
         {
             throw new UsageException(
@@ -57,7 +61,7 @@ internal sealed class SavedModel
     /// <summary>Returns the model that an analysis has fitted, or null if the file holds another kind of model.</summary>
     public FittedModel? ReadFitted()
     {
-        FittedModel? fitted = FittedModelFile.Open(Path);
+        FittedModel? fitted = Read(FittedModelFile.Read);
         if (fitted is not null && _givenCard is not null)
         {
             throw new UsageException("--schema does not apply to a model produced by an analysis, because the model file "
@@ -68,7 +72,7 @@ internal sealed class SavedModel
     }
 
     /// <exception cref="MalformedInputException">The file does not hold a dense network.</exception>
-    public TrainedModel ReadDense() => TrainedModel.Open(Path, _givenCard);
+    public TrainedModel ReadDense() => Read((file, path) => TrainedModel.Read(file, path, _givenCard));
 
     /// <summary>Returns the last time for which a Cox model predicts survival.</summary>
     /// <exception cref="UsageException">The model has no common baseline hazard.</exception>
@@ -107,7 +111,7 @@ internal sealed class SavedModel
         return recordsSchema || !HasOnlyDenseLayers();
     }
 
-    private static string FindFile(string path)
+    public static string FindFile(string path)
     {
         string inRun = System.IO.Path.Combine(path, FileName);
         if (File.Exists(inRun))
@@ -124,10 +128,16 @@ internal sealed class SavedModel
         return InputFile.Require("--model", path);
     }
 
+    private T Read<T>(Func<Stream, string, T> read)
+    {
+        using Stream file = _content is null ? DurableFile.OpenRead(Path) : new MemoryStream(_content, writable: false);
+        return read(file, Path);
+    }
+
     /// <summary>A user's network can also have a field named layers, with convolutions or with gaps for activations.</summary>
     private bool HasOnlyDenseLayers()
     {
-        Dictionary<string, int> ranks = new WeightsFile(Path).Stored.Tensors
+        Dictionary<string, int> ranks = ReadWeights().Stored.Tensors
             .Where(tensor => tensor.Dimensions.Length >= 2)
             .Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
             .ToDictionary(tensor => tensor.Name, tensor => tensor.Dimensions.Length);

@@ -35,6 +35,12 @@ internal static class FittedModelFile
     public static FittedModel? Open(string path)
     {
         using FileStream file = DurableFile.OpenRead(path);
+        return Read(file, path);
+    }
+
+    /// <inheritdoc cref="Open"/>
+    public static FittedModel? Read(Stream file, string path)
+    {
         IReadOnlyDictionary<string, string> notes = SafetensorsReader.ReadNotes(file, path);
         if (!notes.TryGetValue(Note, out string? json))
         {

@@ -164,36 +164,16 @@ internal sealed class InitPlan
         return !hasOwnData && (hasFiles || isStudy || source is not null || stated.HasValue("data.label"));
     }
 
-    /// <summary>Makes the run wait for all sites, so that its result does not depend on which process starts first.</summary>
-    private IEnumerable<string> Defaults(ConfigSection stated, string name)
+    private string[] Defaults(ConfigSection stated, string name)
     {
-        yield return $"name={HoconText.Quoted(name)}";
-        yield return RunDefaults.BoundedWait;
-        if (StudyRun.IsIn(stated))
-        {
-            yield return "data.source=declared";
-            yield return $"run.sites=[{string.Join(", ", Sites.Select(site => HoconText.Quoted(site.Name)))}]";
-            yield break;
-        }
-
-        int least = ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1);
-        foreach (string setting in RunDefaults.ChoosePacing(stated, Sites.Count, least))
-        {
-            yield return setting;
-        }
-
-        yield return $"data.centres={Sites.Count}";
-        if (UsesSiteData)
-        {
-            yield return "data.source=declared";
-        }
-        else if (_runFile is null && !stated.HasValue("data.source"))
-        {
-            foreach (string setting in RunDefaults.ChooseGeneratedData(stated))
-            {
-                yield return setting;
-            }
-        }
+        int quorumMin = ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1);
+        string[] names = [.. Sites.Select(site => site.Name)];
+        string[] settings =
+        [
+            $"name={HoconText.Quoted(name)}", .. RunDefaults.ChooseForSites(stated, names, names.Length, quorumMin, UsesSiteData),
+        ];
+        bool hasNoData = !UsesSiteData && _runFile is null && !stated.HasValue("data.source");
+        return hasNoData ? [.. settings, .. RunDefaults.ChooseGeneratedData(stated)] : settings;
     }
 
     /// <summary>A user's own run file keeps its meaning.</summary>

@@ -35,6 +35,14 @@ public sealed class KeptUpdates
 
     public int Dimension => _rows[0].Length;
 
+    /// <summary>Returns a copy of one whole update.</summary>
+    internal float[] Copy(int row)
+    {
+        var values = new float[Dimension];
+        _rows[row].Read(0, values);
+        return values;
+    }
+
     public KeptUpdates Only(IEnumerable<int> rows) => new([.. rows.Select(row => _rows[row])], _runner, _seed, _round);
 
     /// <summary>

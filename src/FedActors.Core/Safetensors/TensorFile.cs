@@ -50,6 +50,12 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
         [.. header.Entries.Where(entry => entry.End > entry.Begin).Select(entry => Stored(entry, header.DataOffset, read))],
         header.Metadata);
 
+    /// <summary>Reads the tensors of a file in memory.</summary>
+    /// <exception cref="MalformedInputException">The bytes are not a safetensors file.</exception>
+    public static TensorFile Read(byte[] file, string source) => Of(
+        SafetensorsReader.ReadHeader(new MemoryStream(file, writable: false), source),
+        (position, bytes) => file.AsSpan((int)position, bytes.Length).CopyTo(bytes));
+
     public void Write(LargeVectors.Sink sink)
     {
         Dictionary<string, StoredTensor> named = Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);

@@ -4,7 +4,8 @@ namespace FedActors.Core.Strategies;
 /// Wraps a user's strategy, so that its exceptions end the run with their cause. Otherwise an IOException would pass for a
 /// failure of the store, which is retried. The site's half is not guarded, because a site already declines a task that throws.
 /// </summary>
-internal sealed class GuardedStrategy(Strategy inner) : Strategy
+/// <param name="failed">Receives each exception of either half.</param>
+internal sealed class GuardedStrategy(Strategy inner, Action<Exception>? failed = null) : Strategy
 {
     public Strategy Inner => inner;
 
@@ -25,9 +26,9 @@ internal sealed class GuardedStrategy(Strategy inner) : Strategy
 
     public override bool HasGlobalModel { get; } = inner.HasGlobalModel;
 
-    public override TrainingOutcome Train(CentreWork work) => inner.Train(work);
+    public override TrainingOutcome Train(CentreWork work) => Watch(inner.Train, work);
 
-    public override TrainingOutcome Personalise(CentreWork work) => inner.Personalise(work);
+    public override TrainingOutcome Personalise(CentreWork work) => Watch(inner.Personalise, work);
 
     public override string? Flaw(LocalTraining local) => Call(() => inner.Flaw(local));
 
@@ -61,6 +62,22 @@ internal sealed class GuardedStrategy(Strategy inner) : Strategy
         }
     }
 
-    private StrategyFailedException Explain(string member, Exception error) =>
-        new(Name, $"{member} failed: {UserCodeError.Describe(error)}");
+    private TrainingOutcome Watch(Func<CentreWork, TrainingOutcome> train, CentreWork work)
+    {
+        try
+        {
+            return train(work);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            failed?.Invoke(error);
+            throw;
+        }
+    }
+
+    private StrategyFailedException Explain(string member, Exception error)
+    {
+        failed?.Invoke(error);
+        return new(Name, $"{member} failed: {UserCodeError.Describe(error)}");
+    }
 }

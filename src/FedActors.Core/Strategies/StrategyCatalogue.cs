@@ -1,11 +1,9 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>The strategies that a configuration or a task can name. Use <see cref="With"/> to add a custom strategy.</summary>
-internal sealed class StrategyCatalogue
+/// <summary>The strategies, and the user's selections and rules, that a configuration or a task can name.</summary>
+internal sealed record StrategyCatalogue
 {
-    private readonly IReadOnlyList<(string Name, Func<IStrategySettings, Strategy> Make)> _makers;
-
-    private StrategyCatalogue(IReadOnlyList<(string, Func<IStrategySettings, Strategy>)> makers) => _makers = makers;
+    private StrategyCatalogue(IReadOnlyList<(string, Func<IStrategySettings, Strategy>)> makers) => Makers = makers;
 
     /// <summary>
     /// The built-in strategies. FedSGD is not among them, because its sites send gradients instead of training.
@@ -32,10 +30,22 @@ internal sealed class StrategyCatalogue
     /// The catalogue of a process that only reads or submits a run. It has the built-in strategies, and lets a run name another,
     /// which the seed node checks.
     /// </summary>
-    public static StrategyCatalogue Open { get; } = new(BuiltIn._makers);
+    public static StrategyCatalogue Open { get; } = BuiltIn with { IsOpen = true };
+
+    /// <summary>Whether a run may name what is not in the catalogue.</summary>
+    public bool IsOpen { get; init; }
+
+    public IReadOnlyList<Selection.OwnSelection> Selections { get; init; } = [];
+
+    public IReadOnlyList<Aggregation.Robust.IRobustRule> Rules { get; init; } = [];
+
+    /// <summary>The catalogue to which an assembly's strategies were added; null if none were.</summary>
+    public StrategyCatalogue? BeforeAssembly { get; init; }
 
     /// <summary>All names, in the order in which they were added.</summary>
-    public IReadOnlyList<string> Names => [.. _makers.Select(maker => maker.Name)];
+    public IReadOnlyList<string> Names => [.. Makers.Select(maker => maker.Name)];
+
+    private IReadOnlyList<(string Name, Func<IStrategySettings, Strategy> Make)> Makers { get; init; }
 
     /// <summary>Returns a copy of this catalogue with the given strategy added.</summary>
     /// <param name="name">Lower-case letters, digits and hyphens.</param>
@@ -51,7 +61,7 @@ internal sealed class StrategyCatalogue
 
         return Names.Contains(name)
             ? throw new ArgumentException($"A strategy named \"{name}\" already exists; choose another name.", nameof(name))
-            : new StrategyCatalogue([.. _makers, (name, make)]);
+            : this with { Makers = [.. Makers, (name, make)] };
     }
 
     /// <summary>Creates the strategy with the given name.</summary>
@@ -75,7 +85,7 @@ internal sealed class StrategyCatalogue
         return strategy;
     }
 
-    private Func<IStrategySettings, Strategy> Find(string name) => _makers.FirstOrDefault(maker => maker.Name == name).Make
+    private Func<IStrategySettings, Strategy> Find(string name) => Makers.FirstOrDefault(maker => maker.Name == name).Make
         ?? throw new ArgumentException($"Unknown strategy \"{name}\"; the available strategies are {string.Join(", ", Names)}. "
             + "Load a custom strategy with strategy.assembly.");
 }

@@ -14,6 +14,7 @@ internal static class CohortSamplers
             SelectionKind.PowerOfChoice => new PowerOfChoiceSampler(options.Selection.PowerOfChoiceCandidates),
             SelectionKind.Oort => new OortSampler(options.Selection.Oort),
             SelectionKind.Fedcs => new FedcsSampler(options.Selection.FedcsCandidates),
+            _ when options.Selection.Own is not null => new FirstSampler(),
             _ => new UniformSampler(),
         };
 }

@@ -61,6 +61,8 @@ internal static class RunRules
     {
         SelectionKind kind = run.Selection.Kind;
         string name = kind == SelectionKind.PowerOfChoice ? "power-of-choice" : kind.ToString().ToLowerInvariant();
+        bool isOwn = run.Selection.Own is not null;
+        name = run.Selection.Own?.Name ?? name;
         string hider = run.Encryption is not null ? "aggregation.encryption other than none"
             : run.Privacy is not null ? "privacy.mechanism other than none" : "training.example-privacy";
         rules.With("privacy.mechanism = central", run.Privacy?.Mechanism == PrivacyMechanism.Central)
@@ -68,7 +70,7 @@ internal static class RunRules
                 $"found {name}, but with privacy.mechanism = central, the accounting requires every site to be sampled in secret "
                 + "with the same probability; set selection.name = auto.");
         rules.With(SettingRules.Asynchronous, run.Versions is not null)
-            .Refuse("selection.name other than auto or uniform", kind is not (SelectionKind.Auto or SelectionKind.Uniform),
+            .Refuse("selection.name other than auto or uniform", isOwn || kind is not (SelectionKind.Auto or SelectionKind.Uniform),
                 $"found {name}, but with run.mode other than rounds, a site gets a new task as soon as it is free, so there is "
                 + "no cohort to choose; set selection.name = uniform.");
         rules.With("Secure aggregation or differential privacy", run.WithholdsLosses)

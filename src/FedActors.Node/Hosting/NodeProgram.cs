@@ -71,9 +71,11 @@ internal static class NodeProgram
     /// <param name="hasTrainer">
     /// Whether the host program supplies the trainer, in which case the configuration file only declares the run's data.
     /// </param>
-    public static NodeOptions Read(string file, IReadOnlyList<string> settings, bool hasTrainer = false) =>
+    public static NodeOptions Read(
+        string file, IReadOnlyList<string> settings, bool hasTrainer = false, StrategyCatalogue? installed = null) =>
         NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings,
-            "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true), hasTrainer);
+            "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true),
+            hasTrainer, installed);
 
     /// <summary>Runs the node until a stop is requested or the node's part in the run has ended.</summary>
     /// <param name="actors">The host program's actors; null for none.</param>

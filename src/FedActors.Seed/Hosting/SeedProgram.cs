@@ -70,11 +70,11 @@ internal static class SeedProgram
         }
     }
 
-    public static SeedOptions Read(string file, IReadOnlyList<string> settings)
+    public static SeedOptions Read(string file, IReadOnlyList<string> settings, StrategyCatalogue? installed = null)
     {
         ConfigSection root = ConfigurationLoader.Load(file, settings);
         return SeedReader.Read(SeedReader.DescribesRun(root)
-            ? ConfigurationLoader.RequireData(root, "source = declared, declared { features = 12, classes = 2 }") : root);
+            ? ConfigurationLoader.RequireData(root, "source = declared, declared { features = 12, classes = 2 }") : root, installed);
     }
 
     /// <param name="actors">The host program's actors, or null.</param>

@@ -27,6 +27,12 @@ internal sealed class AggregatorHost
         RunOptions run = options.Cohort is { } cohort ? federation.Run.ForQueries(cohort)
             : options.Asking(federation.Run.ForModel(options.Task.Shape))
                 with { Demand = new TaskDemand(federation.TrainerKind, dimension) };
+        if (run.Selection.Own is { } own)
+        {
+            // The steps that agree on columns and pool scores ask all sites.
+            run = run with { Selection = run.Selection with { Own = options.IsMain ? own with { NameOf = options.NameOf } : null } };
+        }
+
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);
         Receipts = run.Receipts == ReceiptDemand.Off ? null : new OfferedReceipts(run.RunId, options.OpenBook);
         AggregatorPorts ports = Ports();
@@ -191,6 +197,8 @@ internal sealed record AggregatorHostOptions
     public required string StackDirectory { get; init; }
 
     public required IClientLinks Links { get; init; }
+
+    public required Func<ClientId, string> NameOf { get; init; }
 
     /// <summary>A region's bridge to its parent run; null if this federation is not a region.</summary>
     public RegionBridge? Above { get; init; }

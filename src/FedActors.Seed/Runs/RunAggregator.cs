@@ -31,6 +31,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         OpenBook = term.Seed.OpenBook,
         Identity = term.Seed.Identity,
         Chosen = lane.Choose,
+        NameOf = lane.NameOf,
         Stepped = (before, next, step) => lane.Sessions.Steps = new StepChain(before, next, step, lane.Sessions.Steps),
         Fenced = term.Seed.Resign,
     };

@@ -18,10 +18,25 @@ internal static partial class TorchLibrary
     /// <exception cref="DllNotFoundException">They are not installed, or do not work on this system.</exception>
     public static void Load()
     {
+        if (!LoadIfInstalled())
+        {
+            throw new DllNotFoundException(
+                "libtorch is not installed. Run `fedactors install-trainer`, or add the package TorchSharp-cpu to a program.");
+        }
+    }
+
+    /// <summary>Prefers the program's own libraries, as from TorchSharp-cpu, because a process can load only one libtorch.</summary>
+    /// <param name="installed">The folder of the libraries; null to look for it.</param>
+    public static bool LoadIfInstalled(string? installed = null)
+    {
         lock (Gate)
         {
-            _torch = _torch != 0 ? _torch : Load(LibtorchFolders.Find()
-                ?? throw new DllNotFoundException("libtorch is not installed. Run `fedactors install-trainer`."));
+            if (_torch == 0 && (installed ?? FindInProgram() ?? LibtorchFolders.Find()) is { } folder)
+            {
+                _torch = Load(folder);
+            }
+
+            return _torch != 0;
         }
     }
 
@@ -34,6 +49,18 @@ internal static partial class TorchLibrary
         string name = OperatingSystem.IsWindows()
             ? "?setGraphExecutorOptimize@jit@torch@@YAX_N@Z" : "_ZN5torch3jit24setGraphExecutorOptimizeEb";
         ((delegate* unmanaged<byte, void>)NativeLibrary.GetExport(_torch, name))(0);
+    }
+
+    private static string? FindInProgram()
+    {
+        // A trainer process is told which installation to use.
+        if (System.Reflection.Assembly.GetEntryAssembly() == typeof(TorchLibrary).Assembly)
+        {
+            return null;
+        }
+
+        string[] folders = [AppContext.BaseDirectory, LibtorchFolders.LibrariesIn(AppContext.BaseDirectory)];
+        return Array.Find(folders, folder => File.Exists(Path.Combine(folder, LibtorchFolders.FileName("torch_cpu"))));
     }
 
     private static nint Load(string folder)

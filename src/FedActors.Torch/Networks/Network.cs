@@ -13,6 +13,9 @@ internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, D
     /// </summary>
     public int ChunkRows { get; init; } = 256;
 
+    /// <summary>The user's own training loop; null for the built-in one.</summary>
+    public TorchTrainer? Loop { get; init; }
+
     /// <summary>Whether the network is built in, and therefore known to treat each example on its own.</summary>
     public bool IsBuiltIn { get; init; }
 
@@ -23,14 +26,25 @@ internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, D
     public IReadOnlyList<string> TracedOperations { get; init; } = [];
 
     /// <summary>Moves a module to the device. This replaces its parameters, so collect them afterwards.</summary>
-    public static Network Of(nn.Module<Tensor, Tensor> module, Device device)
+    public static Network Of(nn.Module module, Device device)
     {
         int CountParameters() => module.parameters().DistinctBy(HostMemory.IdentityOf).Count();
         int before = CountParameters();
         module.to(device);
-        return CountParameters() == before ? new Network(module, module.call, device) : throw new ArgumentException(
+        return CountParameters() == before ? new Network(module, FindForward(module), device) : throw new ArgumentException(
             $"TorchSharp separates tied parameters when it moves a module to {device}. Keep the parameter in one layer and "
             + "use it through torch.nn.functional, or set training.device = cpu");
+    }
+
+    private static Func<Tensor, Tensor> FindForward(nn.Module module)
+    {
+        if (module is nn.Module<Tensor, Tensor> plain)
+        {
+            return plain.call;
+        }
+
+        return _ => throw new ShareableException($"{module.GetType().Name} is no Module<Tensor, Tensor>, so only your own code "
+            + "can run it");
     }
 
     /// <summary>Runs the network on a batch from any device.</summary>

@@ -24,8 +24,13 @@ internal sealed record NetworkSource(Func<TrainerMessage.Start, NetworkContext, 
         _ => null,
     };
 
-    public static NetworkSource Of(Func<Type> find) =>
-        new((start, context, device) => Network.Of(UserModule.Create(find(), start.Features, context), device));
+    /// <param name="find">Returns the class of a module or of a <see cref="TorchTrainer"/>.</param>
+    public static NetworkSource Of(Func<Type> find) => new((start, context, device) =>
+    {
+        Type type = find();
+        TorchTrainer? loop = UserModule.CreateLoop(type);
+        return Network.Of(UserModule.Create(loop?.ModuleType ?? type, start.Features, context), device) with { Loop = loop };
+    });
 
     private static NetworkSource BuiltIn(Func<TrainerMessage.Start, BuiltInNetwork> describe) =>
         new((start, _, device) => BuiltInModules.Create(describe(start), start.Seed, device));

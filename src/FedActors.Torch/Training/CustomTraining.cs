@@ -17,6 +17,24 @@ internal static class CustomTraining
         }
     }
 
+    /// <exception cref="ShareableException">A setting of the run would have no effect in a user's own loop.</exception>
+    public static void Require(TorchTrainer loop, TrainerMessage.Train task)
+    {
+        string? setting = task switch
+        {
+            { ClassWeights: not null } => "training.class-weights",
+
+            // These only assume plain SGD, which the loop may well use.
+            { GradientOnly: false, Strategy: "fednova" or "scaffold" } => OptimizerSettingOf(task with { Strategy = null }),
+            _ => OptimizerSettingOf(task),
+        };
+        if (setting is not null)
+        {
+            throw new ShareableException($"the run sets {setting}, but {loop.GetType().Name} has its own loss and optimizer. "
+                + "Remove the setting");
+        }
+    }
+
     // These strategies derive their corrections from the steps of plain SGD, or take the steps themselves.
     private static string? OptimizerSettingOf(TrainerMessage.Train task) => task switch
     {

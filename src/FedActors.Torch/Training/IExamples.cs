@@ -9,6 +9,25 @@ internal interface IExamples
 
     /// <summary>Returns a batch. Its targets are int64 classes or floating-point values.</summary>
     (Tensor Inputs, Tensor Targets) Load(ReadOnlySpan<int> rows);
+
+    /// <summary>Returns a batch in the form of a TorchSharp <c>DataLoader</c>.</summary>
+    Dictionary<string, Tensor> LoadNamed(ReadOnlySpan<int> rows)
+    {
+        (Tensor inputs, Tensor targets) = Load(rows);
+        return new() { [NamedExamples.Inputs] = inputs, [NamedExamples.Targets] = targets };
+    }
+
+    /// <summary>Returns one example in the form of a TorchSharp <c>Dataset</c>.</summary>
+    Dictionary<string, Tensor> LoadOne(int row)
+    {
+        Dictionary<string, Tensor> batch = LoadNamed([row]);
+        foreach (Tensor tensor in batch.Values)
+        {
+            tensor.squeeze_(0);
+        }
+
+        return batch;
+    }
 }
 
 /// <summary>Examples that FedActors has read and encoded.</summary>
@@ -17,6 +36,9 @@ internal interface IExamples
 internal sealed class SentExamples(TrainerMessage.Examples about, float[] features, float[] answers) : IExamples
 {
     public int Count => about.Rows;
+
+    /// <summary>The shape in which a user's loop gets each example; null for a flat row.</summary>
+    public IReadOnlyList<int>? Picture { get; init; }
 
     /// <summary>Returns four distinct examples of zeros and ones, which are also valid indices of an embedding.</summary>
     public static SentExamples Sample(TrainerMessage.Start start)
@@ -29,6 +51,19 @@ internal sealed class SentExamples(TrainerMessage.Examples about, float[] featur
 
     public (Tensor Inputs, Tensor Targets) Load(ReadOnlySpan<int> rows) => (Gather(features, about.Features, rows),
         about.Classes > 0 ? Gather(answers, 1, rows).flatten().to_type(int64) : Gather(answers, about.Targets, rows));
+
+    public Dictionary<string, Tensor> LoadNamed(ReadOnlySpan<int> rows)
+    {
+        using var scope = NewDisposeScope();
+        (Tensor inputs, Tensor targets) = Load(rows);
+        if (Picture is [var channels, var height, var width])
+        {
+            inputs = inputs.view(-1, channels, height, width);
+        }
+
+        scope.MoveToOuter(inputs, targets);
+        return new() { [NamedExamples.Inputs] = inputs, [NamedExamples.Targets] = targets };
+    }
 
     private static Tensor Gather(float[] all, int width, ReadOnlySpan<int> rows)
     {
@@ -47,6 +82,21 @@ internal sealed class SentExamples(TrainerMessage.Examples about, float[] featur
 internal sealed class CustomExamples(utils.data.Dataset<IList<Tensor>> set) : IExamples
 {
     public int Count { get; } = checked((int)set.Count);
+
+    /// <summary>A user's loop also accepts items that have only an input.</summary>
+    public Dictionary<string, Tensor> LoadNamed(ReadOnlySpan<int> rows)
+    {
+        IList<Tensor>[] items = [.. rows.ToArray().Select(row => set.GetTensor(row))];
+        string[] keys = [NamedExamples.Inputs, NamedExamples.Targets];
+        if (items.Any(item => item.Count is 0 or > 2))
+        {
+            throw new ShareableException("each item of the data set must have an input, and may have a target. For more "
+                + "tensors, use a Dataset whose items are dictionaries");
+        }
+
+        return keys.Take(items[0].Count).Index()
+            .ToDictionary(key => key.Item, key => stack(items.Select(item => item[key.Index])));
+    }
 
     public (Tensor Inputs, Tensor Targets) Load(ReadOnlySpan<int> rows)
     {

@@ -11,11 +11,8 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     private readonly optim.Optimizer? _custom = (network.Module as ICustomOptimizer)
         ?.CreateOptimizer([.. tensors.Trained.Select(trained => trained.Tensor)], task.LearningRate);
 
-    /// <summary>The centre of the proximal term; null if there is no such term.</summary>
-    public Tensor? Anchor { get; init; }
-
-    /// <summary>The vector that is added to every gradient; null for none.</summary>
-    public Tensor? Correction { get; init; }
+    /// <summary>Null if the strategy adds nothing to the gradients.</summary>
+    public GradientTerms? Terms { get; init; }
 
     /// <summary>Null if the task distils no classes.</summary>
     public TeacherTargets? Teacher { get; init; }
@@ -131,9 +128,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
                 continue;
             }
 
-            Tensor PartOf(Tensor vector) => vector.narrow(0, start, weights.numel()).view(weights.shape);
-            gradient = Anchor is null ? gradient : gradient.add_(weights - PartOf(Anchor), task.Proximal);
-            gradient = Correction is null ? gradient : gradient.add_(PartOf(Correction));
+            Terms?.AddTo(gradient, weights, start);
             if (_custom is null)
             {
                 _optimiser.Step(index, weights, gradient);

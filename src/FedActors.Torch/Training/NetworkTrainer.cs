@@ -5,12 +5,26 @@ namespace FedActors.Torch.Training;
 
 /// <summary>Trains a TorchSharp network on the examples that FedActors sends, or on those that the network loads.</summary>
 /// <param name="device">The value of <c>training.device</c>.</param>
-internal sealed class NetworkTrainer(NetworkSource source, string device) : ITrainerProgram
+internal sealed class NetworkTrainer(NetworkSource source, string device) : ITrainerProgram, IDisposable
 {
     private readonly Dictionary<int, IExamples> _sets = [];
-    private readonly Dictionary<int, SiteData> _sites = [];
+    private readonly Dictionary<int, OwnExamples> _sites = [];
+    private readonly HashSet<string> _warnings = [];
+    private IReadOnlyList<int>? _picture;
     private IExamples? _sample;
     private bool? _needsTwoRows;
+
+    /// <summary>The data sets that the calling program has given its sites; null if it has given none.</summary>
+    public IReadOnlyList<OwnExamples>? GivenSites { get; init; }
+
+    /// <summary>The names of a local run's sites, by index; empty if the tasks name their site.</summary>
+    public IReadOnlyList<string> SiteNames { get; init; } = [];
+
+    /// <summary>Receives each warning. A trainer process prints it, and its parent relays the line.</summary>
+    public Action<string> Warned { get; init; } = text => Console.Error.WriteLine($"fedactors: {text}");
+
+    /// <summary>Whether the trainer has a process of its own, whose memory it may manage.</summary>
+    public bool OwnsProcess { get; init; } = true;
 
     public Network Network { get => field ?? throw NotStarted(); private set; }
 
@@ -26,11 +40,16 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             Device chosen = TorchDevice.Choose(device);
             random.manual_seed(start.Seed);
             Network = source.Create(start, context, chosen);
-            _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start);
+            _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start, context);
+            _picture = start.Picture;
             Tensors = new NetworkTensors(Network.Module);
             var first = new float[Tensors.Length];
             Tensors.Save(first);
-            Network = Probe.Fit(Network, start, Warn);
+            if (Network.Loop is not { Evaluates: true })
+            {
+                Network = Probe.Fit(Network, start, Warn);
+            }
+
             return (Describe(start), first);
         }
         catch (Exception error)
@@ -38,6 +57,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             throw new TrainerException(TorchError.Describe(error), isOver: false)
             {
                 NeedsSettings = start.IsTrial && context.HasReadSettings,
+                Cause = error,
             };
         }
     }
@@ -51,31 +71,37 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
 
     public void Take(TrainerMessage.Examples about, float[] features, float[] answers)
     {
-        if (_sets.Count == 0)
+        if (_sets.Count == 0 && OwnsProcess)
         {
             // Return the copies of the initial model to the system before libtorch allocates the memory for training.
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
 
-        _sets[about.Set] = new SentExamples(about, features, answers);
+        _sets[about.Set] = new SentExamples(about, features, answers) { Picture = _picture };
     }
 
     public TrainerMessage.Trained Train(
         TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
     {
+        IExamples examples = task.Set > 0 ? _sets[task.Set] : _sites[task.Centre].Train;
+        if (Network.Loop is { } loop)
+        {
+            CustomTraining.Require(loop, task);
+            using DisposeScope outer = NewDisposeScope();
+            BeginTask(task, model);
+            GradientTerms? terms = CreateTerms(task, anchor, correction);
+            task = task with { Site = NameSite(task.Centre, task.Site) };
+            return new LoopTraining(Network, Tensors, examples, task, turn) { Terms = terms, Warn = Warn }.Run(loop, result);
+        }
+
         CustomTraining.Require(Network.Module, task);
-        IExamples examples = task.Set > 0 ? _sets[task.Set] : new CustomExamples(_sites[task.Centre].Train);
         int batch = LocalSteps.BatchOf(task, examples.Count);
         try
         {
             using DisposeScope scope = NewDisposeScope();
             int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(examples.Count, batch, model) : 1;
             TeacherTargets? teacher = AskTeacher(task, examples, anchor, rowsMin);
-            Tensors.Load(model);
-            Tensors.BeginTraining();
-
-            // Seed the network's own randomness, such as dropout, with the task's random seed.
-            random.manual_seed(task.Seed);
+            BeginTask(task, model);
             if (task.ExamplePrivacy is not null)
             {
                 using var hidden = new PrivateTraining(Network, Tensors, examples, task);
@@ -84,8 +110,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
 
             using var training = new LocalSteps(Network, Tensors, examples, task)
             {
-                Anchor = task.Proximal == 0 ? null : OnDevice(anchor),
-                Correction = correction is null ? null : OnDevice(correction),
+                Terms = CreateTerms(task, anchor, correction),
                 RowsMin = rowsMin,
                 Teacher = teacher,
             };
@@ -95,7 +120,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         {
             // libtorch has no exception type for a failed allocation, so every failure names the setting.
             throw new InvalidOperationException(
-                $"{TorchError.Describe(error)}, on a batch of up to {batch} examples (training.batch-size)");
+                $"{TorchError.Describe(error)}, on a batch of up to {batch} examples (training.batch-size)", error);
         }
     }
 
@@ -105,14 +130,48 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         {
             Tensors.Load(model);
             random.manual_seed(0);
-            IExamples examples = asked.Set > 0 ? _sets[asked.Set]
-                : new CustomExamples(asked.IsTraining ? SiteOf(asked.Centre).Train : SiteOf(asked.Centre).Test!);
+            IExamples examples = FindExamples(asked);
+            if (Network.Loop is { Evaluates: true } loop)
+            {
+                return (new LoopEvaluation(Network, examples, NameSite(asked.Centre, asked.Site)).Run(loop), []);
+            }
+
             return Measurement.Of(Network, examples, asked.WantsAnswers);
         }
         catch (Exception error) when (error is not ShareableException)
         {
-            throw new InvalidOperationException(TorchError.Describe(error));
+            throw new InvalidOperationException(TorchError.Describe(error), error);
         }
+    }
+
+    public void Dispose() => Network.Module.Dispose();
+
+    private string NameSite(int site, string? given) =>
+        SiteNames.ElementAtOrDefault(site) ?? given ?? (site < 0 ? "all sites" : $"site {site}");
+
+    private IExamples FindExamples(TrainerMessage.Evaluate asked)
+    {
+        if (asked.Set > 0)
+        {
+            return _sets[asked.Set];
+        }
+
+        return asked.IsTraining ? SiteOf(asked.Centre).Train : SiteOf(asked.Centre).Test!;
+    }
+
+    private void BeginTask(TrainerMessage.Train task, float[] model)
+    {
+        Tensors.Load(model);
+        Tensors.BeginTraining();
+
+        // Seed the network's own randomness, such as dropout, with the task's random seed.
+        random.manual_seed(task.Seed);
+    }
+
+    private GradientTerms? CreateTerms(TrainerMessage.Train task, float[] anchor, float[]? correction)
+    {
+        Tensor? centre = task.Proximal == 0 ? null : OnDevice(anchor), shift = correction is null ? null : OnDevice(correction);
+        return centre is null && shift is null ? null : new GradientTerms(centre, task.Proximal, shift);
     }
 
     private TeacherTargets? AskTeacher(TrainerMessage.Train task, IExamples examples, float[] teacher, int rowsMin)
@@ -128,28 +187,50 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         return new TeacherTargets(Network, examples, rows, classes);
     }
 
-    private static void Warn(string text) => Console.Error.WriteLine($"fedactors: {text}");
+    private void Warn(string text)
+    {
+        if (_warnings.Add(text))
+        {
+            Warned(text);
+        }
+    }
 
     private static InvalidOperationException NotStarted() => new("The trainer must receive Start before any other request.");
 
     private Tensor OnDevice(float[] vector) => HostMemory.TensorOf(vector, vector.Length).to(Network.Device);
 
     /// <summary>A node loads only its own site's data.</summary>
-    private SiteData SiteOf(int centre) => _sites.GetValueOrDefault(centre) ?? _sites.Values.Single();
+    private OwnExamples SiteOf(int centre) => _sites.GetValueOrDefault(centre) ?? _sites.Values.Single();
 
-    private CustomExamples LoadSites(TrainerMessage.Start start)
+    private IExamples LoadSites(TrainerMessage.Start start, NetworkContext context)
     {
-        var data = (ICustomData)Network.Module;
         foreach (int site in start.IsAlone ? [start.Centre] : Enumerable.Range(0, start.Centres))
         {
             random.manual_seed(start.Seed + site + 1);
-            _sites[site] = data.LoadData(site) is { Train.Count: > 0 } loaded ? loaded
+            _sites[site] = LoadSite(site, context) is { Train.Count: > 0 } loaded ? loaded
                 : throw new ArgumentException($"LoadData returns no training examples for site {site}");
         }
 
         return _sites.Values.DistinctBy(site => site.Test is { Count: > 0 }).Count() == 1
-            ? new CustomExamples(SiteOf(start.Centre).Train)
+            ? SiteOf(start.Centre).Train
             : throw new ArgumentException("LoadData must return test examples for all sites or for none");
+    }
+
+    private OwnExamples LoadSite(int site, NetworkContext context)
+    {
+        if (GivenSites is not null)
+        {
+            return GivenSites[site];
+        }
+
+        if (Network.Loop is { LoadsData: true } loop)
+        {
+            (utils.data.Dataset train, utils.data.Dataset? test) = loop.LoadData(site, context);
+            return OwnExamples.From(train, test);
+        }
+
+        return Network.Module is ICustomData data ? OwnExamples.From(data.LoadData(site)) : throw new ArgumentException(
+            $"data.source = none needs a network that implements {nameof(ICustomData)}. Implement it, or set data.source");
     }
 
     private TrainerMessage.Ready Describe(TrainerMessage.Start start) => new()
@@ -184,7 +265,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
 
     private string? PrivacyFlaw() =>
         Network.Device.type != DeviceType.CPU ? "they are computed on the CPU, so they need training.device = cpu"
-        : Network.Module is ICustomLoss or ICustomOptimizer || _sites.Count > 0 ? "it has its own loss, optimizer or data"
+        : Network.Module is ICustomLoss or ICustomOptimizer || Network.Loop is not null || _sites.Count > 0 ? "it has its own loss, optimizer or data"
         : ClippedGradients.FlawOf(Network, Tensors, () => Probe.OutputOf(Network, 0, 1))
             ?? (Network.MixesRows ? "it mixes the examples of a batch" : null);
 }

@@ -17,17 +17,16 @@ internal static class FederationReader
     /// <param name="strategies">The strategies that the run may name without an assembly; null for the built-in ones.</param>
     public static FederationOptions ReadAlone(ConfigSection root, StrategyCatalogue? strategies = null)
     {
-        FederationOptions usual = ChooseDefaults(root);
-        usual = usual with { Strategy = usual.Strategy with { Catalogue = strategies ?? StrategyCatalogue.BuiltIn } };
-        FederationOptions options = Read(root, usual, isNode: false);
+        FederationOptions options = Read(root, rules: null, strategies);
         HostSettings.RejectUnknown(root);
         return options;
     }
 
     /// <summary>Reads a run that will be submitted to a cluster, which has its own strategies installed.</summary>
-    public static FederationOptions ReadForCluster(ConfigSection root)
+    /// <param name="own">What the submitting program has installed; null for nothing.</param>
+    public static FederationOptions ReadForCluster(ConfigSection root, StrategyCatalogue? own = null)
     {
-        FederationOptions options = ReadAlone(root, StrategyCatalogue.Open);
+        FederationOptions options = ReadAlone(root, (own ?? StrategyCatalogue.Open) with { IsOpen = true });
         return options with { Strategy = options.Strategy.WithoutAssembly() };
     }
 
@@ -56,8 +55,8 @@ internal static class FederationReader
 
     /// <summary>Reads the settings of a run. The caller then reads its own sections and rejects unknown settings.</summary>
     /// <param name="rules">If given, receives the conflicts of a training run, which the caller reports with its own.</param>
-    public static FederationOptions Read(ConfigSection root, SettingRules? rules = null) =>
-        Read(root, ChooseDefaults(root), isNode: false, rules);
+    public static FederationOptions Read(ConfigSection root, SettingRules? rules = null, StrategyCatalogue? strategies = null) =>
+        Read(root, Install(ChooseDefaults(root), strategies), isNode: false, rules);
 
     /// <summary>
     /// Reads an analysis run for a process that holds the tables of all sites. Every analysis method that the run uses must be
@@ -75,20 +74,31 @@ internal static class FederationReader
     }
 
     /// <summary>Reads a seed node's run settings with the defaults of earlier releases.</summary>
-    internal static FederationOptions ReadAsEarlierSeed(ConfigSection root) =>
-        StudyRun.IsIn(root) ? Read(root) : Read(root, TableTraining.EarlierForSeed(root), isNode: false);
+    internal static FederationOptions ReadAsEarlierSeed(ConfigSection root, StrategyCatalogue? strategies = null) =>
+        StudyRun.IsIn(root)
+            ? Read(root, rules: null, strategies)
+            : Read(root, Install(TableTraining.EarlierForSeed(root), strategies), isNode: false);
 
     /// <summary>
     /// Reads the settings that a node shares with the run. The node uses all of its data unless <c>data.centres</c> partitions
     /// it. Run settings that a node does not use are still read and validated, so that one file can configure both the run and
     /// the node.
     /// </summary>
-    internal static FederationOptions ReadForNode(ConfigSection root) => Read(root, FederationSettings.Defaults with { Data = FederationSettings.Defaults.Data with { Centres = 1, RunMayNameLabel = true } }, isNode: true);
+    internal static FederationOptions ReadForNode(ConfigSection root, StrategyCatalogue? strategies = null)
+    {
+        FederationOptions usual = FederationSettings.Defaults;
+        usual = usual with { Data = usual.Data with { Centres = 1, RunMayNameLabel = true } };
+        return Read(root, Install(usual, strategies), isNode: true);
+    }
+
+    private static FederationOptions Install(FederationOptions usual, StrategyCatalogue? strategies) =>
+        strategies is null ? usual : usual with { Strategy = usual.Strategy with { Catalogue = strategies } };
 
     private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode, SettingRules? shared = null)
     {
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
         options = options with { Run = TimeoutSettings.Read(root, options.Run) };
+        options = OwnMethods.Resolve(root, options, isOpen: isNode || usual.Strategy.Catalogue.IsOpen);
         bool isStudy = (options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode;
         SettingRules rules = shared ?? new();
         new FileRules(rules, root, options, isNode).AddStated(isStudy);

@@ -86,10 +86,12 @@ internal static class NodeReader
     /// <exception cref="HoconException">
     /// A setting is invalid. The message gives the location, the setting, the allowed values and the fix.
     /// </exception>
-    public static NodeOptions Read(ConfigSection root, bool hasTrainer = false)
+    public static NodeOptions Read(ConfigSection root, bool hasTrainer = false, StrategyCatalogue? installed = null)
     {
         ConfigSection section = root.Section("node");
-        NodeOptions options = NodeSettings.Section.Read(section, NodeSettings.Defaults with { Federation = FederationReader.ReadForNode(root), Akka = AkkaSettings.Read(root) });
+        FederationOptions own = FederationReader.ReadForNode(root, installed);
+        NodeOptions options =
+            NodeSettings.Section.Read(section, NodeSettings.Defaults with { Federation = own, Akka = AkkaSettings.Read(root) });
         options = options with { HasDefaultDataSet = options.DataSets.Count == 0 || root.HasValue("data") };
         if (options.Seeds.Count == 0)
         {

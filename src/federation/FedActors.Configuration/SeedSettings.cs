@@ -76,7 +76,7 @@ internal static class SeedReader
     /// <exception cref="HoconException">
     /// A setting is invalid. The message gives the location, the setting, the allowed values and the fix.
     /// </exception>
-    public static SeedOptions Read(ConfigSection root)
+    public static SeedOptions Read(ConfigSection root, StrategyCatalogue? installed = null)
     {
         SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Akka = AkkaSettings.Read(root) });
 
@@ -87,8 +87,12 @@ internal static class SeedReader
 
         // A region's file is read with the defaults of earlier releases. Its training settings come from the parent run, so
         // newer defaults would only change the identity of its stored runs.
-        options = options with { Federation = options.Upstream.Count > 0 ? FederationReader.ReadAsEarlierSeed(root) : FederationReader.Read(root) };
-        options = options with { WithEarlierDefaults = TableTraining.WasOtherForSeed(root) ? FederationReader.ReadAsEarlierSeed(root) : null };
+        FederationOptions ReadEarlier() => FederationReader.ReadAsEarlierSeed(root, installed);
+        options = options with
+        {
+            Federation = options.Upstream.Count > 0 ? ReadEarlier() : FederationReader.Read(root, rules: null, installed),
+            WithEarlierDefaults = TableTraining.WasOtherForSeed(root) ? ReadEarlier() : null,
+        };
         ConfigSection run = root.Section("run");
         options = options with { SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min") };
         options = options with { HasRun = DescribesRun(root) };

@@ -19,7 +19,8 @@ internal static class RehearsalLoader
 
             SchemaDraft? draft = run.SitesAgreeOnColumns ? Merge(run, sites) : null;
             Schema? schema = draft is null ? run.Data.Schema : Scale(draft, sites, run.Run.Encryption is not null);
-            return Join([.. run.Rehearsed.Select(site => site.Name)], [.. sites.Select(site => site.Read(schema))], draft);
+            SiteExamples joined = Join([.. sites.Select(site => site.Name)], [.. sites.Select(site => site.Read(schema))], draft);
+            return joined with { Schema = joined.Schema?.Deriving(run.Data.Request.Derive) };
         }
         catch (AgreementException error)
         {

@@ -172,6 +172,9 @@ internal sealed record TrainerOptions
 
     public int WeightScale { get; init; } = 1;
 
+    /// <summary>The trainer of a program that runs its own network in its own process. This is not a setting.</summary>
+    public Learning.Processes.CallerProgram? Caller { get; init; }
+
     /// <summary>The file with what a Flower server or an NVFlare job asks of its clients. This is not a setting.</summary>
     public string? ServerRecord { get; init; }
 

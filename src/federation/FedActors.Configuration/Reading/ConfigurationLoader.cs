@@ -27,8 +27,10 @@ internal static class ConfigurationLoader
     /// <summary>Reads the file, applies the overrides and resolves substitutions, including environment variables.</summary>
     /// <param name="settings">Overrides of the form <c>path=value</c>, as given to <c>--set</c>.</param>
     /// <exception cref="HoconException">The file is missing or is not valid HOCON.</exception>
-    public static ConfigSection Load(string path, IReadOnlyList<string> settings) =>
-        new(HoconDocument.ParseFile(path, Local with { Overrides = settings })) { IsLocal = true };
+    /// <param name="path">Null if the overrides are the whole configuration.</param>
+    public static ConfigSection Load(string? path, IReadOnlyList<string> settings) => path is null
+        ? Parse("", "the job", settings)
+        : new(HoconDocument.ParseFile(path, Local with { Overrides = settings })) { IsLocal = true };
 
     /// <summary>Like <see cref="Load"/>, for text that a command has composed. Paths are relative to the current folder.</summary>
     public static ConfigSection Parse(string text, string source, IReadOnlyList<string> settings) =>

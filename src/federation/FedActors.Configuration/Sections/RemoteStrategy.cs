@@ -5,13 +5,13 @@ internal sealed class RemoteStrategy(string name) : Strategy
 {
     public override string Name => name;
 
-    /// <summary>Returns the built-in strategies and a stand-in that reads whatever the strategy's own section states.</summary>
+    /// <summary>Adds a stand-in that reads whatever the strategy's own section states.</summary>
     /// <param name="strategies">The <c>strategy</c> section.</param>
-    public static StrategyCatalogue AddToCatalogue(ConfigSection strategies, string name)
+    public static StrategyCatalogue AddToCatalogue(StrategyCatalogue catalogue, ConfigSection strategies, string name)
     {
         try
         {
-            return StrategyCatalogue.BuiltIn.With(name, settings => Create(name, strategies.Section(name), settings));
+            return catalogue.With(name, settings => Create(name, strategies.Section(name), settings));
         }
         catch (ArgumentException)
         {

@@ -70,12 +70,14 @@ internal static class RuleSettings
             .CountsAlways();
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
-        .Set("rule", OneOf<RuleKind>(), o => Enum.GetValues<RuleKind>().First(kind => Kebab(kind) == (o.Rule?.Name ?? "mean")), (o, v) => o with { Rule = Usual(v, o.QuorumMax) },
+        .Set("rule", OwnMethods.NameOf<RuleKind>(), o => o.Rule?.Name ?? "mean",
+            (o, v) => o with { Rule = OwnMethods.FindBuiltIn<RuleKind>(v) is { } kind ? Usual(kind, o.QuorumMax) : new RemoteRule(v) },
             "How updates are combined. \"mean\" is exact and handles any number of updates. The other rules are robust against "
             + "malicious or faulty sites: median, trimmed-mean, krum, multi-krum, bulyan, geometric-median, centered-clipping, "
             + "norm-clipping. A robust rule gives all sites equal weight and keeps every update until the round closes, on "
             + "disk if the updates are large. docs/reference/combinations.md lists the settings that robust rules exclude. "
-            + "With run.mode = fedbuff, a fast site may contribute several updates to one model version.")
+            + "With run.mode = fedbuff, a fast site may contribute several updates to one model version. "
+            + "own-NAME is a rule that a .NET program has registered.")
         .Rule(RuleKind.TrimmedMean, Trimmed)
         .Rule(RuleKind.Krum, OneKrum)
         .Rule(RuleKind.MultiKrum, Several)

@@ -56,17 +56,22 @@ internal static class SelectionSettings
             .CountsAlways();
 
     public static SettingSection<SelectionOptions> Section { get; } = new SettingSection<SelectionOptions>()
-        .Set("name", OneOf<SelectionKind>(), o => o.Kind,
+        .Set("name", OwnMethods.NameOf<SelectionKind>(), o => o.Own?.Name ?? Kebab(o.Kind), WithName,
             "The selection method. uniform: all sites are equally likely. poisson: each site is selected independently, so the "
             + "cohort size varies. auto: \"poisson\" if privacy.mechanism = central, and \"uniform\" otherwise. "
             + "power-of-choice: draws random candidates and selects those with the highest recent loss, which saves rounds on "
             + "non-IID data. fedcs: draws random candidates and selects those likely to finish first, which shortens rounds. "
             + "oort: considers both loss and speed. Outside the simulator, runs with fedcs or oort depend on the sites' timing "
-            + "and are not bit-reproducible.")
+            + "and are not bit-reproducible. own-NAME: a selection that a .NET program has registered.")
             .CountsAlways()
         .Section("power-of-choice", PowerOfChoice, o => o, (_, v) => v).In(Chosen(SelectionKind.PowerOfChoice))
         .Section("fedcs", Fedcs, o => o, (_, v) => v).In(Chosen(SelectionKind.Fedcs))
         .Section("oort", Oort, o => o.Oort).In(Chosen(SelectionKind.Oort));
+
+    private static SelectionOptions WithName(SelectionOptions selection, string name) =>
+        OwnMethods.FindBuiltIn<SelectionKind>(name) is { } kind
+            ? selection with { Kind = kind, Own = null }
+            : selection with { Kind = SelectionKind.Uniform, Own = new OwnSelection(name) };
 
     private static SettingScope Chosen(SelectionKind kind) => When("selection.name", o => o.Run.Selection.Kind, kind);
 }

@@ -24,35 +24,45 @@ internal static class StrategyAssembly
                 + "[StrategyName(\"...\")].");
         }
 
-        foreach ((Type type, string name) in found)
-        {
-            ConstructorInfo? constructor = type.IsSubclassOf(typeof(Strategy)) && !type.IsAbstract ? type.GetConstructor([typeof(IStrategySettings)]) : null;
-            if (constructor is null)
-            {
-                throw new MalformedInputException(path, $"{type.FullName} must derive from Strategy and have a public constructor that takes IStrategySettings.");
-            }
-
-            try
-            {
-                catalogue = catalogue.With(name, settings => Create(constructor, settings, path));
-            }
-            catch (ArgumentException error)
-            {
-                throw new MalformedInputException(path, $"{type.FullName}: {error.Message}");
-            }
-        }
-
-        return catalogue;
+        return found.Aggregate(catalogue, (others, each) => Add(others, each.Type, each.Name, path));
     }
 
-    private static Strategy Create(ConstructorInfo constructor, IStrategySettings settings, string path)
+    /// <summary>Adds one class of a user.</summary>
+    /// <param name="path">The origin of the class in messages.</param>
+    /// <param name="failed">Receives each exception of the user's code.</param>
+    /// <exception cref="MalformedInputException">The class is unusable, or its name is taken.</exception>
+    public static StrategyCatalogue Add(
+        StrategyCatalogue catalogue, Type type, string name, string path, Action<Exception>? failed = null)
+    {
+        bool isStrategy = type.IsSubclassOf(typeof(Strategy)) && !type.IsAbstract;
+        ConstructorInfo? constructor = type.GetConstructor([typeof(IStrategySettings)]) ?? type.GetConstructor([]);
+        if (!isStrategy || constructor is null)
+        {
+            throw new MalformedInputException(path,
+                $"{type.FullName} must derive from Strategy and have a public constructor that takes IStrategySettings.");
+        }
+
+        try
+        {
+            return catalogue.With(name, settings => Create(constructor, settings, path, failed));
+        }
+        catch (ArgumentException error)
+        {
+            throw new MalformedInputException(path, $"{type.FullName}: {error.Message}");
+        }
+    }
+
+    private static Strategy Create(ConstructorInfo constructor, IStrategySettings settings, string path, Action<Exception>? failed)
     {
         try
         {
-            return new GuardedStrategy((Strategy)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [settings], null));
+            object[] arguments = constructor.GetParameters() is [] ? [] : [settings];
+            var strategy = (Strategy)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
+            return new GuardedStrategy(strategy, failed);
         }
         catch (Exception error) when (error is not (HoconException or OutOfMemoryException) && !IsOfTask(error))
         {
+            failed?.Invoke(error);
             throw new MalformedInputException(
                 path, $"{constructor.DeclaringType!.FullName} cannot be created: {UserCodeError.Describe(error)}.");
         }

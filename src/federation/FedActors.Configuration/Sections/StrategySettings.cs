@@ -65,14 +65,14 @@ internal static class StrategySettings
         string[] names = [.. options.Catalogue.Names, StrategyOptions.FedSgdName];
         if (!names.Contains(options.Name))
         {
-            options = options.Catalogue == StrategyCatalogue.Open
-                ? options with { Catalogue = RemoteStrategy.AddToCatalogue(section, options.Name) }
+            options = options.Catalogue.IsOpen
+                ? options with { Catalogue = RemoteStrategy.AddToCatalogue(options.Catalogue, section, options.Name) }
                 : throw section.Error("name", $"found \"{options.Name}\"; expected one of {string.Join(", ", names)}, or your "
                     + $"own strategy from strategy.assembly{(section.IsLocal ? "" : " in the seed node's configuration")}.");
         }
 
         // Only the reader's own caller may allow a stand-in, so the options do not pass that on.
-        options = options.Catalogue == StrategyCatalogue.Open ? options with { Catalogue = StrategyCatalogue.BuiltIn } : options;
+        options = options with { Catalogue = options.Catalogue with { IsOpen = false } };
         StrategyTerms[] all = [.. options.Catalogue.Names
             .Where(name => options.Assembly is not null || options.IsPortable(name))
             .Select(name => TermsOf(options.Catalogue, new SectionSettings(section, name), name))];
@@ -85,7 +85,9 @@ internal static class StrategySettings
             + "its own configuration. Remove it from the run, and set it in the file of every seed node and node.");
         try
         {
-            return options with { Assembly = file.Path, Catalogue = StrategyAssembly.Load(file, StrategyCatalogue.BuiltIn) };
+            StrategyCatalogue inCode = (options.Catalogue.BeforeAssembly ?? options.Catalogue) with { IsOpen = false };
+            StrategyCatalogue loaded = StrategyAssembly.Load(file, inCode) with { BeforeAssembly = inCode };
+            return options with { Assembly = file.Path, Catalogue = loaded };
         }
         catch (MalformedInputException error)
         {

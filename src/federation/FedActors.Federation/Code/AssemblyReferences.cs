@@ -11,8 +11,8 @@ internal static class AssemblyReferences
     private static readonly string[] Product =
     [
         "Actors", "Analyses", "Cli", "Cluster", "Computations", "Configuration", "Core", "Daemon", "Data", "Export", "Federation",
-        "Hocon", "Hosting", "Kernel", "Learning", "Network", "Node", "Reports", "Security", "Seed", "Simulation", "Sites",
-        "Storage", "Torch", "Torch.Weaver",
+        "Hocon", "Hosting", "Jobs", "Kernel", "Learning", "Network", "Node", "Prediction", "Reports", "Runs",
+        "Security", "Seed", "Simulation", "Sites", "Storage", "Torch", "Torch.Jobs", "Torch.Weaver",
     ];
 
     public static IEnumerable<string> Of(string assembly)

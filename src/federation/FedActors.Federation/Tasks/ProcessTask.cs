@@ -188,9 +188,11 @@ internal static class ProcessTask
     }
 
     // A node runs its script in a single process, so that the script's variables persist between rounds.
+    // The sites of a caller's own network take turns, because they share libtorch's random generator.
     private static int ProcessesMaxOf(FederationOptions options) =>
-        options is { Site: not null, Model.IsOfScript: true }
-            ? 1 : Math.Clamp(options.ThreadCount / options.Trainer.Threads, 1, options.Data.Centres);
+        options is { Site: not null, Model.IsOfScript: true } or { Trainer.Caller: not null }
+            ? 1
+            : Math.Clamp(options.ThreadCount / options.Trainer.Threads, 1, options.Data.Centres);
 
     /// <summary>Returns the run's script settings, with the site's own settings taking precedence.</summary>
     private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(
@@ -198,6 +200,11 @@ internal static class ProcessTask
 
     private static TrainerCommand CommandOf(FederationOptions options)
     {
+        if (options.Trainer.Caller is { } caller)
+        {
+            return new TrainerCommand { Program = options.Model.Class!, Caller = caller with { Device = SettingType.Kebab(options.Device) } };
+        }
+
         TrainerCommand command = options.Model.Kind switch
         {
             ModelKind.Python or ModelKind.Flower or ModelKind.Nvflare => ScriptOf(options),

@@ -45,7 +45,7 @@ internal sealed record SummaryText(
         .Where((score, at) => at == 0 || score.Metric == SummaryMetric.Accuracy)
         .Select(score => $"{Describe(score.Metric).Name} {Number(score, score.Estimate)}"));
 
-    private static string? WarningOf(ModelSummary summary) => summary.AgainstConstant switch
+    public static string? WarningOf(ModelSummary summary) => summary.AgainstConstant switch
     {
         ConstantComparison.NoBetter when ModelSummaries.SeparatesClasses(summary.Scores) =>
             "the model tells the classes apart, but its probabilities are no better than a constant prediction. Do not read "

@@ -111,6 +111,7 @@ internal sealed class AggregatorProcess : IClientLinks
         if (Run.Leader == this)
         {
             Run.Wait?.Hear(happened);
+            _cluster.Cues.Hear(happened, Machine.Round);
         }
 
         Run.Observed?.Invoke(this, now, happened);

@@ -11,7 +11,8 @@ internal sealed class Attendance(SimulatedCluster cluster)
 
     /// <summary>Whether the given site is available now, so that its process may be started.</summary>
     public bool Allows(ClientId client) =>
-        cluster.MayHave(client) && !_notYetThere.Contains(client.Value) && !_asleep.Contains(client.Value)
+        cluster.MayHave(client) && !cluster.Cues.IsAway(client)
+        && !_notYetThere.Contains(client.Value) && !_asleep.Contains(client.Value)
             && !_goneForGood.Contains(client.Value)
         && cluster.Options.Devices.Sites.GetValueOrDefault(client.Value)?.IsUpAt(
             TimeSpan.FromMicroseconds(cluster.Loop.Microseconds)) != false;

@@ -30,6 +30,9 @@ internal sealed record ClusterOptions
 
     public IReadOnlyList<Fault> Faults { get; init; } = [];
 
+    /// <summary>What a program has scripted. This is not a setting.</summary>
+    public IReadOnlyList<Cue> Cues { get; init; } = [];
+
     public bool OnDemand { get; init; }
 
     /// <summary>Whether simultaneous events occur in random order.</summary>

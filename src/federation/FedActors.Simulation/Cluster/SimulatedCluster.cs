@@ -43,6 +43,7 @@ internal sealed class SimulatedCluster : IDisposable
         Seeds = [.. Enumerable.Range(0, options.Seeds).Select(index => new SeedComputer(this, index, options.Clocks))];
         Jobs = place?.Above.Jobs ?? new ParallelJobs(options.Threads);
         _attendance = new Attendance(this);
+        Cues = new CueScript(this);
     }
 
     public int Centres { get; }
@@ -87,6 +88,8 @@ internal sealed class SimulatedCluster : IDisposable
 
     public PeerWatch Peers { get; }
 
+    public CueScript Cues { get; }
+
     public ParallelJobs Jobs { get; }
 
     /// <summary>The seed node that most recently became the leader; null if it is dead or has stepped down.</summary>
@@ -129,6 +132,7 @@ internal sealed class SimulatedCluster : IDisposable
 
         if (!Options.OnDemand && Regions.Count == 0)
         {
+            Cues.Begin();
             _attendance.Begin();
             for (int centre = 0; centre < Centres; centre++)
             {
@@ -166,6 +170,17 @@ internal sealed class SimulatedCluster : IDisposable
     /// while the region has a leader.
     /// </summary>
     public bool MayHave(ClientId client) => Regions.Count == 0 ? Place?.Has(client) != false : Regions[client.Value].LeadingSeed is not null;
+
+    /// <summary>Starts a site's process, which needs no time to reach the leader if there is one.</summary>
+    public void ConnectAtOnce(ClientId client)
+    {
+        if (LeadingSeed is not null && FirstRun.Leader is { IsAlive: true } && YoungestOf(client) is null)
+        {
+            Greet(client);
+        }
+
+        BootIfNone(client);
+    }
 
     /// <summary>
     /// Before the run begins, registers a site that is present from the start. The site's first message is then treated as an

@@ -191,7 +191,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     private TimeSpan DrawDuration(LocalTraining local) =>
         Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random,
-            TimeSpan.FromMicroseconds(_cluster.Loop.Microseconds));
+            TimeSpan.FromMicroseconds(_cluster.Loop.Microseconds)) * _cluster.Cues.SlowdownOf(Client);
 
     /// <summary>
     /// Randomly decides whether the site drops out during this task. If it does, the dropout is scheduled for a random time

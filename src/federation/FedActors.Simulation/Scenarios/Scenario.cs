@@ -73,7 +73,7 @@ internal sealed class Scenario
     /// </param>
     /// <exception cref="HoconException">A setting is wrong or unknown.</exception>
     /// <exception cref="Core.MalformedInputException">The data is missing or damaged.</exception>
-    public static Scenario Load(string path, ScenarioOverrides overrides, Scenario? like = null)
+    public static Scenario Load(string? path, ScenarioOverrides overrides, Scenario? like = null)
     {
         IReadOnlyList<ScenarioRunOptions> runs = ReadRuns(path, overrides);
         Scenario Create(int index, params IReadOnlyList<Scenario> concurrent)
@@ -81,7 +81,7 @@ internal sealed class Scenario
             FederationOptions options = runs[index].Options;
             FederatedTask task = like?.Runs.ElementAtOrDefault(index) is { } same && DataOf(options) == DataOf(same.Options)
                 ? same.Federated.WithStrategyOf(options)
-                : CreateTask(options, overrides);
+                : CreateTask(options, overrides, Seeded);
             return new Scenario(options, runs[index].Cluster, task) { StartsAt = runs[index].StartsAt, Concurrent = concurrent };
         }
 
@@ -96,10 +96,11 @@ internal sealed class Scenario
     /// <summary>Returns a copy of this scenario with a different task.</summary>
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
 
-    private static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides) =>
+    /// <summary>Loads the data of a run, or of its sites.</summary>
+    public static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides, TrainingSecrets secrets) =>
         options is { ReadsSiteData: true, DrawsUpdates: false }
-            ? FederatedTaskFactory.FromSites(options, overrides.ReadSites!(options), Seeded)
-            : FederatedTaskFactory.Create(options, overrides.DataDirectory, Seeded);
+            ? FederatedTaskFactory.FromSites(options, overrides.ReadSites!(options), secrets)
+            : FederatedTaskFactory.Create(options, overrides.DataDirectory, secrets);
 
     /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>
     private static string DataOf(FederationOptions options)
@@ -117,7 +118,7 @@ internal sealed class Scenario
     }
 
     /// <summary>Reads the settings of all runs, ordered by start time.</summary>
-    public static IReadOnlyList<ScenarioRunOptions> ReadRuns(string path, ScenarioOverrides overrides)
+    public static IReadOnlyList<ScenarioRunOptions> ReadRuns(string? path, ScenarioOverrides overrides)
     {
         ConfigSection root = ConfigurationLoader.Load(path, SettingsOf(overrides));
         if (!root.HasValue("data.centres") && FleetReader.Read(root).Count is > 0 and var named)
@@ -125,9 +126,9 @@ internal sealed class Scenario
             root = ConfigurationLoader.Load(path, [.. SettingsOf(overrides), $"data.centres={named}"]);
         }
 
-        ScenarioRunOptions own = Read(path, root, TimeSpan.Zero, overrides.Sites);
+        ScenarioRunOptions own = Read(path, root, TimeSpan.Zero, overrides);
         ScenarioRunOptions[] concurrent = [.. own.Root.SectionList("concurrent.runs").Zip(own.Cluster.ScriptedRuns)
-            .Select(run => Read(path, ScriptedRun.Configuration(own.Root, run.First), run.Second.At, overrides.Sites))
+            .Select(run => Read(path, ScriptedRun.Configuration(own.Root, run.First), run.Second.At, overrides))
             .OrderBy(run => run.StartsAt)];
         int sites = own.Options.Data.Centres;
         return concurrent.FirstOrDefault(run => run.Options.Data.Centres != sites) is { } other
@@ -144,7 +145,7 @@ internal sealed class Scenario
     /// <exception cref="HoconException">
     /// A setting is invalid, unknown, or not allowed for the command that runs the scenario.
     /// </exception>
-    public static IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
+    public static IneffectiveSetting[] Ineffective(string? path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
     {
         SettingFile? world = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
         (ConfigSection Root, IneffectiveSetting[] Found)[] runs =
@@ -156,18 +157,18 @@ internal sealed class Scenario
         ];
     }
 
-    private static ScenarioRunOptions Read(string path, ConfigSection root, TimeSpan startsAt, IReadOnlyList<RehearsedSite> sites)
+    private static ScenarioRunOptions Read(string? path, ConfigSection root, TimeSpan startsAt, ScenarioOverrides overrides)
     {
         var rules = new SettingRules();
-        FederationOptions options = AddSites(FederationReader.Read(root, rules), sites);
+        FederationOptions options = AddSites(FederationReader.Read(root, rules, overrides.Installed), overrides.Sites);
         StudyRun.RequireTraining(root, options);
-        ClusterOptions cluster = ScenarioReader.Read(root, options, Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".", rules);
+        ClusterOptions cluster = ScenarioReader.Read(root, options, FindDirectory(path), rules) with { Cues = overrides.Cues };
         HostSettings.RejectUnknown(root);
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
 
     /// <summary>Adds what only the sites' settings name: their data, their trainer and their installed code.</summary>
-    private static FederationOptions AddSites(FederationOptions run, IReadOnlyList<RehearsedSite> sites)
+    public static FederationOptions AddSites(FederationOptions run, IReadOnlyList<RehearsedSite> sites)
     {
         if (sites is not [{ Own: var first }, ..])
         {
@@ -183,6 +184,9 @@ internal sealed class Scenario
             Model = run.Model with { Script = installed.Script, Assembly = installed.Assembly, Class = installed.Class },
         };
     }
+
+    /// <summary>Returns the directory against which a scenario's relative paths are resolved.</summary>
+    public static string FindDirectory(string? path) => path is null ? "." : Path.GetDirectoryName(Path.GetFullPath(path))!;
 
     /// <summary>Returns the overrides as <c>path=value</c> strings.</summary>
     public static List<string> SettingsOf(ScenarioOverrides overrides)
@@ -221,6 +225,12 @@ internal sealed record ScenarioOverrides
 
     /// <summary>Reads the examples of <see cref="Sites"/> for a training run.</summary>
     public Func<FederationOptions, SiteExamples>? ReadSites { get; init; }
+
+    /// <summary>The strategies, selections and rules that a program has registered; null for none.</summary>
+    public StrategyCatalogue? Installed { get; init; }
+
+    /// <summary>What a program has scripted for the simulator.</summary>
+    public IReadOnlyList<Cue> Cues { get; init; } = [];
 
     /// <summary>Settings in the form <c>path=value</c>. Later entries override earlier ones.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];

@@ -10,7 +10,7 @@ internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
     /// <summary>
     /// Returns the table of setting combinations that a scenario file defines, or null if the file defines a single run.
     /// </summary>
-    public static ScenarioTable? Find(string path, ScenarioOverrides overrides) =>
+    public static ScenarioTable? Find(string? path, ScenarioOverrides overrides) =>
         ScenarioSettings.Table.Read(ConfigurationLoader.Load(path, overrides.Settings).Section("table"), None) is { Rows.Values.Count: > 0 } table ? table : null;
 
     /// <summary>Returns the settings that have no effect in any of the table's runs.</summary>

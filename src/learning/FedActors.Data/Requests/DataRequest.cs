@@ -6,6 +6,12 @@ namespace FedActors.Data.Requests;
 /// </summary>
 internal sealed record DataRequest
 {
+    /// <summary>
+    /// The label of a run that predicts no column, such as an autoencoder's. Each site adds it as a column of zeros, so that
+    /// such a run takes the same steps as a regression.
+    /// </summary>
+    public const string NoLabel = "(no label)";
+
     public static DataRequest None { get; } = new();
 
     /// <summary>The name of one of the site's data sets; null for the default data set.</summary>

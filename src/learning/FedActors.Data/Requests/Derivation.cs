@@ -28,6 +28,11 @@ internal sealed class Derivation
 
     public IReadOnlyList<string> Notes { get; }
 
+    /// <summary>Adds the column <see cref="DataRequest.NoLabel"/>, unless the table has it.</summary>
+    public static Table AddNoLabel(Table table) => table.PlaceOf(DataRequest.NoLabel) is not null
+        ? table
+        : table.With(table.Options, [DataRequest.NoLabel], (_, _) => "0");
+
     /// <summary>Applies the table's <see cref="TableOptions.Conversions"/>.</summary>
     public static Table Converted(Table table) =>
         new RequestedColumns(table, new() { Derive = table.Options.Conversions }, isOfRun: false).Derive()?.Table ?? table;

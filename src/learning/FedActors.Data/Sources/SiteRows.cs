@@ -291,6 +291,11 @@ internal sealed class SiteRows : IDisposable
     private static (Table Narrowed, Table Derived) Narrow(
         Table table, DataRequest request, bool isOfRun, bool isReadNext, List<string> notes)
     {
+        if (request.Label == DataRequest.NoLabel)
+        {
+            table = Derivation.AddNoLabel(table);
+        }
+
         Derivation? derivation = new RequestedColumns(table, request, isOfRun).Derive();
         table = derivation?.Table ?? table;
         notes.AddRange(derivation?.Notes ?? []);

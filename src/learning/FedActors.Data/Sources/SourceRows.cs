@@ -13,11 +13,12 @@ internal sealed class SourceRows : IDisposable
     private SourceRows(DataOptions source, string? directory, TableOptions options, bool isCopied, bool isReadNext)
     {
         bool isSql = source.Source == DataSource.Sql;
-        string path = isSql ? SqlSource.Name : source.Csv.PathIn(directory);
+        ProgramRows? supplied = isSql ? source.Sql.Rows : null;
+        string path = isSql ? supplied?.Name ?? SqlSource.Name : source.Csv.PathIn(directory);
 
         // Only a single file has a stable row order. In a folder, a new file may sort anywhere among the existing ones.
-        _hasLastingOrder = !isSql && !Directory.Exists(path);
-        (SnapshotFile Rows, StoredType[] Types) result = isSql ? SqlSource.Read(source.Sql) : default;
+        _hasLastingOrder = supplied?.HasLastingOrder ?? (!isSql && !Directory.Exists(path));
+        (SnapshotFile Rows, StoredType[] Types) result = isSql ? supplied?.Read() ?? SqlSource.Read(source.Sql) : default;
         _snapshot = isSql ? new(_ => result.Rows) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
         {

@@ -26,7 +26,7 @@ internal static class PostgresCopy
         PostgresType[] types;
         using (NpgsqlDataReader described = command.ExecuteReader())
         {
-            SqlSource.WriteHeader(described, file);
+            new RowWriter(file).WriteHeader(described);
             types = [.. Enumerable.Range(0, described.FieldCount).Select(described.GetPostgresType)];
         }
 

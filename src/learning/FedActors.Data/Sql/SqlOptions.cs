@@ -38,5 +38,8 @@ internal sealed record SqlOptions
     /// </summary>
     public Func<string?, DbDataSource?>? Hosted { get; init; }
 
+    /// <summary>The rows that the host application supplies instead of a query. This is not a configuration setting.</summary>
+    public ProgramRows? Rows { get; init; }
+
     public override string ToString() => $"{nameof(SqlOptions)} {{ {nameof(Driver)} = {Driver} }}";
 }

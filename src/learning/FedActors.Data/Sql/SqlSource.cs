@@ -9,8 +9,6 @@ internal static class SqlSource
     /// <summary>The name by which messages refer to the query result.</summary>
     public const string Name = "data.sql.query";
 
-    private static readonly SearchValues<char> NeedQuotes = SearchValues.Create(",\"\r\n");
-
     /// <summary>Returns the options adjusted to the CSV format in which the query result is stored.</summary>
     public static TableOptions AsWritten(TableOptions options, StoredType[] types) => options with
     {
@@ -49,12 +47,6 @@ internal static class SqlSource
         }
     }
 
-    /// <summary>
-    /// Column names are always quoted, so that the file's first bytes cannot be mistaken for the signature of another format.
-    /// </summary>
-    public static void WriteHeader(DbDataReader result, Stream file) =>
-        file.Write(Encoding.UTF8.GetBytes(string.Join(',', Enumerable.Range(0, result.FieldCount).Select(i => Quoted(result.GetName(i)))) + "\n"));
-
     /// <summary>Writes the query result to a file, and returns the types of its columns, or null if it has no row.</summary>
     private static StoredType[]? Write(DbConnection connection, string query, TimeSpan timeout, Stream file)
     {
@@ -73,30 +65,9 @@ internal static class SqlSource
             }
         });
         using DbDataReader result = command.ExecuteReader();
-        WriteHeader(result, file);
-        bool[] isFlag = [.. Enumerable.Range(0, result.FieldCount).Select(i => result.GetDataTypeName(i).StartsWith("bool", StringComparison.OrdinalIgnoreCase))];
-        using var text = new StreamWriter(file, new UTF8Encoding(false), leaveOpen: true);
-
-        // In SQLite each value has its own type, so the values decide, not the declaration.
-        var types = new StoredType?[isFlag.Length];
-        bool hasRow = false;
-        for (; result.FieldCount > 0 && result.Read(); hasRow = true)
-        {
-            deadline.Token.ThrowIfCancellationRequested();
-            for (int i = 0; i < isFlag.Length; i++)
-            {
-                object value = result.GetValue(i);
-                StoredType type = value is string ? StoredType.Text
-                    : Convert.GetTypeCode(value) is >= TypeCode.SByte and <= TypeCode.Decimal ? StoredType.Number
-                    : StoredType.Other;
-                types[i] = value is DBNull ? types[i] : (types[i] ?? type) == type ? type : StoredType.Other;
-                string cell = TextOf(value, isFlag[i]);
-                text.Write(cell.AsSpan().ContainsAny(NeedQuotes) ? Quoted(cell) : cell);
-                text.Write(i + 1 < isFlag.Length ? ',' : '\n');
-            }
-        }
-
-        return hasRow ? Array.ConvertAll(types, type => type ?? StoredType.Other) : null;
+        var writer = new RowWriter(file);
+        writer.WriteAll(result, deadline.Token);
+        return writer.Finish();
     }
 
     /// <summary>
@@ -114,18 +85,4 @@ internal static class SqlSource
             return null;
         }
     }
-
-    /// <param name="isFlag">Whether the column is declared as Boolean. SQLite returns 0 and 1 for such columns.</param>
-    private static string TextOf(object value, bool isFlag) => value switch
-    {
-        DBNull => "",
-        long flag and (0 or 1) when isFlag => TypedText.Of(flag == 1),
-        DateOnly day => TypedText.Of(day.ToDateTime(default)),
-        TimeOnly time => TypedText.Of(time.ToTimeSpan()),
-        DateTimeOffset instant => TypedText.Of(instant.UtcDateTime),
-        byte[] bytes => $"\\x{Convert.ToHexStringLower(bytes)}",
-        _ => TypedText.Of(value),
-    };
-
-    private static string Quoted(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }

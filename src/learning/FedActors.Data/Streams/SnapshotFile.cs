@@ -2,16 +2,37 @@ using Microsoft.Win32.SafeHandles;
 
 namespace FedActors.Data.Streams;
 
-/// <summary>An unlinked temporary file. No other process can open it, and it disappears even if this process is killed.</summary>
+/// <summary>
+/// An unlinked temporary file, or its content in memory. No other process can open it, and it disappears even if this process
+/// is killed.
+/// </summary>
 internal sealed class SnapshotFile : IDisposable
 {
     private const int BufferBytes = 1 << 16;
 
-    private readonly FileStream _file;
-    private readonly SafeFileHandle _handle;
-    private readonly long _length;
+    private readonly Stream _content;
+    private readonly Func<Stream> _open;
 
-    private SnapshotFile(FileStream file) => (_file, _handle, _length) = (file, file.SafeFileHandle, file.Length);
+    private SnapshotFile(FileStream file)
+    {
+        (SafeFileHandle handle, long length) = (file.SafeFileHandle, file.Length);
+        _content = file;
+        _open = () => new BufferedStream(new Reader(handle, length), BufferBytes);
+    }
+
+    private SnapshotFile(MemoryStream memory)
+    {
+        (byte[] bytes, int length) = (memory.GetBuffer(), (int)memory.Length);
+        _content = memory;
+        _open = () => new MemoryStream(bytes, 0, length, writable: false);
+    }
+
+    public static SnapshotFile WriteInMemory(Action<Stream> write)
+    {
+        var memory = new MemoryStream();
+        write(memory);
+        return new SnapshotFile(memory);
+    }
 
     /// <exception cref="IOException">The temporary directory is missing or full.</exception>
     public static SnapshotFile Write(Action<Stream> write)
@@ -64,9 +85,9 @@ internal sealed class SnapshotFile : IDisposable
     }
 
     /// <summary>Opens a read-only stream whose position is independent of other streams on this file.</summary>
-    public Stream OpenRead() => new BufferedStream(new Reader(_handle, _length), BufferBytes);
+    public Stream OpenRead() => _open();
 
-    public void Dispose() => _file.Dispose();
+    public void Dispose() => _content.Dispose();
 
     private sealed class Reader(SafeFileHandle handle, long length) : Stream
     {

@@ -61,6 +61,17 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         return column.HasCategories ? Rank(cell) : Read(cell, out number);
     }
 
+    /// <summary>Reads the column's cell of a row, without parsing it if the row holds a number.</summary>
+    public int Decode(CellRows row, out double number)
+    {
+        if (column.Kind != ColumnKind.Number || !row.TryGetNumber(place, out number))
+        {
+            return Decode(row[place], out number);
+        }
+
+        return double.IsFinite(number) && !cells.IsMissing(number, _openDecimal) ? 0 : Missing;
+    }
+
     /// <summary>Parses a number or date without scaling it.</summary>
     /// <param name="number">Receives the parsed number or, for a date, the days since 1970.</param>
     /// <returns>0, <see cref="Missing"/> or <see cref="Unknown"/>.</returns>

@@ -18,7 +18,8 @@ internal enum CellGap
 /// </summary>
 internal sealed class FeatureEncoder
 {
-    private readonly Table _table;
+    // Null if the rows come from objects.
+    private readonly Table? _table;
     private readonly bool _isRaw;
     private readonly GapRule _mayFill;
     private readonly long[] _others;
@@ -39,6 +40,10 @@ internal sealed class FeatureEncoder
         Columns = [.. schema.Columns.Select(column => EncoderOf(column, table.PlaceOf(column.Name) ?? throw missingColumn(column.Name)))];
         Label = table.PlaceOf(schema.Label.Name) is { } label ? EncoderOf(schema.Label.AsColumn(), label) : null;
     }
+
+    /// <summary>Creates an encoder for rows that are not in a table.</summary>
+    public FeatureEncoder(ColumnEncoder[] columns, GapRule mayFill) =>
+        (Columns, _mayFill, _others) = (columns, mayFill, new long[columns.Length]);
 
     /// <summary>
     /// Handles a cell that cannot be encoded. Returns true to use the schema's fill value, or false to skip the row.
@@ -67,7 +72,7 @@ internal sealed class FeatureEncoder
         for (int i = 0, next = 0; i < Columns.Length; next += Columns[i++].Width)
         {
             ColumnEncoder encoder = Columns[i];
-            int found = encoder.Decode(row[encoder.Place], out double number);
+            int found = encoder.Decode(row, out double number);
             if (found == ColumnEncoder.Unknown && encoder.OtherRank >= 0)
             {
                 found = encoder.OtherRank;
@@ -104,7 +109,7 @@ internal sealed class FeatureEncoder
     {
         for (int i = 0; i < Columns.Length; i++)
         {
-            int found = Columns[i].Decode(row[Columns[i].Place], out double number);
+            int found = Columns[i].Decode(row, out double number);
             values[i] = found < 0 ? double.NaN : Columns[i].Column.HasCategories ? found : number;
             if (found < 0 && !_mayFill(row, i, found == ColumnEncoder.Missing ? CellGap.Missing : CellGap.Unknown))
             {
@@ -122,7 +127,7 @@ internal sealed class FeatureEncoder
         {
             if (doubtOf(encoder) is { } doubt)
             {
-                throw new MalformedInputException(_table.Profile.Source, $"column \"{_table.Layout.Names[encoder.Place]}\": {doubt}");
+                throw new MalformedInputException(_table!.Profile.Source, $"column \"{_table.Layout.Names[encoder.Place]}\": {doubt}");
             }
         }
     }

@@ -12,8 +12,13 @@ internal sealed class WeightsFile
 
     /// <exception cref="MalformedInputException">The file is not a safetensors file.</exception>
     public WeightsFile(string path)
+        : this(TensorFile.Open(path), path)
     {
-        TensorFile file = TensorFile.Open(path);
+    }
+
+    /// <param name="path">The file's name in messages.</param>
+    public WeightsFile(TensorFile file, string path)
+    {
         (Path, Notes, Roles) = (path, file.Notes!, TensorRoles.Read(file.Notes, path));
         Stored = file with { Notes = TensorRoles.NoteOf(file.Notes) };
         _named = file.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);

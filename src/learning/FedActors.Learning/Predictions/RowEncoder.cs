@@ -21,19 +21,16 @@ internal sealed class RowEncoder
     private readonly int[] _kept;
     private readonly SortedDictionary<string, long> _filled = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Column, string Value), long> _unknown = [];
-    private readonly List<(string Column, string? Unknown)> _gapsOfRow = [];
-    private readonly bool _areAllTicked;
-    private string? _problem;
+    private RowGaps? _gaps;
     private long _emptyRows;
 
     public RowEncoder(Table table, Schema schema, IReadOnlyList<string> kept)
     {
         (_table, _schema) = (table, schema);
         var advice = new ColumnAdvice(table);
-        _encoder = new FeatureEncoder(table, schema, advice.MissingFeature, MayFill);
+        _encoder = new FeatureEncoder(table, schema, advice.MissingFeature, (row, column, gap) => Gaps.MayFill(row, column, gap));
         (_columns, _label) = (_encoder.Columns, _encoder.Label);
         _kept = [.. kept.Select(name => table.PlaceOf(name) ?? throw advice.MissingKept(name))];
-        _areAllTicked = _columns.All(encoder => encoder.IsTicked);
         _encoder.RequireClear(_columns, encoder => encoder.Serials is not null ? encoder.Profile!.DateDoubt ?? encoder.Profile.NumberDoubt
             : encoder.Column.Kind == ColumnKind.Date ? encoder.Profile?.DateDoubt : encoder.Profile?.NumberDoubt);
     }
@@ -79,6 +76,8 @@ internal sealed class RowEncoder
         }
     }
 
+    private RowGaps Gaps => _gaps ??= new(_columns, KeepsMissing, _table.Options.MissingValues == MissingValues.Fill);
+
     public EncodedRow? Read(CellRows rows, Span<float> features) => Advance(rows) ? Finish(rows, _encoder.Encode(rows, features)) : null;
 
     /// <summary>Reads the next row with <see cref="FeatureEncoder.ReadValues"/>. Returns null at the end of the table.</summary>
@@ -87,21 +86,18 @@ internal sealed class RowEncoder
 
     private bool Advance(CellRows rows)
     {
-        _problem = null;
-        _gapsOfRow.Clear();
+        Gaps.BeginRow();
         return TableScan.ReadRow(rows, _table.Layout, ref _emptyRows);
     }
 
     private EncodedRow Finish(CellRows rows, bool isEncoded)
     {
-        if (isEncoded && !HasValue(rows))
+        if (isEncoded)
         {
-            _problem = _gapsOfRow.TrueForAll(gap => gap.Unknown is null) ? "the row has no value in any column that the model "
-                + "uses"
-                : "the row has no value that is known to the model";
+            Gaps.EndRow(rows);
         }
 
-        foreach ((string column, string? unknown) in _gapsOfRow.Where(gap => _problem is null || gap.Unknown is not null))
+        foreach ((string column, string? unknown) in Gaps.Filled.Where(gap => Gaps.Problem is null || gap.Unknown is not null))
         {
             CountMissing(column, unknown);
         }
@@ -112,7 +108,7 @@ internal sealed class RowEncoder
             kept[i] = rows[_kept[i]].ToString();
         }
 
-        return new EncodedRow(rows.Line, kept, _label is null ? null : TruthOf(_label, rows[_label.Place]), _problem);
+        return new EncodedRow(rows.Line, kept, _label is null ? null : TruthOf(_label, rows[_label.Place]), Gaps.Problem);
     }
 
     private static string Count(long count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
@@ -167,35 +163,6 @@ internal sealed class RowEncoder
             ? $"the mean of {column.Name} is {found.Mean:0.###} here but was {column.Mean:0.###} in training: are the units "
                 + "different? If so, the predictions are wrong"
             : null;
-    }
-
-    /// <summary>
-    /// Whether the row has a value in any column. An empty cell in a tick-mark column means "no", but does not count as a value
-    /// if the row's other columns are also empty.
-    /// </summary>
-    private bool HasValue(CellRows rows) => _gapsOfRow.Count == 0
-        || _gapsOfRow.Count + (_areAllTicked ? 0 : _columns.Count(encoder => encoder.IsTicked && rows[encoder.Place].IsEmpty)) < _columns.Length;
-
-    private bool MayFill(CellRows rows, int place, CellGap gap)
-    {
-        ColumnEncoder encoder = _columns[place];
-        (string name, string text) = (encoder.Column.Name, Cells.Shorten(rows[encoder.Place].ToString()));
-        bool mayFill = (KeepsMissing || encoder.CanFill) && _table.Options.MissingValues == MissingValues.Fill;
-        _problem = gap switch
-        {
-            CellGap.OutOfRange => $"{name}: \"{text}\" is too large",
-            CellGap.Unknown when !encoder.Column.HasCategories =>
-                $"{name}: \"{text}\" is not a {(encoder.Column.Kind == ColumnKind.Date ? "date" : "number")}",
-            _ when mayFill => null,
-            CellGap.Unknown => $"{name}: \"{text}\" is unknown to the model",
-            _ => $"{name} is missing",
-        };
-        if (_problem is null)
-        {
-            _gapsOfRow.Add((name, gap == CellGap.Unknown ? text : null));
-        }
-
-        return _problem is null;
     }
 
     private double? TruthOf(ColumnEncoder label, ReadOnlySpan<char> cell)

@@ -17,6 +17,12 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     public static TrainedModel Open(string path, ModelCard? other = null)
     {
         using FileStream file = File.OpenRead(path);
+        return Read(file, path, other);
+    }
+
+    /// <inheritdoc cref="Open"/>
+    public static TrainedModel Read(Stream file, string path, ModelCard? other = null)
+    {
         ModelCard card = ModelCard.Read(SafetensorsReader.ReadNotes(file, path), path);
         return Of(SafetensorsReader.ReadModel(file, path), card with
         {

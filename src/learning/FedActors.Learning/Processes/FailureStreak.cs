@@ -58,6 +58,9 @@ internal sealed class TrainerException(string message, bool isOver, string? told
 
     public TrainerFailure Kind { get; init; }
 
+    /// <summary>The exception of a trainer in this process; otherwise null.</summary>
+    public Exception? Cause { get; init; }
+
     /// <summary>The last lines that the process printed, such as a traceback. They must not leave the site.</summary>
     public IReadOnlyList<string> Output { get; init; } = [];
 

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Learning.Processes;
 
 /// <summary>Manages one trainer process from start to exit. It is not thread-safe.</summary>
-internal sealed class TrainerProcess : IDisposable
+internal sealed class TrainerProcess : TrainerWorker
 {
     private const long OutputPerMinuteMax = 64 << 20;
 
@@ -21,9 +21,6 @@ internal sealed class TrainerProcess : IDisposable
     private readonly MinuteCounter _printed;
     private readonly SharedVectors? _shared;
 
-    // The example sets that the process holds, with their set numbers, from least to most recently used.
-    private readonly List<(ExampleSet Examples, int Set)> _held = [];
-    private readonly Stack<int> _free = new();
     private readonly ConcurrentQueue<int> _released = new();
     private TrainerState? _state;
 
@@ -69,65 +66,16 @@ internal sealed class TrainerProcess : IDisposable
 
     public int Id => _process.Id;
 
-    public TrainerMessage.Ready Ready { get; }
+    public override TrainerMessage.Ready Ready { get; }
 
-    /// <summary>
-    /// The initial model that the process sent at startup. Callers can clear this property to release the memory.
-    /// </summary>
-    public float[] First { get; set; }
+    public override long MemoryOwned => _process.MemoryOwned();
 
-    /// <summary>Whether a request is still in progress. A process whose request was abandoned cannot be reused.</summary>
-    public bool IsBusy { get; private set; }
-
-    public bool HasTrained { get; private set; }
-
-    public long MemoryOwned => _process.MemoryOwned();
-
-    public bool Has(ExampleSet examples) => _held.Exists(held => ReferenceEquals(held.Examples, examples));
-
-    /// <summary>
-    /// Returns the number that identifies the example set in the process. If the process does not hold the set, sends it and
-    /// evicts the least recently used sets as needed.
-    /// </summary>
-    /// <param name="bytesMax">
-    /// The maximum total size of the examples that the process holds, in bytes. A single set may exceed this limit.
-    /// </param>
-    public int SetOf(ExampleSet examples, long bytesMax)
-    {
-        int at = _held.FindIndex(held => ReferenceEquals(held.Examples, examples)), set;
-        if (at >= 0)
-        {
-            set = _held[at].Set;
-            _held.RemoveAt(at);
-        }
-        else
-        {
-            while (_held.Count > 0 && _held.Sum(held => BytesOf(held.Examples)) + BytesOf(examples) > bytesMax)
-            {
-                // The protocol has no message to delete an example set, so free its memory by replacing it with a set of one
-                // example.
-                Take(_held[0].Set, examples.Subset([0]));
-                _free.Push(_held[0].Set);
-                _held.RemoveAt(0);
-            }
-
-            set = _free.TryPop(out int free) ? free : _held.Count + 1;
-            Take(set, examples);
-        }
-
-        _held.Add((examples, set));
-        return set;
-    }
-
-    /// <summary>Sends a set of examples, which the process keeps until another set with the same number replaces it.</summary>
-    public void Take(int set, ExampleSet examples)
+    protected override void Send(TrainerMessage.Examples about, ReadOnlySpan<float> features, float[] answers)
     {
         using TrainerWatch watch = Watch();
         try
         {
-            var about = new TrainerMessage.Examples(set, examples.Count, examples.FeatureCount, examples.ClassCount, examples.TargetCount);
-            float[] answers = examples.IsClassification ? [.. examples.Labels.ToArray().Select(label => (float)label)] : examples.Targets.ToArray();
-            _pipe.Write(FrameKind.Examples, JsonSerializer.SerializeToUtf8Bytes(about, TrainerJson.Default.Examples), examples.Features, answers);
+            _pipe.Write(FrameKind.Examples, JsonSerializer.SerializeToUtf8Bytes(about, TrainerJson.Default.Examples), features, answers);
             Answer(watch, FrameKind.Taken, TrainerJson.Default.Taken);
             IsBusy = false;
         }
@@ -137,11 +85,10 @@ internal sealed class TrainerProcess : IDisposable
         }
     }
 
-    public (TrainerMessage.Taken Text, float[] Numbers) Arrange(TrainerMessage.Part part, ReadOnlySpan<float> whole = default) =>
+    public override (TrainerMessage.Taken Text, float[] Numbers) Arrange(TrainerMessage.Part part, ReadOnlySpan<float> whole = default) =>
         Ask(FrameKind.Part, JsonSerializer.SerializeToUtf8Bytes(part, TrainerJson.Default.Part), FrameKind.Taken, TrainerJson.Default.Taken, whole);
 
-    /// <summary>Has the trainer write tensors to the file in <see cref="TrainerMessage.Part.SaveTo"/>.</summary>
-    public void Save(TrainerMessage.Part part)
+    public override void Save(TrainerMessage.Part part)
     {
         if (_process is ConfinedProcess confined)
         {
@@ -153,12 +100,7 @@ internal sealed class TrainerProcess : IDisposable
         }
     }
 
-    /// <summary>Runs a training task, and writes the trained model or the gradient to <paramref name="result"/>.</summary>
-    /// <param name="anchor">The anchor of the proximal term; null to use the model.</param>
-    /// <param name="correction">A vector to add to every gradient; null for none.</param>
-    /// <param name="progressed">Called periodically with the number of steps taken.</param>
-    /// <param name="cancellation">Cancels the task and discards its result.</param>
-    public TrainerMessage.Trained Train(
+    public override TrainerMessage.Trained Train(
         TrainerMessage.Train task, ReadOnlySpan<float> model, float[]? anchor, float[]? correction, Span<float> result, Action<int> progressed, CancellationToken cancellation, CancellationToken enough,
         TrainerState? state = null)
     {
@@ -188,7 +130,7 @@ internal sealed class TrainerProcess : IDisposable
         }
     }
 
-    public (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model)
+    public override (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model)
     {
         (TrainerMessage.Evaluated found, float[] answers) = Ask(
             FrameKind.Evaluate, JsonSerializer.SerializeToUtf8Bytes(asked, TrainerJson.Default.Evaluate), FrameKind.Evaluated,
@@ -196,9 +138,7 @@ internal sealed class TrainerProcess : IDisposable
         return (_command.IsCarried ? TrainerAnswers.Distrust(found, RowsOf(asked.Set)) : found, answers);
     }
 
-    /// <summary>Reports the end of the run, and waits until the process has exited.</summary>
-    /// <exception cref="TrainerException">The process fails, or exceeds its time or memory limit.</exception>
-    public void Finish()
+    public override void Finish()
     {
         using TrainerWatch watch = Watch();
         try
@@ -223,7 +163,7 @@ internal sealed class TrainerProcess : IDisposable
     /// <summary>
     /// Closes the process's standard input, which signals the process to exit. Kills the process if it does not exit in time.
     /// </summary>
-    public void Dispose()
+    public override void Dispose()
     {
         try
         {
@@ -242,8 +182,6 @@ internal sealed class TrainerProcess : IDisposable
         _shared?.Dispose();
     }
 
-    private static long BytesOf(ExampleSet examples) => sizeof(float) * (long)examples.Count * (examples.FeatureCount + Math.Max(1, examples.TargetCount));
-
     private static Process Begin(TrainerCommand command)
     {
         try
@@ -255,8 +193,6 @@ internal sealed class TrainerProcess : IDisposable
             throw new TrainerException($"\"{command}\" cannot be started: {error.Message.TrimEnd('.')}", isOver: true);
         }
     }
-
-    private int? RowsOf(int set) => _held.Find(held => held.Set == set).Examples?.Count;
 
     private void CountOutput(int characters)
     {

@@ -14,8 +14,8 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly TrainerMessage.Start _start;
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _places;
-    private readonly List<TrainerProcess> _resting = [];
-    private readonly Dictionary<int, (TrainerProcess Process, long Bytes)> _own = [];
+    private readonly List<TrainerWorker> _resting = [];
+    private readonly Dictionary<int, (TrainerWorker Process, long Bytes)> _own = [];
     private readonly ConcurrentDictionary<int, SemaphoreSlim> _turns = new();
     private readonly Lock _forking = new(), _finishing = new();
     private readonly long _examplesBytesMax;
@@ -26,7 +26,7 @@ internal sealed class TrainerProcesses : IDisposable
     private float[] _first;
 
     // The process from which the other trainer processes are forked. It never trains.
-    private TrainerProcess? _origin;
+    private TrainerWorker? _origin;
     private int _started;
     private bool _isOver;
 
@@ -46,7 +46,7 @@ internal sealed class TrainerProcesses : IDisposable
         _examplesBytesMax = command.MemoryBytesMax / 4 / processesMax;
         try
         {
-            TrainerProcess first = Begin();
+            TrainerWorker first = Begin();
             (Ready, _first, first.First) = (first.Ready, first.First, []);
             if (SeparatesSites && Ready.Forks)
             {
@@ -108,7 +108,7 @@ internal sealed class TrainerProcesses : IDisposable
     public IReadOnlyList<string> Stated { get; init; } = [];
 
     /// <summary>The first trainer process. This property is valid only before any work has been assigned.</summary>
-    private TrainerProcess First => _origin ?? _resting.LastOrDefault() ?? _own[_start.Centre].Process;
+    private TrainerWorker First => _origin ?? _resting.LastOrDefault() ?? _own[_start.Centre].Process;
 
     private bool SeparatesSites => Ready.HasState && _start is { IsAlone: false, Centres: > 1 };
 
@@ -232,7 +232,7 @@ internal sealed class TrainerProcesses : IDisposable
         int? site = !SeparatesSites ? null : centre >= 0 ? centre : Ready.IsOfSite ? _start.Centre : null;
         SemaphoreSlim? turn = site is { } number ? _turns.GetOrAdd(number, _ => new SemaphoreSlim(1, 1)) : null;
         turn?.Wait(cancellation);
-        (TrainerProcess? process, bool hasPlace) = (null, false);
+        (TrainerWorker? process, bool hasPlace) = (null, false);
         try
         {
             _places.Wait(cancellation);
@@ -241,7 +241,7 @@ internal sealed class TrainerProcesses : IDisposable
             lock (_resting)
             {
                 ObjectDisposedException.ThrowIf(_isOver, this);
-                if (site is not null && _own.Remove(site.Value, out (TrainerProcess Process, long Bytes) own))
+                if (site is not null && _own.Remove(site.Value, out (TrainerWorker Process, long Bytes) own))
                 {
                     (process, isOwn) = (own.Process, true);
                 }
@@ -301,7 +301,7 @@ internal sealed class TrainerProcesses : IDisposable
 
     internal void Return(TrainerLease lease)
     {
-        TrainerProcess process = lease.Process;
+        TrainerWorker process = lease.Process;
         bool hasTrained = lease is { Site: not null, Trains: true }, isKept = lease.IsOwn || (hasTrained && !lease.IsStateless);
 
         // Discard a forked process after training. Forking again is cheap, and guarantees that no unreported state carries over
@@ -358,7 +358,7 @@ internal sealed class TrainerProcesses : IDisposable
     /// <summary>Terminates idle and confined processes immediately, and others when their current work finishes.</summary>
     public void Dispose()
     {
-        TrainerProcess[] resting;
+        TrainerWorker[] resting;
         lock (_resting)
         {
             _isOver = true;
@@ -367,7 +367,7 @@ internal sealed class TrainerProcesses : IDisposable
             _own.Clear();
         }
 
-        foreach (TrainerProcess process in resting)
+        foreach (TrainerWorker process in resting)
         {
             process.Dispose();
         }
@@ -399,7 +399,7 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    private TrainerProcess? TakeTrained()
+    private TrainerWorker? TakeTrained()
     {
         lock (_resting)
         {
@@ -412,13 +412,13 @@ internal sealed class TrainerProcesses : IDisposable
                 }
             }
 
-            TrainerProcess? process = _resting.Find(each => each.HasTrained);
+            TrainerWorker? process = _resting.Find(each => each.HasTrained);
             _resting.Remove(process!);
             return process;
         }
     }
 
-    private TrainerProcess Fork(int? site)
+    private TrainerWorker Fork(int? site)
     {
         lock (_forking)
         {
@@ -434,7 +434,7 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    private TrainerProcess Begin(int? site = null, TrainerProcess? origin = null)
+    private TrainerWorker Begin(int? site = null, TrainerWorker? origin = null)
     {
         if (Objection?.Invoke() is { } reason)
         {
@@ -443,7 +443,10 @@ internal sealed class TrainerProcesses : IDisposable
 
         int number = Interlocked.Increment(ref _started);
         TrainerMessage.Start start = _start with { Centre = site ?? _start.Centre, Site = NameOf(site ?? _start.Centre), IsTrial = _start.IsTrial && _whole is null };
-        var process = new TrainerProcess(_command, start, line => Output.Say(number, line), _time, keepsFirst: _whole is null, origin);
+        TrainerWorker process = _command.Caller is { } caller
+            ? new DirectTrainer(caller, start, _time)
+            : new TrainerProcess(
+                _command, start, line => Output.Say(number, line), _time, keepsFirst: _whole is null, origin as TrainerProcess);
         try
         {
             if (_whole is { } known && ModelDescription.ShapeOf(process.Ready) is var found && !found.Equals(known))
@@ -470,9 +473,9 @@ internal sealed class TrainerProcesses : IDisposable
 
 /// <summary>A lease on a trainer process for the duration of one request.</summary>
 /// <param name="set">The number that identifies the requested example set; 0 for examples that the process loads itself.</param>
-internal sealed class TrainerLease(TrainerProcesses owner, TrainerProcess process, int set) : IDisposable
+internal sealed class TrainerLease(TrainerProcesses owner, TrainerWorker process, int set) : IDisposable
 {
-    public TrainerProcess Process => process;
+    public TrainerWorker Process => process;
 
     /// <summary>The number that identifies the requested example set; 0 for examples that the process loads itself.</summary>
     public int Set => set;

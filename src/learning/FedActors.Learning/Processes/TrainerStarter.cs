@@ -62,6 +62,9 @@ internal sealed record TrainerCommand
     /// <summary>The name of the trainer in messages; null to show the command line.</summary>
     public string? Title { get; init; }
 
+    /// <summary>If it is set, the trainer runs in this process, and the members that describe a process are unused.</summary>
+    public CallerProgram? Caller { get; init; }
+
     /// <summary>Null if the process has the node's own rights and environment.</summary>
     public Confinement? Confinement { get; init; }
 

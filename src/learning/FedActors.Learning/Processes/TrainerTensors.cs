@@ -7,7 +7,7 @@ namespace FedActors.Learning.Processes;
 internal sealed class TrainerTensors
 {
     private readonly Dictionary<string, Tensor> _named = new(StringComparer.Ordinal);
-    private Func<TrainerProcess, (Taken Text, float[] Numbers)>? _arrange;
+    private Func<TrainerWorker, (Taken Text, float[] Numbers)>? _arrange;
 
     /// <exception cref="TrainerException">The tensors do not form a valid model.</exception>
     public TrainerTensors(Ready ready)
@@ -54,7 +54,7 @@ internal sealed class TrainerTensors
     /// <returns>
     /// The trainer's values of the selected tensors; empty if the trainer does not store the non-exchanged tensors itself.
     /// </returns>
-    public float[] Arrange(TrainerProcess first, ModelShape shape, Part part, ModelVector? whole = null)
+    public float[] Arrange(TrainerWorker first, ModelShape shape, Part part, ModelVector? whole = null)
     {
         (Shape, _arrange) = (shape, process => process.Arrange(part, whole is null ? default : whole.Values));
         (Arranged, float[] values) = _arrange(first);
@@ -67,7 +67,7 @@ internal sealed class TrainerTensors
 
     /// <summary>Configures a new process to train the same model as the first process.</summary>
     /// <exception cref="TrainerException">The process's frozen base model differs from that of the first process.</exception>
-    public void Prepare(TrainerProcess process)
+    public void Prepare(TrainerWorker process)
     {
         if (_arrange?.Invoke(process).Text is { } taken
             && (taken.FrozenDigest, taken.KeptDigest) != (Arranged!.FrozenDigest, Arranged.KeptDigest))

@@ -19,7 +19,16 @@ internal sealed class UserAssembly : AssemblyLoadContext
 
     /// <param name="path">The assembly's full path.</param>
     /// <exception cref="MalformedInputException">The file does not exist or cannot be loaded.</exception>
-    public static Type[] LoadPublicTypes(string path)
+    public static Type[] LoadPublicTypes(string path) => Inspect(path, assembly => assembly.GetExportedTypes());
+
+    /// <summary>
+    /// Returns the type with this full name, or null. It loads no other type, because those of a whole program may need
+    /// assemblies that this process lacks.
+    /// </summary>
+    /// <inheritdoc cref="LoadPublicTypes"/>
+    public static Type? FindType(string path, string name) => Inspect(path, assembly => assembly.GetType(name));
+
+    private static T Inspect<T>(string path, Func<Assembly, T> inspect)
     {
         if (!File.Exists(path))
         {
@@ -28,7 +37,7 @@ internal sealed class UserAssembly : AssemblyLoadContext
 
         try
         {
-            return LoadOnce(path).GetExportedTypes();
+            return inspect(LoadOnce(path));
         }
         catch (Exception error)
             when (error is IOException or BadImageFormatException or TypeLoadException or InvalidOperationException)

@@ -72,6 +72,9 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 break;
             case RunEvent.WaitingForAbove { Round: { } up }: Say(LogLevel.Debug, "handed-up",
                 $"round {up}: the sum was sent to the parent run", ("round", up.Value)); break;
+            case RunEvent.SelectionTooSmall selection:
+                Say(LogLevel.Warning, "waiting", selection.Describe().TrimEnd('.'));
+                break;
             case RunEvent.WaitingForAbove: Say(LogLevel.Information, "waiting", "the region's nodes are connected; waiting for "
                 + "the parent run to request a round"); break;
             case RunEvent.RoundStarted started:

@@ -2,7 +2,8 @@ namespace FedActors.Runs.Jobs;
 
 /// <summary>A run that options describe, on data that only the sites hold.</summary>
 /// <param name="settings">The settings that the options state, as <c>path=value</c>.</param>
-internal sealed class RemoteRun(IReadOnlyList<string> settings)
+/// <param name="installed">What the program has registered; null for nothing.</param>
+internal sealed class RemoteRun(IReadOnlyList<string> settings, StrategyCatalogue? installed = null)
 {
     // While one of two sites is cut off, the other must not finish the model alone.
     private const int SitesMin = 2;
@@ -28,7 +29,8 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings)
         string[] defaults =
             [$"name={HoconText.Quoted(name)}", "data.source=declared", RunDefaults.BoundedWait, .. ChooseSites(known)];
         string[] general = [.. RunDefaults.KeepUnstated(_stated, defaults)];
-        string[] training = RunDefaults.ChooseTraining(setting => Parse([.. general, setting, .. settings]), isGenerated: false);
+        string[] training =
+            RunDefaults.ChooseTraining(setting => Parse([.. general, setting, .. settings]), isGenerated: false, installed);
         return [.. general, .. RunDefaults.KeepUnstated(_stated, training), .. settings];
     }
 

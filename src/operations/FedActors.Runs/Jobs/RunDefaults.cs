@@ -30,11 +30,13 @@ internal static class RunDefaults
     /// <summary>Turns automatic training and compression on where they take effect.</summary>
     /// <param name="parseWith">Parses the run with one more default.</param>
     /// <param name="isGenerated">Whether the run uses the generated data of <c>init</c>.</param>
-    public static string[] ChooseTraining(Func<string, ConfigSection> parseWith, bool isGenerated)
+    /// <param name="installed">What the program has registered; null for nothing.</param>
+    public static string[] ChooseTraining(
+        Func<string, ConfigSection> parseWith, bool isGenerated, StrategyCatalogue? installed = null)
     {
         const string Automatic = "training.automatic=true";
         ConfigSection root = parseWith(Automatic);
-        FederationOptions tried = FederationReader.ReadForCluster(root);
+        FederationOptions tried = FederationReader.ReadForCluster(root, installed);
         List<string> settings = [];
 
         // A client of another framework keeps the plain averaging that it was written for.
@@ -52,6 +54,23 @@ internal static class RunDefaults
         }
 
         return [.. settings];
+    }
+
+    /// <summary>Returns the defaults of a run among known sites. Its result does not depend on which site starts first.</summary>
+    /// <param name="present">The number of sites with which the run begins.</param>
+    /// <param name="quorumMin">The lowest quorum that the sites accept.</param>
+    /// <param name="usesSiteData">Whether each site reads its own table or images.</param>
+    public static IEnumerable<string> ChooseForSites(
+        ConfigSection stated, IReadOnlyList<string> sites, int present, int quorumMin, bool usesSiteData)
+    {
+        const string SiteData = "data.source=declared";
+        if (StudyRun.IsIn(stated))
+        {
+            return [BoundedWait, SiteData, $"run.sites=[{string.Join(", ", sites.Select(HoconText.Quoted))}]"];
+        }
+
+        string[] settings = [BoundedWait, .. ChoosePacing(stated, present, quorumMin), $"data.centres={sites.Count}"];
+        return usesSiteData ? [.. settings, SiteData] : settings;
     }
 
     /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>
@@ -80,7 +99,10 @@ internal static class RunDefaults
         }
         else if (!CohortSizes.Any(stated.HasValue))
         {
-            settings.AddRange([$"run.cohort={sites}", $"run.uploads-min={sites}"]);
+            // A user's selection decides how many of the sites a round asks.
+            bool selectsSites = stated.String("selection.name", "").StartsWith(OwnSelection.Prefix, StringComparison.Ordinal);
+            int quorum = selectsSites ? Math.Min(sites, quorumMin) : sites;
+            settings.AddRange([$"run.cohort={sites}", $"run.uploads-min={quorum}"]);
         }
 
         return settings;

@@ -21,6 +21,9 @@ internal sealed record RunJob
     /// <summary>The class of the user's own network.</summary>
     public string? ModelClass { get; init; }
 
+    /// <summary>A network that the calling program has loaded, instead of <see cref="Model"/>.</summary>
+    public OwnNetwork? Network { get; init; }
+
     /// <summary>The kind of analysis: describe, glm, cox or kaplan-meier.</summary>
     public string? Analysis { get; init; }
 
@@ -41,6 +44,9 @@ internal sealed record RunJob
         IsMasked ? Overrides with { Settings = ["aggregation.encryption=secagg-plus", .. Overrides.Settings] } : Overrides;
 
     /// <summary>Returns the network that <see cref="Model"/> names, or null if it names a built-in model or nothing.</summary>
-    public OwnNetwork? FindOwnNetwork() =>
-        Model is null || JobSettings.BuiltInModels.Contains(Model) ? null : OwnNetwork.Find(Model, ModelClass);
+    public OwnNetwork? FindOwnNetwork()
+    {
+        bool namesPath = Model is not null && !JobSettings.BuiltInModels.Contains(Model);
+        return namesPath ? OwnNetwork.Find(Model!, ModelClass) : Network;
+    }
 }

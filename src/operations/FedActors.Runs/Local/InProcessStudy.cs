@@ -66,8 +66,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
         FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop)
     {
-        ClientId[] sites = [.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))];
-        RunOptions run = options.Run.ForQueries(new QueryOptions([.. sites], study.Study.IsMasked) { Names = study.Study.Sites });
+        RunOptions run = PlanQueries(options, study);
         using StoredRun stored = Directory.Open(options, shape: null, columns: null, Messages);
         var exported = new ExportedRun { Options = options, Read = (from, countMax) => stored.Read(run.RunId, from, countMax) };
         using TreeProgress? progress = TreeProgress.Follow(study, exported, output.ProgressPath, Messages);

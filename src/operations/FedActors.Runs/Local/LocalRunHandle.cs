@@ -9,6 +9,8 @@ internal abstract class LocalRunHandle : RunHandle
     private readonly CancellationTokenSource _stop = new();
     private int _lastRound;
 
+    public Func<ClientId, string> NameSite { get; init; } = site => $"site {site.Value}";
+
     public override void Stop(CancellationToken cancellation = default) => _stop.Cancel();
 
     public override void Pause(CancellationToken cancellation = default) => throw Refuse("paused");
@@ -28,7 +30,11 @@ internal abstract class LocalRunHandle : RunHandle
         if (happened is RunEvent.RoundCommitted { Record: var record } && record.Round.Value > _lastRound)
         {
             _lastRound = record.Round.Value;
-            onRound?.Invoke(RoundRow.Of(record));
+            onRound?.Invoke(RoundRow.Of(record) with
+            {
+                NamedMetrics = record.Metrics.Named.ByLabel(),
+                Sites = RoundSites.List(record, NameSite),
+            });
         }
     }
 

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeFiles;
 using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;
@@ -38,6 +40,14 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         return StudyFiles.WriteModel(file, study, _result.Options.Data.Csv.Table.MissingWords);
     }
 
+    public override byte[] ReadModel(CancellationToken cancellation = default)
+    {
+        StoredStudy study = _result?.Study ?? throw RefuseMissingModel();
+        IReadOnlyList<string>? missingWords = _result.Options.Data.Csv.Table.MissingWords;
+        return TreeModelFile.Of(study.Result, missingWords)?.ToBytes()
+            ?? FittedModelFile.Write(StudyFiles.RequireOneModel(study, missingWords));
+    }
+
     protected abstract StudyFile LoadTables();
 
     /// <param name="source">Asks the study's queries.</param>
@@ -45,6 +55,13 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     protected abstract QueryOutcome Compute(
         FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop);
+
+    /// <summary>Returns the options of rounds that ask all of the study's sites.</summary>
+    protected static RunOptions PlanQueries(FederationOptions options, LocalStudy study)
+    {
+        ClientId[] sites = [.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))];
+        return options.Run.ForQueries(new QueryOptions([.. sites], study.Study.IsMasked) { Names = study.Study.Sites });
+    }
 
     /// <summary>Adds to the facts of a result what only this place knows.</summary>
     protected virtual StudyFacts CompleteFacts(StudyFacts facts) => facts;

@@ -58,6 +58,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         using var export = new RunExport(options.Export, _messages.ReportExportFailure);
         _progress?.Follow(Log, options.Run.RoundsMax);
         Log.Heard += (_, happened) => ReportRound(happened, onRound);
+        Log.Changed += WarnOfSelection;
 
         RunSummary summary = export.Record(options, isSimulated, Log, () => steps.TrainAndScore(stop.Token));
         _result = new LocalTrainingResult(summary);
@@ -66,33 +67,52 @@ internal sealed class LocalTrainingRun : LocalRunHandle
 
     public override ModelPlace SaveModel(string file, CancellationToken cancellation = default)
     {
-        if (_steps is null || _result?.Summary is not { CommittedRounds: > 0 } summary)
-        {
-            throw RefuseMissingModel();
-        }
-
-        int round = summary.Best?.Round ?? summary.CommittedRounds;
-        if (_steps.Backend.ModelPath is { } published)
+        RunSummary summary = RequireModel();
+        if (_steps!.Backend.ModelPath is { } published)
         {
             File.Copy(published, file, overwrite: true);
         }
         else
         {
-            FederatedTask task = _steps.Backend.Task;
-            ModelVector model = _steps.Model ?? throw RefuseMissingModel();
-            ModelCard card = task.Card with { Round = round, Partial = summary.Partial };
-            ModelRest untrained = task.Rest ?? new ModelRest(() => []);
-            untrained.Join(TensorFile.Of(model), card.ToNotes()).Save(file);
+            AssembleModel(summary).Save(file);
         }
 
+        int round = summary.Best?.Round ?? summary.CommittedRounds;
         string digest = summary.Best?.ModelDigest ?? summary.ModelDigest;
         return new ModelPlace(summary.Scenario, round, digest, "") { Partial = summary.Partial };
+    }
+
+    public override byte[] ReadModel(CancellationToken cancellation = default)
+    {
+        using var content = new MemoryStream();
+        AssembleModel(RequireModel()).Write(content.Write);
+        return content.ToArray();
     }
 
     public override void Dispose()
     {
         _steps?.Dispose();
         _progress?.Dispose();
+    }
+
+    private void WarnOfSelection(RunEvent happened)
+    {
+        if (happened is RunEvent.SelectionTooSmall selection)
+        {
+            _messages.Warn(selection.Describe());
+        }
+    }
+
+    private RunSummary RequireModel() =>
+        _result?.Summary is { CommittedRounds: > 0 } summary ? summary : throw RefuseMissingModel();
+
+    private TensorFile AssembleModel(RunSummary summary)
+    {
+        FederatedTask task = _steps!.Backend.Task;
+        ModelVector model = _steps.Model ?? throw RefuseMissingModel();
+        ModelCard card = task.Card with { Round = summary.Best?.Round ?? summary.CommittedRounds, Partial = summary.Partial };
+        ModelRest untrained = task.Rest ?? new ModelRest(() => []);
+        return untrained.Join(TensorFile.Of(model), card.ToNotes());
     }
 
     private TrainingSteps PrepareSteps(CancellationToken stop)

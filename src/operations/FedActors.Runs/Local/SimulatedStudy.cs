@@ -20,7 +20,8 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         var file = new StudyFile(root, job.Overrides, SettingPlace.Simulate, Messages);
         FederationOptions options = file.Options;
         RunOptions allSites = options.Run with { CohortSize = options.Data.Centres, Encryption = null };
-        _cluster = ScenarioReader.Read(root, options with { Run = allSites }, Path.GetDirectoryName(Path.GetFullPath(job.File))!);
+        _cluster = ScenarioReader.Read(root, options with { Run = allSites }, Scenario.FindDirectory(job.File));
+        _cluster = _cluster with { Cues = job.Overrides.Cues };
         HostSettings.RejectUnknown(root);
         return file;
     }

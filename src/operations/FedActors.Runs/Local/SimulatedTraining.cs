@@ -15,8 +15,13 @@ internal sealed class SimulatedTraining(Scenario scenario, bool measuresContribu
 
     public bool HasRegions => scenario.Cluster.Regions > 0;
 
-    public override UnscoredRun Train(RunLog log, CancellationToken stop) =>
-        ScenarioRun.Train(scenario, [log], measuresContributions, stop)[0];
+    public override UnscoredRun Train(RunLog log, CancellationToken stop)
+    {
+        Task.Rest?.Fetch();
+        return ScenarioRun.Train(scenario, [log], measuresContributions, stop)[0];
+    }
+
+    public override void Dispose() => Task.Processes?.Dispose();
 
     public override (RunEnd End, ModelVector? Model) TrainFold(FederatedTask fold, RunLog log, CancellationToken stop)
     {

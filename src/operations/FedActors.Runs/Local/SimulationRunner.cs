@@ -14,23 +14,26 @@ internal sealed class SimulationRunner(MessageSink messages) : Runner
         {
             LocalStudyRun.RefuseContributions(MeasuresContributions);
             RefuseSeveralStudies(root);
-            return new SimulatedStudy(local, root, messages);
+            return new SimulatedStudy(local, root, messages) { NameSite = local.NameSite };
         }
 
         if (HasConcurrentRuns(root) || ScenarioTable.Find(local.File, local.Overrides) is not null)
         {
             throw new UnsupportedByRunnerException(
-                $"{local.File} describes several runs, but a job is one run. Remove table and concurrent.runs.");
+                $"{local.File ?? "the job"} describes several runs, but a job is one run. Remove table and concurrent.runs.");
         }
 
         return new LocalTrainingRun(
-            () => new SimulatedTraining(LoadScenario(local.File, local.Overrides, messages), MeasuresContributions), messages);
+            () => new SimulatedTraining(LoadScenario(local.File, local.Overrides, messages), MeasuresContributions), messages)
+        {
+            NameSite = local.NameSite,
+        };
     }
 
     public static bool HasConcurrentRuns(ConfigSection root) => root.SectionList("concurrent.runs").Count > 0;
 
     /// <summary>Reads a scenario file and loads its data, which it first downloads if necessary.</summary>
-    public static Scenario LoadScenario(string path, ScenarioOverrides overrides, MessageSink messages)
+    public static Scenario LoadScenario(string? path, ScenarioOverrides overrides, MessageSink messages)
     {
         SettingWarnings.Report(Scenario.Ineffective(path, overrides), messages);
         foreach (ScenarioRunOptions run in Scenario.ReadRuns(path, overrides))

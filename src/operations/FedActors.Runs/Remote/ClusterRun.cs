@@ -121,6 +121,22 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         return network;
     }
 
+    public override byte[] ReadModel(CancellationToken cancellation = default)
+    {
+        // A download needs a file, so that it can resume.
+        DirectoryInfo scratch = Directory.CreateTempSubdirectory("fedactors-model-");
+        try
+        {
+            string file = Path.Combine(scratch.FullName, SavedModel.FileName);
+            SaveModel(file, cancellation);
+            return File.ReadAllBytes(file);
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
     /// <summary>Returns where a round's network is kept, or null if the run's model is in the result of an analysis.</summary>
     /// <param name="round">Null for the best round if the run tracks one, and otherwise the last.</param>
     public ModelPlace? FindNetwork(int? round, CancellationToken cancellation = default)

@@ -21,9 +21,10 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         }
 
         List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
+        StrategyCatalogue? installed = job.Overrides.Installed;
         FederationOptions run = job.File is { } file
-            ? ReadFile(ConfigurationLoader.Load(file, changes), cluster.Messages)
-            : AddDefaults(new RemoteRun([.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes]));
+            ? ReadFile(ConfigurationLoader.Load(file, changes), cluster.Messages, installed)
+            : AddDefaults([.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes], installed);
         if (job.File is null || job.IsMasked)
         {
             PermissionNotice.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);
@@ -33,14 +34,15 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
     }
 
     /// <summary>Bounds the run's waits unless the file has its own value, which may be null.</summary>
-    public static FederationOptions ReadFile(ConfigSection root, MessageSink messages)
+    public static FederationOptions ReadFile(ConfigSection root, MessageSink messages, StrategyCatalogue? installed = null)
     {
-        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, messages);
+        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, messages, installed);
         return root.IsStated("run.wait-max") ? run : run with { Run = run.Run.WithAutomaticWait() };
     }
 
-    private FederationOptions AddDefaults(RemoteRun plan)
+    private FederationOptions AddDefaults(IReadOnlyList<string> stated, StrategyCatalogue? installed)
     {
+        var plan = new RemoteRun(stated, installed);
         if (plan.BringsCode)
         {
             RunUpload.RequireSupport(cluster);
@@ -52,7 +54,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         // A researcher cannot see which names other people's runs have taken.
         string name = $"{plan.Kind}-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
         ConfigSection root = RemoteRun.Parse(plan.Complete(name, sites));
-        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, cluster.Messages);
+        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, cluster.Messages, installed);
         PermissionNotice.DescribeRun(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);
         if (run.Study is null)
         {

@@ -30,6 +30,10 @@ internal abstract class RunHandle : IDisposable
     /// <exception cref="UsageException">The run has no model, or several.</exception>
     public abstract ModelPlace SaveModel(string file, CancellationToken cancellation = default);
 
+    /// <summary>Returns the content of the file that <see cref="SaveModel"/> would write.</summary>
+    /// <exception cref="UsageException">The run has no model, or several.</exception>
+    public abstract byte[] ReadModel(CancellationToken cancellation = default);
+
     public virtual void Dispose()
     {
     }

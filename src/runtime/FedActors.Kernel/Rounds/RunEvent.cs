@@ -109,6 +109,13 @@ public abstract record RunEvent
         internal int Steps { get; init; }
     }
 
+    /// <summary>A user's selection has chosen too few of the available sites for a round. It will be asked again.</summary>
+    internal sealed record SelectionTooSmall(string Selection, int Chosen, int Available) : RunEvent
+    {
+        public string Describe() =>
+            $"the run waits, because {Selection} selects {Chosen} of {Available} sites, which is too few for a round.";
+    }
+
     /// <summary>Automatic pacing has been waiting unusually long for these sites, and will do so until the given time.</summary>
     internal sealed record Held(IReadOnlyList<ClientId> Sites, Instant Until) : RunEvent;
 }

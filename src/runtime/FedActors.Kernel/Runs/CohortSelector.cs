@@ -47,13 +47,19 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
 
     /// <param name="draw">A number that distinguishes the random draws within one round.</param>
     public int[] Draw(RoundSetting setting, ReadOnlySpan<int> candidates, int count, int draw) =>
-        sampler.Sample(candidates, count, new CohortDraw(setting.Options.Seed, setting.Committed.Next, draw)
-        {
-            Known = setting.Options.Selection.Learns ? _book : null,
-            ExamplesOf = members.Roster.ExamplesOf,
-            CapabilitiesOf = members.CapabilitiesOf,
-            LinkSecondsOf = setting.Rules.LinkSeconds,
-        });
+        sampler.Sample(candidates, count, DescribeDraw(setting, draw));
+
+    /// <summary>Returns the available members that a user's selection wants, in its order.</summary>
+    public int[] AskOwn(OwnSelection own, RoundSetting setting, ReadOnlySpan<int> available) =>
+        own.Choose!([.. available], DescribeDraw(setting, draw: 0), own.NameOf);
+
+    private CohortDraw DescribeDraw(RoundSetting setting, int draw) => new(setting.Options.Seed, setting.Committed.Next, draw)
+    {
+        Known = setting.Options.Selection.Learns ? _book : null,
+        ExamplesOf = members.Roster.ExamplesOf,
+        CapabilitiesOf = members.CapabilitiesOf,
+        LinkSecondsOf = setting.Rules.LinkSeconds,
+    };
 
     /// <summary>
     /// Selects a cohort, preferring members that are expected to accept the task. Members that would decline are selected only

@@ -12,6 +12,9 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     private Reconvening? _reconvening;
     private bool _hasWaitedForPopulation;
 
+    // The last round for which a user's selection has chosen too few sites.
+    private RoundNumber? _postponed;
+
     public override void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
         if (last.Awaited is { } loading)
@@ -69,7 +72,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         _reconvening = null;
         Run.ShiftQuorum.Review(now);
         RoundOptions options = Run.Options;
-        ReadOnlySpan<int> available = Run.Roster.Available();
+        ReadOnlySpan<int> available = ListCandidates();
         int slots = SlotsFor(available.Length);
         if (slots == 0)
         {
@@ -105,6 +108,31 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     }
 
     protected bool IsReconvening(Instant now) => _reconvening?.Waits(Run.Roster, now) == true;
+
+    /// <summary>Returns the available members, or those of them that a user's selection wants.</summary>
+    private ReadOnlySpan<int> ListCandidates()
+    {
+        ReadOnlySpan<int> available = Run.Roster.Available();
+        if (Run.Options.Selection.Own is not { } own || SlotsFor(available.Length) == 0)
+        {
+            return available;
+        }
+
+        int[] wanted = Run.Cohorts.AskOwn(own, Run.Setting, available);
+        if (SlotsFor(wanted.Length) > 0)
+        {
+            return wanted;
+        }
+
+        if (_postponed != Run.Setting.Committed.Next)
+        {
+            _postponed = Run.Setting.Committed.Next;
+            Run.Effects.Add(new RoundEffect.Report(new RunEvent.SelectionTooSmall(own.Name, wanted.Length, available.Length)));
+        }
+
+        Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.Reconvene, OwnSelection.RetryDelay));
+        return wanted;
+    }
 
     private void WaitFor(IReadOnlyList<ClientId> clients, Instant now, TimeSpan wait)
     {

@@ -15,14 +15,17 @@ public sealed record SelectionOptions
 
     public OortOptions Oort { get; init; } = new();
 
+    /// <summary>A user's selection, which replaces <see cref="Kind"/>; null for a built-in one.</summary>
+    internal OwnSelection? Own { get; init; }
+
     /// <summary>Whether selection depends on the sites' reported losses.</summary>
-    public bool NeedsLosses => Kind is SelectionKind.PowerOfChoice or SelectionKind.Oort;
+    public bool NeedsLosses => Kind is SelectionKind.PowerOfChoice or SelectionKind.Oort || Own is { SeesLosses: true };
 
     /// <summary>Whether selection depends on the sites' task durations.</summary>
     public bool NeedsTimes => Kind is SelectionKind.Oort or SelectionKind.Fedcs;
 
     /// <summary>Whether selection needs the history of committed rounds.</summary>
-    public bool Learns => NeedsLosses || NeedsTimes;
+    public bool Learns => NeedsLosses || NeedsTimes || Own is not null;
 }
 
 /// <summary>The method that selects a round's cohort.</summary>

@@ -100,6 +100,10 @@ internal sealed record RoundRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? DownloadBits { get; init; }
 
+    /// <summary>Who took part; null if that is secret, or if the round asked more than 100 sites.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RoundSites? Sites { get; init; }
+
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
         record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt),
         record.Cohort.Count, record.Accepted.Count,
@@ -112,6 +116,29 @@ internal sealed record RoundRow(
         UploadBits = record.Encoding?.UploadBits,
         DownloadBits = record.Encoding?.DownloadBits,
     };
+}
+
+/// <summary>The names of a round's sites, by what became of their tasks.</summary>
+/// <param name="Counted">The sites whose updates are in the round's model, including late updates of earlier rounds.</param>
+internal sealed record RoundSites(
+    IReadOnlyList<string> Counted, IReadOnlyList<string> Stragglers, IReadOnlyList<string> Dropouts, IReadOnlyList<string> Refused)
+{
+    private const int SitesMax = 100;
+
+    /// <summary>Returns null under client-level privacy, which hides who took part, and for a large round.</summary>
+    public static RoundSites? List(Core.Rounds.RoundRecord record, Func<ClientId, string> nameOf)
+    {
+        if (record.Privacy is not null || record.Cohort.Count > SitesMax)
+        {
+            return null;
+        }
+
+        string[] Name(IEnumerable<ClientId> sites) => [.. sites.Distinct().OrderBy(site => site.Value).Select(nameOf)];
+        string[] NameSlots(IEnumerable<int> slots) => Name(slots.Select(slot => record.Cohort[slot]));
+        return new(
+            Name(record.Accepted.Select(update => update.Client)), NameSlots(record.Stragglers), NameSlots(record.Dropouts),
+            NameSlots(record.Refused));
+    }
 }
 
 /// <summary>The location of a committed model.</summary>

@@ -23,6 +23,13 @@ internal abstract class CellRows : IDisposable
     /// </summary>
     public abstract ReadOnlySpan<char> this[int cell] { get; }
 
+    /// <summary>Returns false unless the source holds the cell as a number. A missing number is NaN.</summary>
+    public virtual bool TryGetNumber(int cell, out double number)
+    {
+        number = 0;
+        return false;
+    }
+
     /// <summary>Advances to the next row. Returns false at the end of the file.</summary>
     public abstract bool Read();
 

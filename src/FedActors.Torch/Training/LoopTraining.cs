@@ -1,0 +1,121 @@
+using TorchSharp;
+using static TorchSharp.torch;
+
+namespace FedActors.Torch.Training;
+
+/// <summary>Runs one training task with a user's loop. Call it inside a dispose scope.</summary>
+internal sealed class LoopTraining(
+    Network network, NetworkTensors tensors, IExamples examples, TrainerMessage.Train task, TrainerTurn turn)
+    : LoopTask(network, examples)
+{
+    private const string Loss = "loss";
+
+    private bool _hasReadRate;
+
+    /// <summary>Null if the strategy adds nothing to the gradients.</summary>
+    public GradientTerms? Terms { get; init; }
+
+    /// <summary>Receives a warning that need not stop the task.</summary>
+    public required Action<string> Warn { get; init; }
+
+    public override string Site => task.Site!;
+
+    public override int Round => task.Round;
+
+    public override int BatchSize => LocalSteps.BatchOf(task, Examples.Count);
+
+    public override int Seed => (int)(task.Seed & int.MaxValue);
+
+    public override double LearningRate
+    {
+        get
+        {
+            _hasReadRate = true;
+            return task.LearningRate;
+        }
+    }
+
+    /// <summary>A last batch of one row is skipped if there are others, because batch normalisation cannot train on it.</summary>
+    public override IEnumerable<Dictionary<string, Tensor>> Batches()
+    {
+        int rowsMin = tensors.Buffers.Any() ? Math.Min(2, BatchSize) : 1;
+        return Provide(LoadBatches(LocalSteps.DrawBatches(task, Examples.Count, rowsMin)), FinishStep);
+    }
+
+    public override IEnumerable<TBatch> Batches<TBatch>(IEnumerable<TBatch> loader) =>
+        Provide(Enumerable.Range(0, task.Epochs).SelectMany(_ => loader), FinishStep);
+
+    public override void Backward(Tensor loss)
+    {
+        if (loss.numel() != 1)
+        {
+            throw new ShareableException($"Backward got a tensor of shape [{InvariantText.Join(", ", loss.shape)}]; expected "
+                + "the batch's mean loss as one value");
+        }
+
+        // A loop that accumulates the gradients of several batches gets the strategy's terms once for each step.
+        bool beginsStep = Terms is not null && tensors.Trained.All(each => IsEmpty(each.Tensor.grad));
+        loss.backward();
+        if (beginsStep)
+        {
+            Terms!.AddToAll(tensors);
+        }
+
+        Report(Loss, loss);
+    }
+
+    /// <summary>Runs the loop, and writes the trained model to the result.</summary>
+    public TrainerMessage.Trained Run(TorchTrainer trainer, Span<float> result)
+    {
+        try
+        {
+            trainer.TrainModule(Module, this);
+        }
+        finally
+        {
+            tensors.ForgetGradients();
+        }
+
+        RequireUsed(trainer.GetType().Name);
+        tensors.Save(result);
+        return new TrainerMessage.Trained(Examples.Count, turn.Steps, FindMean(Loss))
+        {
+            Metrics = ValidMetrics.Where(metric => metric.Name != Loss).OrNull(),
+            Problem = MetricProblem,
+        };
+    }
+
+    private static bool IsEmpty(Tensor? gradient) => gradient is null || gradient.count_nonzero().ToInt64() == 0;
+
+    private bool FinishStep()
+    {
+        NativeHeap.TrimIfGrown();
+        return turn.GoesOn();
+    }
+
+    private void RequireUsed(string trainer)
+    {
+        if (turn.Steps == 0)
+        {
+            throw new ShareableException($"{trainer}.Train completed no batch of task.Batches. Loop over task.Batches() or "
+                + "task.Batches(loader), so that FedActors can count the steps and shorten a straggler's task");
+        }
+
+        if (FindMean(Loss) is { } loss && !double.IsFinite(loss))
+        {
+            throw new ShareableException($"the loss is {loss}. Lower the learning rate (currently {task.LearningRate}) or "
+                + "check that the features are finite");
+        }
+
+        if (Terms is { HasBeenAdded: false })
+        {
+            throw new ShareableException($"the strategy {task.Strategy} changes the gradients, but {trainer}.Train does not "
+                + "call task.Backward(loss). Call it instead of loss.backward()");
+        }
+
+        if (!_hasReadRate)
+        {
+            Warn($"{trainer}.Train does not read task.LearningRate, so training.learning-rate has no effect");
+        }
+    }
+}

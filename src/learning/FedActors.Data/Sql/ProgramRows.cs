@@ -1,0 +1,42 @@
+namespace FedActors.Data.Sql;
+
+/// <summary>A table that a .NET program supplies. It takes the place of a query's result.</summary>
+/// <param name="Name">The name of the table in messages.</param>
+/// <param name="Write">Writes the header and the present rows.</param>
+internal sealed record ProgramRows(string Name, Action<RowWriter> Write)
+{
+    /// <summary>Whether the rows keep their order, as those of a file do. Otherwise their content decides the split.</summary>
+    public bool HasLastingOrder { get; init; }
+
+    /// <summary>Whether the copy for a run stays in memory. Otherwise it is an unlinked temporary file.</summary>
+    public bool StaysInMemory { get; init; }
+
+    /// <summary>Receives an exception of the program's code, which a run sees only as a table that cannot be read.</summary>
+    public Action<Exception>? Failed { get; init; }
+
+    /// <exception cref="MalformedInputException">The program's code fails, or supplies no row.</exception>
+    public (SnapshotFile Rows, StoredType[] Types) Read()
+    {
+        StoredType[]? types = null;
+        SnapshotFile rows = StaysInMemory ? SnapshotFile.WriteInMemory(WriteTo) : SnapshotFile.Write(WriteTo);
+        return (rows, types!);
+
+        void WriteTo(Stream file) =>
+            types = WriteRows(file) ?? throw new MalformedInputException(Name, "there are no rows; expected at least one.");
+    }
+
+    private StoredType[]? WriteRows(Stream file)
+    {
+        try
+        {
+            var writer = new RowWriter(file);
+            Write(writer);
+            return writer.Finish();
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            Failed?.Invoke(error);
+            throw new MalformedInputException(Name, $"the program's code failed with {error.GetType().Name}.");
+        }
+    }
+}

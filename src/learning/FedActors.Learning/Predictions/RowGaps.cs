@@ -1,0 +1,61 @@
+namespace FedActors.Learning.Predictions;
+
+/// <summary>Decides whether a row with missing or unknown values can be scored. Rows of files and objects share these rules.</summary>
+/// <param name="keepsMissing">Whether the model accepts missing values. Otherwise the schema's fill values replace them.</param>
+/// <param name="mayFill">False if the user has asked that no missing value be filled.</param>
+internal sealed class RowGaps(ColumnEncoder[] columns, bool keepsMissing, bool mayFill)
+{
+    private readonly List<(string Column, string? Unknown)> _filled = [];
+    private readonly bool _areAllTicked = columns.All(encoder => encoder.IsTicked);
+
+    /// <summary>Why the row cannot be scored; null if it can.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>The row's cells that count as missing, with the text of those that the model does not know.</summary>
+    public IReadOnlyList<(string Column, string? Unknown)> Filled => _filled;
+
+    public void BeginRow()
+    {
+        Problem = null;
+        _filled.Clear();
+    }
+
+    /// <inheritdoc cref="FeatureEncoder.GapRule"/>
+    public bool MayFill(CellRows row, int column, CellGap gap)
+    {
+        ColumnEncoder encoder = columns[column];
+        (string name, string text) = (encoder.Column.Name, Cells.Shorten(row[encoder.Place].ToString()));
+        string expected = encoder.Column.Kind == ColumnKind.Date ? "date" : "number";
+        Problem = gap switch
+        {
+            CellGap.OutOfRange => $"{name}: \"{text}\" is too large",
+            CellGap.Unknown when !encoder.Column.HasCategories => $"{name}: \"{text}\" is not a {expected}",
+            _ when mayFill && (keepsMissing || encoder.CanFill) => null,
+            CellGap.Unknown => $"{name}: \"{text}\" is unknown to the model",
+            _ => $"{name} is missing",
+        };
+        if (Problem is null)
+        {
+            _filled.Add((name, gap == CellGap.Unknown ? text : null));
+        }
+
+        return Problem is null;
+    }
+
+    /// <summary>Rejects an encoded row that has no value at all.</summary>
+    public void EndRow(CellRows row)
+    {
+        if (Problem is not null || _filled.Count == 0 || _filled.Count + CountEmptyTicks(row) < columns.Length)
+        {
+            return;
+        }
+
+        Problem = _filled.TrueForAll(gap => gap.Unknown is null)
+            ? "the row has no value in any column that the model uses"
+            : "the row has no value that is known to the model";
+    }
+
+    /// <summary>An empty cell in a column of tick marks means "no", but is no value if the other columns are empty too.</summary>
+    private int CountEmptyTicks(CellRows row) =>
+        _areAllTicked ? 0 : columns.Count(encoder => encoder.IsTicked && row[encoder.Place].IsEmpty);
+}
