@@ -11,8 +11,8 @@ public sealed class ReducedAssemblies : IDisposable
     /// <summary>The name of the file that lists the public API.</summary>
     public const string ListFile = "PublicApi.txt";
 
-    // All of Hosting and Analyses, the types needed to write strategies and trainers, and the messages with which actors query
-    // a run.
+    // Beside the namespace FedActors: all of Hosting and Analyses, the types needed to write strategies and trainers, and the
+    // messages with which actors query a run.
     private static readonly string[] Named =
     [
         "FedActors.Hosting.", "FedActors.Core.Strategies.Strategy", "FedActors.Core.Strategies.AveragingStrategy", "FedActors.Core.Strategies.StrategyNameAttribute",
@@ -27,7 +27,7 @@ public sealed class ReducedAssemblies : IDisposable
     private ReducedAssemblies(List<AssemblyDefinition> assemblies)
     {
         _assemblies = assemblies;
-        foreach (TypeDefinition type in assemblies.SelectMany(assembly => assembly.MainModule.Types).Where(type => type.IsPublic && Named.Any(name => type.FullName == name || (name[^1] == '.' && type.FullName.StartsWith(name, StringComparison.Ordinal)))))
+        foreach (TypeDefinition type in assemblies.SelectMany(assembly => assembly.MainModule.Types).Where(IsNamed))
         {
             Show(type);
         }
@@ -66,6 +66,13 @@ public sealed class ReducedAssemblies : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _assemblies.ForEach(assembly => assembly.Dispose());
+
+    private static bool IsNamed(TypeDefinition type)
+    {
+        bool Matches(string name) =>
+            type.FullName == name || (name[^1] == '.' && type.FullName.StartsWith(name, StringComparison.Ordinal));
+        return type.IsPublic && (type.Namespace == "FedActors" || Named.Any(Matches));
+    }
 
     private void Show(TypeReference? type)
     {

@@ -1,5 +1,7 @@
 using Akka.Hosting;
 using FedActors.Analyses.Methods;
+using FedActors.Data.Sql;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace FedActors.Hosting;
 
@@ -31,6 +33,72 @@ public sealed class FedActorsOptions
 
     internal List<IAnalysisMethod> Methods { get; } = [];
 
+    internal InstalledCode Code { get; private set; } = InstalledCode.None;
+
+    /// <summary>The program's tables by the name of their data set, which is empty for the default one.</summary>
+    internal Dictionary<string, Func<IServiceProvider, ProgramRows>> Tables { get; } = [];
+
+    /// <summary>Gives a node its table, instead of the data in its kit. The site's policy and log apply as to a file.</summary>
+    /// <param name="rows">The table, which each run reads again.</param>
+    /// <param name="dataSet">The name by which a run asks for it in <c>data.set</c>; null for the default data set.</param>
+    public FedActorsOptions AddRows(Rows rows, string? dataSet = null)
+    {
+        ArgumentNullException.ThrowIfNull(rows);
+        return AddTable(dataSet, _ => rows.Source);
+    }
+
+    /// <summary>Gives a node the result of a query as its table. Each run executes it in a new service scope.</summary>
+    /// <param name="query">Returns the rows from a service, such as an EF Core context.</param>
+    /// <param name="dataSet">The name by which a run asks for it in <c>data.set</c>; null for the default data set.</param>
+    /// <exception cref="InvalidJobException">The row's type has members that cannot be columns.</exception>
+    /// <example>
+    /// <code>
+    /// services.AddFedActorsNode(node =&gt; node.AddRows((Ward db) =&gt; db.Patients.Select(p =&gt; new { p.Age, p.Died })));
+    /// </code>
+    /// </example>
+    public FedActorsOptions AddRows<TService, TRow>(Func<TService, IEnumerable<TRow>> query, string? dataSet = null)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        var writer = new ObjectWriter<TRow>();
+        return AddTable(dataSet, services => new ProgramRows(ObjectColumn.NameType(typeof(TRow)), table =>
+        {
+            AsyncServiceScope scope = services.CreateAsyncScope();
+            try
+            {
+                writer.Write(table, query(scope.ServiceProvider.GetRequiredService<TService>()));
+            }
+            finally
+            {
+                scope.DisposeAsync().AsTask().GetAwaiter().GetResult();
+            }
+        }));
+    }
+
+    /// <summary>Installs a strategy for <see cref="Job.WithStrategy{TStrategy}"/>. Call it on every seed node and node.</summary>
+    public FedActorsOptions AddStrategy<TStrategy>()
+        where TStrategy : Core.Strategies.Strategy
+    {
+        Code = Code.AddStrategy(typeof(TStrategy));
+        return this;
+    }
+
+    /// <summary>Installs a selection for <see cref="Job.WithSelection"/>. Call it on every seed node.</summary>
+    public FedActorsOptions AddSelection(ISiteSelection selection)
+    {
+        ArgumentNullException.ThrowIfNull(selection);
+        Code = Code.Add(selection);
+        return this;
+    }
+
+    /// <summary>Installs a rule for <see cref="Job.WithRule"/>. Call it on every seed node.</summary>
+    public FedActorsOptions AddRule(IAggregationRule rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        Code = Code.Add(rule);
+        return this;
+    }
+
     /// <summary>
     /// Installs an analysis method. Runs refer to the method by its kind. It must be installed on every seed node and every
     /// participating node.
@@ -55,4 +123,9 @@ public sealed class FedActorsOptions
         Akka += configure;
         return this;
     }
+
+    private FedActorsOptions AddTable(string? dataSet, Func<IServiceProvider, ProgramRows> create) =>
+        Tables.TryAdd(dataSet ?? "", create)
+            ? this
+            : throw new ArgumentException("That data set already has rows. Give each table its own name.", nameof(dataSet));
 }

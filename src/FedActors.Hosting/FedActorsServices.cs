@@ -22,10 +22,12 @@ public static class FedActorsServices
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Sets the kit and adds actors.</param>
     public static IServiceCollection AddFedActorsNode(this IServiceCollection services, Action<FedActorsOptions>? configure = null) =>
-        Add(services, configure, "node.conf", (file, settings, program) =>
+        Add(services, configure, "node.conf", (file, settings, program, given) =>
         {
             ITrainer? trainer = program.GetService<ITrainer>();
-            NodeOptions options = HostedDataSources.AddTo(NodeProgram.Read(file, settings, trainer is not null), program);
+            settings = [.. HostedDataSources.ListSettings(given), .. settings];
+            NodeOptions options = NodeProgram.Read(file, settings, trainer is not null, given.Code.ToCatalogue());
+            options = HostedDataSources.AddTo(options, given, program);
             options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
             var contact = new SeedContact();
             return new MemberTerms(options.Kit, options.Seeds, options.Proxy, (log, stop, actors) => NodeProgram.TakePart(options, log, stop, actors, trainer, contact), contact)
@@ -40,12 +42,26 @@ public static class FedActorsServices
     /// </summary>
     /// <inheritdoc cref="AddFedActorsNode"/>
     public static IServiceCollection AddFedActorsSeed(this IServiceCollection services, Action<FedActorsOptions>? configure = null) =>
-        Add(services, configure, "seed.conf", (file, settings, program) =>
+        Add(services, configure, "seed.conf", (file, settings, program, given) =>
         {
-            SeedOptions options = SeedProgram.Read(file, settings);
+            SeedOptions options = SeedProgram.Read(file, settings, given.Code.ToCatalogue());
             options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
             return new MemberTerms(options.Kit, options.Seeds, "none", (log, stop, actors) => SeedProgram.Serve(options, log, stop, actors));
         });
+
+    private static void RefuseMisplaced(FedActorsOptions options, bool isNode)
+    {
+        if (isNode && options.Code is not { Selections: [], Rules: [] })
+        {
+            throw new InvalidOperationException("Only a seed node selects sites and combines updates. Move AddSelection and "
+                + "AddRule to AddFedActorsSeed.");
+        }
+
+        if (!isNode && options.Tables.Count > 0)
+        {
+            throw new InvalidOperationException("A seed node has no data. Move AddRows to AddFedActorsNode.");
+        }
+    }
 
     private static IServiceCollection Add(IServiceCollection services, Action<FedActorsOptions>? configure, string file, MemberReader read)
     {
@@ -57,6 +73,7 @@ public static class FedActorsServices
 
         var options = new FedActorsOptions();
         configure?.Invoke(options);
+        RefuseMisplaced(options, isNode: file == "node.conf");
         options.Methods.ForEach(method => services.AddSingleton(method));
         services.AddSingleton(provider => new OwnActors(options.Akka, provider));
         services.AddKeyedSingleton<IReadOnlyActorRegistry>("fedactors", (provider, _) => provider.GetRequiredService<OwnActors>());

@@ -19,4 +19,5 @@ internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, stri
 }
 
 /// <summary>Reads a member's configuration file and applies overrides.</summary>
-internal delegate MemberTerms MemberReader(string file, IReadOnlyList<string> settings, IServiceProvider services);
+internal delegate MemberTerms MemberReader(
+    string file, IReadOnlyList<string> settings, IServiceProvider services, FedActorsOptions given);

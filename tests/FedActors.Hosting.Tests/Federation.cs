@@ -71,14 +71,30 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return AgainAsync(name, configure);
     }
 
+    public Task<IHost> RestartSeedAsync() =>
+        StartAsync(services => services.AddFedActorsSeed(seed => seed.Kit = _federation.KitOf("seed-1")));
+
+    /// <summary>Returns the directory of an operator's kit.</summary>
+    public string IssueOperator()
+    {
+        string kit = _federation.Operator();
+        File.WriteAllText(Path.Combine(kit, "operator.conf"), $"operator.seeds = [\"https://localhost:{_port}\"]");
+        return kit;
+    }
+
     public void Revoke(string name) => _federation.Revoke(name);
 
     /// <summary>Starts a node whose host has additional services.</summary>
-    public Task<IHost> NodeWithAsync(string name, int number, Action<IServiceCollection> add)
+    public Task<IHost> NodeWithAsync(
+        string name, int number, Action<IServiceCollection> add, Action<FedActorsOptions>? configure = null)
     {
         string kit = _federation.Node(name, number);
         File.WriteAllText(Path.Combine(kit, "node.conf"), $"{nodeRun}node.seeds = [\"https://localhost:{_port}\"]");
-        return StartAsync(services => add(services.AddFedActorsNode(node => node.Kit = kit)));
+        return StartAsync(services => add(services.AddFedActorsNode(node =>
+        {
+            node.Kit = kit;
+            configure?.Invoke(node);
+        })));
     }
 
     /// <summary>

@@ -37,7 +37,8 @@ public sealed class Installation : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        foreach (string project in (string[])["src/FedActors.Cli", "packages/Hosting", "packages/Torch", "packages/Templates"])
+        string[] projects = ["src/FedActors.Cli", "packages/Prediction", "packages/Hosting", "packages/Torch", "packages/Templates"];
+        foreach (string project in projects)
         {
             await RunAsync("dotnet", "pack", "--no-build", "-c", BuiltProgram.Configuration, Path.Combine(Checkout.Root, project),
                 "-o", Packages, $"-p:PackageVersion={Version}", "-nodeReuse:false", "--nologo");

@@ -86,6 +86,52 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
         await RunScriptAsync("own-code", $"{FreePorts.Take()}");
     }
 
+    [Fact]
+    public async Task The_library_s_samples_do_what_their_page_shows()
+    {
+        Installation.RequireLibtorch();
+        string samples = Path.Combine(Checkout.Root, "samples", "Library");
+        string page = File.ReadAllText(Path.Combine(samples, "README.md"))
+            .Replace("5081", $"{FreePorts.Take()}", StringComparison.Ordinal).Replace("5082", $"{FreePorts.Take()}", StringComparison.Ordinal);
+
+        string output = await installed.FollowAsync($"cp -r '{samples}/.' .\n{Tutorial.Script(page)}", "library", secondsMax: 1200);
+
+        Tutorial.Check(page, output);
+    }
+
+    [Fact]
+    public async Task A_program_with_only_the_prediction_package_serves_every_table_model()
+    {
+        var federation = new LocalFederation(Library.Patient.DrawSites());
+        Job[] jobs =
+        [
+            Job.Classify("Outcome", ModelType.Dense) with { Rounds = 20 }, Job.Classify("Outcome", ModelType.Trees) with { Rounds = 20 },
+            Job.Glm("Cost ~ log(Age)", GlmFamily.Gaussian),
+        ];
+        string folder = Directory.CreateDirectory(Path.Combine(installed.Folder, "serving")).FullName;
+        List<string> expected = [];
+        foreach ((int number, Job job) in jobs.Index())
+        {
+            FederatedModel model = (await federation.RunAsync(job.With("data.columns", new[] { "Age", "Cost" }), TestContext.Current.CancellationToken)).Model;
+            model.Save(Path.Combine(folder, $"{number}.safetensors"));
+            expected.Add($"{model.Predict(new { Age = 80, Cost = 1100.5 })}");
+        }
+
+        File.WriteAllText(Path.Combine(folder, "serve.cs"), $$"""
+            #:package FedActors.Prediction@{{Installation.Version}}
+            #:property PublishAot=false
+            for (int number = 0; number < 3; number++)
+                Console.WriteLine(FedActors.FederatedModel.Load($"{number}.safetensors").Predict(new { Age = 80, Cost = 1100.5 }));
+            Console.WriteLine(string.Join(' ', Directory.GetFiles(AppContext.BaseDirectory, "*", SearchOption.AllDirectories).Select(Path.GetFileName)));
+            Console.WriteLine(AppContext.GetData("APP_CONTEXT_DEPS_FILES"));
+            """);
+
+        string output = await installed.FollowAsync("dotnet run serve.cs", "serving");
+
+        Assert.StartsWith(string.Join('\n', expected), output);
+        Assert.DoesNotMatch("Akka|AspNetCore|[Tt]orch", output);
+    }
+
     private Task<string> RunScriptAsync(string name, string arguments) => installed.FollowAsync(
         $"bash '{Checkout.Root}/tests/Foreign/{name}' {Installation.Version} {arguments}", name, secondsMax: 1800);
 

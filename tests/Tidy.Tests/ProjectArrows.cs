@@ -43,7 +43,14 @@ public static class ProjectArrows
             "Export", "Federation", "Data", "Configuration", "Reports",
             "Computations", "Sites", "Daemon", "Cluster", "Network", "Analyses",
         ],
-        ["Hosting"] = ["Node", "Seed"],
+        ["Prediction"] = ["Data", "Learning", "Analyses"],
+        ["Jobs"] =
+        [
+            "Network", "Data", "Learning", "Analyses", "Hocon", "Configuration", "Reports", "Computations", "Simulation", "Runs",
+            "Prediction",
+        ],
+        ["Torch.Jobs"] = ["Data", "Learning", "Torch", "Runs", "Prediction", "Jobs"],
+        ["Hosting"] = ["Jobs", "Node", "Seed"],
         ["Cli"] =
         [
             "Simulation", "Federation", "Data", "Configuration", "Reports", "Computations", "Sites",

@@ -1,0 +1,178 @@
+using FedActors.Computations.InProcess;
+using Microsoft.Extensions.Logging;
+
+namespace FedActors.Jobs;
+
+/// <summary>Checks a job against its sites, and starts it in this process or in the simulator.</summary>
+internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILogger? logger)
+{
+    // A round waits for a site that has stopped at a breakpoint, and the model does not depend on the clock.
+    private const string WaitForAll = "run.deadline=1d";
+
+    private readonly MessageSink _messages = LoggedMessages.For(logger);
+    private readonly UserFailure _failure = new();
+
+    public IReadOnlyList<Cue> LeaderCues { get; init; } = [];
+
+    private bool IsSimulated => place == SettingPlace.Simulate;
+
+    private bool HasOwnData => sites is [{ Content: SiteContent.Tensors }, ..];
+
+    private bool HasImages => sites is [{ Content: SiteContent.Files { AreImages: true } }, ..];
+
+    public Run Begin(CancellationToken cancellation) => _failure.Translate(() =>
+    {
+        NamedCue[] cues =
+        [
+            .. sites.SelectMany((site, number) => site.Cues.Select(cue => new NamedCue(site.Name, cue with { Site = number }))),
+            .. LeaderCues.Select(cue => new NamedCue("the leader", cue)),
+        ];
+        (string name, RunJob complete) = Compose([.. cues.Select(each => each.Cue)]);
+        Runner runner = IsSimulated ? new SimulationRunner(_messages) : new MemoryRunner(_messages);
+        return new Run(name, runner.Start(complete, cancellation), _failure, cues);
+    });
+
+    /// <exception cref="InvalidJobException">The job or its sites are invalid. It has the causes of both.</exception>
+    private (string Name, RunJob Job) Compose(Cue[] cues)
+    {
+        List<string> causes = [.. ValidateSites()];
+        RehearsedSite[] nodes = [.. sites.Select(site => Collect(causes, () => ReadSite(site), $"{site.Name}: ")).OfType<RehearsedSite>()];
+        RunJob? complete = Collect(causes, () => Complete(nodes, cues));
+        string? name = complete is null ? null : Collect(causes, () => ReadName(complete));
+        return causes is [] ? (name!, complete!) : throw new InvalidJobException(causes);
+    }
+
+    /// <summary>Returns null if the step is invalid, so that the later steps can add their causes.</summary>
+    private static T? Collect<T>(List<string> causes, Func<T> step, string prefix = "")
+        where T : class
+    {
+        try
+        {
+            return JobErrors.Translate(step);
+        }
+        catch (InvalidJobException error)
+        {
+            causes.AddRange(error.Causes.Select(cause => prefix + cause));
+            return null;
+        }
+    }
+
+    private IEnumerable<string> ValidateSites()
+    {
+        if (sites is [] && job.Definition.File is null)
+        {
+            yield return "The federation has no site. Give it some, such as Site.From(\"north\", rows).";
+        }
+
+        foreach ((string name, int count) in sites.CountBy(site => site.Name, StringComparer.OrdinalIgnoreCase).Where(each => each.Value > 1))
+        {
+            yield return $"{count} sites are named {name}. Give each site its own name.";
+        }
+
+        if (sites.DistinctBy(site => site.Content.Kind).ToArray() is [var first, var other, ..])
+        {
+            yield return $"{first.Name} has {first.Content.Kind}, but {other.Name} has {other.Content.Kind}.";
+        }
+
+        if (sites is [var any, ..] && job.Definition.File is null && FindMisfit() is { } needed)
+        {
+            yield return $"{any.Name} has {any.Content.Kind}, but the job needs {needed}.";
+        }
+
+        foreach (Site site in sites.Where(site => !site.Cues.IsEmpty && !IsSimulated))
+        {
+            yield return $"{new NamedCue(site.Name, site.Cues[0])}, but only a {nameof(SimulatedFederation)} can do that.";
+        }
+
+        if (sites is not [] && CountPresent() == 0)
+        {
+            yield return "Every site joins late, so the run cannot begin. Let one site be present from the start.";
+        }
+
+        foreach (string cause in sites.SelectMany(site => NamedCue.Validate(site).Concat(SiteNodes.Validate(site))))
+        {
+            yield return cause;
+        }
+    }
+
+    /// <summary>Returns what the job needs if the sites have something else; otherwise null.</summary>
+    private string? FindMisfit()
+    {
+        if (job.NeedsImages)
+        {
+            return HasImages ? null : "image folders";
+        }
+
+        if (HasImages)
+        {
+            return "tables. For images, use Job.ClassifyImages";
+        }
+
+        return HasOwnData && job.Network is null ? "tables. For a Dataset, use Job.Train with your own network" : null;
+    }
+
+    private int CountPresent() => sites.Count(site => !site.Cues.Any(cue => cue is { Kind: CueKind.Join, IsAtStart: false }));
+
+    private RehearsedSite ReadSite(Site site)
+    {
+        NodeOptions node = SiteNodes.Read(site, job, _failure);
+        _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
+        FederationOptions own = node.Federation;
+        CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, _failure, _messages);
+        return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules);
+    }
+
+    private RunJob Complete(RehearsedSite[] nodes, Cue[] cues)
+    {
+        RunJob translated = RunJobs.Translate(job, HasOwnData);
+        StrategyCatalogue installed = job.Code.ToCatalogue(
+            _failure.Report, site => sites.ElementAtOrDefault(site.Value)?.Name ?? $"site {site.Value}");
+        bool hasNoTables = job.NeedsImages || (HasOwnData && translated.Network is not null);
+        var plan = new JobPlan(translated.File, RunJobs.ListSettings(translated, hasNoTables, "."), installed);
+        string[] standby = LeaderCues.Count > 0 ? ["cluster.seeds=2"] : [];
+        var overrides = new ScenarioOverrides
+        {
+            Settings = plan.Complete([.. ChooseForSites(plan, nodes), .. standby]),
+            Sites = nodes,
+            ReadSites = RehearsalLoader.Load,
+            Installed = installed,
+            Cues = cues,
+        };
+        return new RunJob { File = translated.File, Overrides = overrides };
+    }
+
+    private IEnumerable<string> ChooseForSites(JobPlan plan, RehearsedSite[] nodes)
+    {
+        if (sites is [])
+        {
+            return job.Definition.File is null ? ["data.source=declared"] : [];
+        }
+
+        int quorumMin = nodes.Select(node => node.Rules.Policy?.CohortMin ?? 1).DefaultIfEmpty(1).Max();
+        string[] names = [.. sites.Select(site => site.Name)];
+        IEnumerable<string> settings =
+            RunDefaults.ChooseForSites(plan.Stated, names, Math.Max(1, CountPresent()), quorumMin, usesSiteData: true);
+        if (IsSimulated)
+        {
+            return settings;
+        }
+
+        return [.. settings.Except([RunDefaults.BoundedWait, "run.deadline=auto"]), .. plan.IsStudy ? [] : (string[])[WaitForAll]];
+    }
+
+    /// <summary>Reads all of the run's settings, so that an invalid one is found before the run starts.</summary>
+    private string ReadName(RunJob complete)
+    {
+        ConfigSection root = ConfigurationLoader.Load(complete.File, Scenario.SettingsOf(complete.Overrides));
+        FederationOptions run = FederationReader.ReadAlone(root, complete.Overrides.Installed);
+        RunOptions rounds = run.Run;
+        int needed = complete.Overrides.Sites.Select(site => site.Rules.Policy?.CohortMin ?? 1).DefaultIfEmpty(1).Max();
+        if (run.Study is null && rounds.UploadsMin < needed)
+        {
+            throw new UsageException($"a site's node.policy.cohort-min is {needed}, so it would decline rounds that may have "
+                + $"only {rounds.UploadsMin} updates (run.uploads-min).");
+        }
+
+        return run.Name;
+    }
+}

@@ -1,0 +1,49 @@
+namespace FedActors.Jobs;
+
+/// <summary>Gives a local or simulated site the settings that its node would have in a kit from <c>fedactors init</c>.</summary>
+internal static class SiteNodes
+{
+    // No connection is made, but a node's settings need an address.
+    private static readonly string[] Usual =
+    [
+        "node.seeds=[\"https://localhost:1\"]", "node.policy.cell-min-scope=all-sites", "node.policy.permissions=[expressions]",
+    ];
+
+    // What the others change needs a real node.
+    private static readonly string[] AppliedPrefixes =
+        ["data.",  "node.policy.cell-min", "node.policy.cohort-min", "node.policy.permissions"];
+
+    /// <summary>The settings under which a node reads a program's rows, relative to a <c>data</c> section.</summary>
+    public static IReadOnlyList<string> ProgramSource { get; } = ["source=sql", "sql.driver=host", "sql.query=\"(the program's rows)\""];
+
+    public static IEnumerable<string> Validate(Site site) =>
+        from name in site.Settings.Select(SettingText.ReadName)
+        where !AppliedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        select $"{site.Name}: {name} has no effect outside a cluster. A site here takes data.*, and cell-min, "
+            + "cell-min-scope, cohort-min and permissions of node.policy.";
+
+    /// <exception cref="HoconException">A setting of the site is invalid.</exception>
+    public static NodeOptions Read(Site site, Job job, UserFailure failure)
+    {
+        string[] source = site.Content switch
+        {
+            SiteContent.Files { AreImages: true } images => ["source=pictures", SettingText.Format("pictures.directory", images.Path)],
+            SiteContent.Files file => ["source=csv", SettingText.Format("csv.file", file.Path)],
+            SiteContent.Table => [.. ProgramSource],
+            _ => ["source=none", "centres=1"],
+        };
+        
+        // The job's trainer section describes this machine, which all sites share.
+        IEnumerable<string> trainer = job.Settings.Where(setting => setting.StartsWith("trainer.", StringComparison.Ordinal));
+        string[] settings = [.. Usual, .. source.Select(setting => $"data.{setting}"), .. trainer, .. site.Settings];
+        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(path: null, settings));
+        if (site.Content is not SiteContent.Table { Rows: var rows })
+        {
+            return node;
+        }
+
+        DataOptions data = node.Federation.Data;
+        rows = rows with { Name = site.Name, StaysInMemory = true, Failed = failure.Report };
+        return node with { Federation = node.Federation with { Data = data with { Sql = data.Sql with { Rows = rows } } } };
+    }
+}

@@ -1,0 +1,79 @@
+namespace FedActors;
+
+/// <summary>What a run has produced.</summary>
+public sealed class RunResult
+{
+    private readonly FederatedModel? _model;
+    private readonly string _whyNoModel;
+
+    internal RunResult(string name, RunEnding ending, IReadOnlyList<Round> rounds, FederatedModel? model, string whyNoModel) =>
+        (Name, Ending, Rounds, _model, _whyNoModel) = (name, ending, rounds, model, whyNoModel);
+
+    /// <summary>The run's name.</summary>
+    public string Name { get; }
+
+    /// <summary>Whether the run has reached its end.</summary>
+    public RunEnding Ending { get; }
+
+    /// <summary>All committed rounds, in order.</summary>
+    public IReadOnlyList<Round> Rounds { get; }
+
+    /// <summary>Whether the run has exactly one model. A description of columns has none.</summary>
+    public bool HasModel => _model is not null;
+
+    /// <summary>The trained or fitted model.</summary>
+    /// <exception cref="InvalidOperationException">The run has no model, or several.</exception>
+    public FederatedModel Model => _model ?? throw new InvalidOperationException(_whyNoModel);
+
+    /// <summary>
+    /// The model's scores on the test rows of all sites, by name: <c>accuracy</c>, <c>auc</c>, <c>average-precision</c>,
+    /// <c>log-loss</c> or <c>rmse</c>, and what your own code reports, such as <c>loss</c>.
+    /// </summary>
+    public IReadOnlyDictionary<string, Score> Scores { get; internal init; } = new Dictionary<string, Score>();
+
+    /// <summary>The warnings about the model and the data. Read them before you use the model.</summary>
+    public IReadOnlyList<RunFinding> Findings { get; internal init; } = [];
+
+    /// <summary>How each site took part in training; empty for an analysis, and if that is secret.</summary>
+    public IReadOnlyList<SiteParticipation> Sites { get; internal init; } = [];
+
+    /// <summary>The estimates and tables of each analysis; empty if the run trained a network.</summary>
+    public IReadOnlyList<AnalysisResult> Analyses { get; internal init; } = [];
+
+    /// <summary>Returns the round with this number, from 1.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The run has not committed that round.</exception>
+    public Round Round(int number) => Rounds.FirstOrDefault(round => round.Number == number)
+        ?? throw new ArgumentOutOfRangeException(nameof(number), number, $"The run has committed {Rounds.Count} rounds.");
+}
+
+/// <summary>How a run with a result has ended.</summary>
+public enum RunEnding
+{
+    /// <summary>It has done its rounds, or has stopped improving.</summary>
+    Finished,
+
+    /// <summary>Someone has stopped it.</summary>
+    Stopped,
+
+    /// <summary>It was cut short, for example because too few sites remained. Its model has had less training.</summary>
+    Partial,
+}
+
+/// <summary>A score on rows that training never saw.</summary>
+/// <param name="Value">The score.</param>
+/// <param name="Lower">The lower end of its 95 % confidence interval, if it has one.</param>
+/// <param name="Upper">The upper end of that interval.</param>
+/// <param name="Constant">The score of the best constant prediction, if it is known.</param>
+public sealed record Score(double Value, double? Lower = null, double? Upper = null, double? Constant = null);
+
+/// <summary>A warning about a run.</summary>
+/// <param name="Kind">A name for the kind of warning, such as <c>site-left-out</c>, for a test to assert on.</param>
+/// <param name="Message">What was found, and what to do.</param>
+public sealed record RunFinding(string Kind, string Message);
+
+/// <summary>One site's part in training.</summary>
+/// <param name="Name">The site's name.</param>
+/// <param name="RoundsCounted">The number of its updates that are in the model.</param>
+/// <param name="RoundsMissed">The number of rounds that could have had its update, but did not.</param>
+/// <param name="TaskShare">The mean share of a task that it completed, which is below 1 if its tasks were shortened.</param>
+public sealed record SiteParticipation(string Name, int RoundsCounted, int RoundsMissed, double? TaskShare);

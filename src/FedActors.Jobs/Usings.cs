@@ -1,0 +1,2 @@
+// Global usings for this project and the projects that reference it.
+global using FedActors.Jobs;

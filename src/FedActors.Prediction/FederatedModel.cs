@@ -1,0 +1,124 @@
+namespace FedActors;
+
+/// <summary>
+/// A trained model of any kind, in memory. It encodes and scores objects as <c>fedactors predict</c> does a table's rows. It is
+/// immutable and thread-safe.
+/// </summary>
+/// <remarks>
+/// A row's public properties and fields are matched to the model's columns by name, ignoring case, spaces and underscores.
+/// Use <c>[Column("name")]</c> if a name differs. Other members are not read.
+/// </remarks>
+/// <example>
+/// <code>
+/// var model = FederatedModel.Load("model.safetensors");
+/// Prediction answer = model.Predict(new { Age = 61, Smoker = true });
+/// Console.WriteLine($"{answer.Class}: {answer.Probability:P0}");
+/// </code>
+/// </example>
+public sealed class FederatedModel
+{
+    private readonly byte[] _content;
+    private readonly ModelEngine _engine;
+
+    // The IRowScorer of each type of row.
+    private readonly ConcurrentDictionary<Type, object> _scorers = new();
+
+    // The same model, whose scores are its features.
+    private FederatedModel? _encoder;
+
+    private FederatedModel(byte[] content, SavedModel saved, ModelEngine engine) =>
+        (_content, Saved, _engine) = (content, saved, engine);
+
+    /// <summary>The column that the model predicts; null if it has none, as an autoencoder does.</summary>
+    public string? Label => Schema?.Label.Name is { } name and not DataRequest.NoLabel ? name : null;
+
+    /// <summary>The classes, in the order of <see cref="Prediction.Scores"/>; empty if the model predicts a number.</summary>
+    public IReadOnlyList<string> Classes => Schema?.Label.Classes ?? [];
+
+    /// <summary>The columns that the model reads, in the order of <see cref="Encode{TRow}"/>.</summary>
+    public IReadOnlyList<string> Columns => field ??= [.. Schema?.Columns.Select(column => column.Name) ?? []];
+
+    /// <summary>The SHA-256 digest of the model's tensors. Equal models have equal digests, whichever run made them.</summary>
+    public string Digest => field ??= $"{new TensorFile(Saved.ReadWeights().Stored.Tensors).Digest()}";
+
+    internal SavedModel Saved { get; }
+
+    internal Schema? Schema => _engine.Schema;
+
+    /// <summary>Reads a model file, or the model in a run's directory.</summary>
+    /// <exception cref="InvalidModelException">The file is missing, unreadable or damaged.</exception>
+    public static FederatedModel Load(string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        if (!Path.Exists(path))
+        {
+            throw new InvalidModelException($"{Path.GetFullPath(path)} does not exist.");
+        }
+
+        string file = ModelErrors.Translate(() => SavedModel.FindFile(path));
+        return FromBytes(ModelErrors.Translate(() => File.ReadAllBytes(file)), file);
+    }
+
+    /// <summary>Reads a model from the rest of a stream.</summary>
+    /// <exception cref="InvalidModelException">The content is not a model.</exception>
+    public static FederatedModel Load(Stream source)
+    {
+        using var copy = new MemoryStream();
+        source.CopyTo(copy);
+        return FromBytes(copy.ToArray(), "the stream");
+    }
+
+    /// <summary>Replaces the file atomically, so that a program which reloads it never sees half a model.</summary>
+    public void Save(string path) => DurableFile.Replace(path, Save, isDurable: false);
+
+    /// <summary>Writes the model as a safetensors file, with all that a prediction needs.</summary>
+    public void Save(Stream destination) => destination.Write(_content);
+
+    /// <summary>Scores one row. A row that cannot be scored gets a <see cref="Prediction.Problem"/>.</summary>
+    /// <exception cref="InvalidModelException">The type lacks a column, or the model needs a network.</exception>
+    public Prediction Predict<TRow>(TRow row)
+    {
+        Prediction answer = null!;
+        FindScorer<TRow>().Score(new ReadOnlySpan<TRow>(in row), new Span<Prediction>(ref answer));
+        return answer;
+    }
+
+    /// <summary>Scores many rows on the calling thread, which is faster than scoring them one by one.</summary>
+    /// <returns>One prediction for each row, in order.</returns>
+    /// <inheritdoc cref="Predict{TRow}"/>
+    public IReadOnlyList<Prediction> PredictAll<TRow>(IEnumerable<TRow> rows)
+    {
+        TRow[] all = rows as TRow[] ?? [.. rows];
+        var answers = new Prediction[all.Length];
+        FindScorer<TRow>().Score(all, answers);
+        return answers;
+    }
+
+    /// <summary>Scores the content of a PNG or JPEG file.</summary>
+    /// <exception cref="InvalidModelException">The model was not trained on images, or needs a network.</exception>
+    public Prediction PredictImage(ReadOnlySpan<byte> file) => _engine.ScoreImage(file);
+
+    /// <summary>Returns the features that a network receives for a row: scaled numbers, and one flag for each category.</summary>
+    /// <exception cref="InvalidModelException">The type lacks a column, or the model is no network.</exception>
+    /// <exception cref="ArgumentException">The row has a value that cannot be encoded.</exception>
+    public float[] Encode<TRow>(TRow row)
+    {
+        Prediction encoded = (_encoder ??= new(_content, Saved, _engine.CreateEncoder())).Predict(row);
+        return encoded.Problem is null
+            ? [.. encoded.Scores.Select(feature => (float)feature)]
+            : throw new ArgumentException($"The row cannot be encoded: {encoded.Problem}.", nameof(row));
+    }
+
+    /// <param name="name">The model's name in messages.</param>
+    internal static FederatedModel FromBytes(byte[] content, string name) => ModelErrors.Translate(() =>
+    {
+        SavedModel saved = SavedModel.FromBytes(content, name);
+        return new FederatedModel(content, saved, ModelEngines.Create(saved));
+    });
+
+    internal FederatedModel WithEngine(ModelEngine engine) => new(_content, Saved, engine);
+
+    /// <exception cref="InvalidModelException">The model cannot score such rows.</exception>
+    internal IRowScorer<TRow> FindScorer<TRow>() =>
+        (IRowScorer<TRow>)_scorers.GetOrAdd(typeof(TRow), static (_, engine) => engine.Bind<TRow>(), _engine);
+}

@@ -1,0 +1,130 @@
+using Microsoft.Extensions.Logging;
+
+namespace FedActors.Serving;
+
+/// <summary>
+/// Serves the model in a file. It polls for a new one, because file system events miss changed links and network shares.
+/// </summary>
+internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly string _path;
+    private readonly Func<FederatedModel, FederatedModel> _prepare;
+    private readonly ILogger _log;
+    private readonly ITimer? _timer;
+    private readonly Lock _reloading = new();
+    private volatile FederatedModel? _current;
+    private string _problem;
+    private FileStamp? _seen;
+
+    /// <param name="watch">The clock for reloading; null to read the file only once.</param>
+    public ServedModel(string path, Func<FederatedModel, FederatedModel> prepare, TimeProvider? watch, ILogger log)
+    {
+        (_path, _prepare, _log, _problem) = (path, prepare, log, $"{path} does not exist.");
+        if (watch is null)
+        {
+            _current = Read();
+            return;
+        }
+
+        Reload();
+        if (_seen is null)
+        {
+            log.LogWarning("{Path} does not exist yet. Its model will be served when it appears.", path);
+        }
+
+        _timer = watch.CreateTimer(_ => Reload(), null, Interval, Interval);
+    }
+
+    public FederatedModel? Current => _current;
+
+    private FederatedModel Model => _current ?? throw new InvalidModelException($"There is no model to serve yet: {_problem}");
+
+    public Prediction Predict(TRow row) => Model.Predict(row);
+
+    public IReadOnlyList<Prediction> PredictAll(IEnumerable<TRow> rows) => Model.PredictAll(rows);
+
+    public void Dispose() => _timer?.Dispose();
+
+    private void Reload()
+    {
+        if (!_reloading.TryEnter())
+        {
+            return;
+        }
+
+        try
+        {
+            ReplaceIfChanged();
+        }
+        catch (Exception error)
+        {
+            // The user's own network may throw anything, and an exception on a timer's thread would end the application.
+            _problem = error.Message;
+            _log.LogError(
+                error is InvalidModelException ? null : error, "The new {Path} is not served: {Problem}", _path, error.Message);
+        }
+        finally
+        {
+            _reloading.Exit();
+        }
+    }
+
+    private void ReplaceIfChanged()
+    {
+        FileStamp? stamp = FileStamp.Read(_path);
+        if (stamp is null || stamp == _seen)
+        {
+            return;
+        }
+
+        _seen = stamp;
+        FederatedModel next = Read();
+
+        // Otherwise the file is still being written, and the next look reads it again.
+        if (FileStamp.Read(_path) == stamp)
+        {
+            _current = next;
+            _log.LogInformation("Serving model {Digest} from {Path}.", next.Digest[..12], _path);
+        }
+    }
+
+    private FederatedModel Read()
+    {
+        FederatedModel next = _prepare(FederatedModel.Load(_path));
+        next.FindScorer<TRow>();
+        if (_current is not { } served)
+        {
+            return next;
+        }
+
+        // A class may be added, as when a site has joined.
+        bool hasSameKind = next.Classes.Count > 0 == served.Classes.Count > 0;
+        if (next.Label != served.Label || !hasSameKind || served.Classes.Except(next.Classes).Any())
+        {
+            throw new InvalidModelException($"it predicts {Describe(next)}, but the application serves {Describe(served)}. "
+                + "Restart the application if that is intended.");
+        }
+
+        return next;
+    }
+
+    private static string Describe(FederatedModel model) =>
+        $"{model.Label ?? "no label"} ({(model.Classes.Count == 0 ? "a number" : Cells.List(model.Classes))})";
+
+    private sealed record FileStamp(string Target, long Length, DateTime Written)
+    {
+        /// <summary>Returns null if there is no file.</summary>
+        public static FileStamp? Read(string path)
+        {
+            var file = new FileInfo(Directory.Exists(path) ? Path.Combine(path, SavedModel.FileName) : path);
+            if (file.LinkTarget is not null)
+            {
+                file = (FileInfo)file.ResolveLinkTarget(returnFinalTarget: true)!;
+            }
+
+            return file.Exists ? new(file.FullName, file.Length, file.LastWriteTimeUtc) : null;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+using FedActors.Federation.Programs;
+using FedActors.Learning.Processes;
+using FedActors.Torch.Native;
+using static TorchSharp.torch;
+
+namespace FedActors.Hosting.Tests.Library;
+
+public sealed class OwnLoopTests : LibraryTest
+{
+    private static readonly TimeSpan Long = TimeSpan.FromHours(1);
+
+    public OwnLoopTests() => LoadLibtorch();
+
+    public static void LoadLibtorch()
+    {
+        Installation.RequireLibtorch();
+        TorchLibrary.LoadIfInstalled(LibtorchFolders.LibrariesIn(TorchProgram.FindLibraries()!));
+    }
+
+    [Fact]
+    public async Task A_loop_trains_an_autoencoder_and_its_buffers_in_this_process()
+    {
+        RunResult result = await RunAsync(Job.Train<Reconstruct>() with { Rounds = 15, LearningRate = 0.02 });
+
+        using AutoEncoder trained = result.Model.ToModule<AutoEncoder>();
+        FederatedModel errors = result.Model.WithModule<AutoEncoder>((net, rows) => (net.call(rows) - rows).square().mean([1]));
+        double fresh = errors.PredictAll(Patient.Draw(seed: 9)).Average(row => row.Value!.Value);
+        Assert.Equal(Environment.ProcessId, result.Round(1).Metrics["train_process"], tolerance: 1e-6);
+        Assert.InRange(result.Scores["loss"].Value, 0.0001, 0.1);
+        Assert.InRange(fresh / result.Scores["loss"].Value, 0.6, 1.6);
+        Assert.NotEqual(0, trained.named_buffers().First(each => each.name.EndsWith("running_mean", StringComparison.Ordinal)).buffer.abs().sum().item<float>());
+        Assert.Equal((null, 11), (result.Model.Label, result.Model.Encode(Patient.Draw(9)[0]).Length));
+        Assert.Empty(Log.Warnings);
+        Assert.DoesNotContain(result.Findings, finding => finding.Kind != "training-problem");
+    }
+
+    [Theory]
+    [InlineData("fedavg")]
+    [InlineData("fedprox")]
+    [InlineData("scaffold")]
+    public async Task A_plain_loop_gives_the_model_of_the_built_in_one(string strategy)
+    {
+        Job job = Mortality.With("strategy.name", strategy) with { LearningRate = 0.05, Deadline = Long };
+        List<Patient> fresh = Patient.Draw(seed: 9);
+        async Task<IEnumerable<double>> PredictAsync(Job own) =>
+            (await RunAsync(own)).Model.WithModule<SmallNetwork>().PredictAll(fresh).Select(row => row.Scores[0]);
+
+        Assert.Equal(
+            await PredictAsync(job.WithNetwork<SmallNetwork>()), await PredictAsync(job.WithNetwork<PlainSgd>()),
+            (builtIn, own) => Math.Abs(builtIn - own) < 1e-5);
+    }
+
+    [Fact]
+    public async Task The_model_depends_neither_on_the_place_nor_on_other_runs_and_the_program_keeps_its_random_numbers()
+    {
+        Job job = Job.Train<Reconstruct>() with { Rounds = 3, Deadline = Long };
+        float expected = DrawAfterSeeding();
+        manual_seed(5);
+
+        RunResult[] results = await Task.WhenAll(RunAsync(job), RunAsync(job with { Seed = 2 }), SimulateAsync(job));
+
+        Assert.Equal(expected, rand(1).item<float>());
+        Assert.Equal(results[0].Model.Digest, results[2].Model.Digest);
+        Assert.NotEqual(results[0].Model.Digest, results[1].Model.Digest);
+
+        static float DrawAfterSeeding()
+        {
+            manual_seed(5);
+            return rand(1).item<float>();
+        }
+    }
+
+    [Fact]
+    public async Task Sites_can_bring_their_own_datasets()
+    {
+        Site[] sites = [.. Patient.Hospitals.Select((name, seed) => Site.FromDataset(name, new Points(seed, 100), new Points(seed + 9, 50)))];
+
+        RunResult result = await RunAsync(Job.Train<Line>() with { Rounds = 10, LearningRate = 1 }, sites);
+
+        using Line trained = result.Model.ToModule<Line>();
+        Assert.InRange(result.Scores["accuracy"].Value, 0.9, 1);
+        Assert.Equal(1, trained.call(tensor([0.3f, 0.3f], [1, 2])).argmax().item<long>());
+    }
+
+    [Fact]
+    public async Task A_straggler_s_loop_is_shortened()
+    {
+        Site[] sites = [.. Patient.DrawSites(1000).Select(site => site.Name == "north" ? site.SlowerBy(20) : site)];
+
+        RunResult result = await SimulateAsync(Job.Train<Reconstruct>().With("training.epochs", 3) with { Rounds = 4 }, sites);
+
+        Assert.InRange(result.Sites[0].TaskShare!.Value, 0.01, 0.7);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_exception_of_the_loop_reaches_the_caller_with_its_stack(bool isSimulated)
+    {
+        var error = await Assert.ThrowsAsync<TimeZoneNotFoundException>(
+            () => Create(isSimulated, Patient.DrawSites()).RunAsync(Job.Train<FailsAtSouth>(), Cancellation));
+
+        Assert.Contains("FailsAtSouth.Train", error.StackTrace);
+    }
+
+    [Fact]
+    public async Task Misuse_is_explained()
+    {
+        FederatedModel model = (await RunAsync(Mortality.WithNetwork<SmallNetwork>() with { Rounds = 1 })).Model;
+
+        Assert.Contains("task.Batches", (await Assert.ThrowsAsync<RunFailedException>(() => RunAsync(Job.Train<IgnoresBatches>()))).Message);
+        Assert.Contains("override Evaluate", (await Assert.ThrowsAsync<InvalidJobException>(() => RunAsync(Job.Train<PlainSgd>()))).Message);
+        Assert.Contains("WithModule", Assert.Throws<InvalidModelException>(() => model.Predict(Patient.Draw(0)[0])).Message);
+        Assert.Throws<InvalidModelException>(model.ToModule<AutoEncoder>);
+        Assert.Throws<InvalidJobException>(() => Job.Train<string>());
+    }
+}
