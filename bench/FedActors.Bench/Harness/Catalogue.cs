@@ -6,6 +6,7 @@ using FedActors.Bench.Cluster;
 using FedActors.Bench.Compression;
 using FedActors.Bench.Configuration;
 using FedActors.Bench.Learning;
+using FedActors.Bench.Library;
 using FedActors.Bench.Precompilation;
 using FedActors.Bench.Privacy;
 using FedActors.Bench.Protocol;
@@ -36,6 +37,11 @@ internal static class Catalogue
             TorchSpeedBench.Cnn, TorchSpeedBench.Resnet, TorchSpeedBench.Lstm, TorchBench.Privacy, TorchBench.Pipe,
             TorchLifeBench.Ends, TorchLifeBench.Tasks, TorchLifeBench.Garbage)
         { QuickParts = 4 },
+        new("library", "an own loop beside bare TorchSharp, prediction beside ONNX Runtime, and a test's scenario",
+            ServingBench.Trees, ServingBench.Dense, ServingBench.Scenario, LoopBench.Time, LoopBench.Memory)
+        {
+            QuickParts = 3,
+        },
         new("sandbox", "training speed in the sandbox, over without", SandboxBench.Python, SandboxBench.TorchSharp),
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",

@@ -36,7 +36,7 @@ internal sealed class TorchTrainer : IDisposable
             : ProcessTask.Create(options, new SiteExamples([given], given, [given], null), new(_ => SystemRandomness.Instance));
         _update = new float[_task.Shape.Dimension];
         using TrainerLease lease = _task.Processes!.Take(null, CancellationToken.None);
-        Process = lease.Process.Id;
+        Process = ((TrainerProcess)lease.Process).Id;
     }
 
     public int Process { get; }
