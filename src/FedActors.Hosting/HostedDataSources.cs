@@ -11,11 +11,14 @@ namespace FedActors.Hosting;
 internal static class HostedDataSources
 {
     /// <summary>Returns the settings that replace a kit's data with the program's rows.</summary>
-    public static IEnumerable<string> ListSettings(FedActorsOptions given) =>
-        from name in given.Tables.Keys
-        let section = name == "" ? "data" : $"node.data-sets.\"{JsonEncodedText.Encode(name)}\""
-        from setting in SiteNodes.ProgramSource.Append("csv.file=null")
-        select $"{section}.{setting}";
+    public static IEnumerable<string> ListSettings(FedActorsOptions given) => given.Tables.Keys.SelectMany(name =>
+    {
+        string section = name == "" ? "data" : $"node.data-sets.\"{JsonEncodedText.Encode(name)}\"";
+        IEnumerable<string> source = SiteNodes.ProgramSource.Append("csv.file=null").Select(setting => $"{section}.{setting}");
+
+        // A kit that `fedactors init` has made without files divides generated data among the sites.
+        return name == "" ? [.. source, "data.blobs=null", "data.centres=1", "node.centre=null"] : source;
+    });
 
     public static NodeOptions AddTo(NodeOptions options, FedActorsOptions given, IServiceProvider program)
     {

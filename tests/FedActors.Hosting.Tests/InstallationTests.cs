@@ -87,6 +87,14 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
     }
 
     [Fact]
+    public async Task The_same_job_and_loop_train_on_a_cluster()
+    {
+        Installation.RequireLibtorch();
+
+        await RunScriptAsync("own-loop", $"{FreePorts.Take()}");
+    }
+
+    [Fact]
     public async Task The_library_s_samples_do_what_their_page_shows()
     {
         Installation.RequireLibtorch();

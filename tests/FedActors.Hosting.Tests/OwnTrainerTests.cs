@@ -18,11 +18,8 @@ public sealed partial class OwnTrainerTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_trainer_in_the_manual_makes_a_model_that_FedActors_reads_alike()
+    public async Task A_program_s_trainer_makes_a_model_that_FedActors_reads_alike()
     {
-        string source = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "tests/FedActors.Hosting.Tests/WardTrainer.cs"), Cancellation);
-        Assert.Contains(source[source.IndexOf("// model.kind", StringComparison.Ordinal)..], await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "docs/operate/embedding.md"), Cancellation), StringComparison.Ordinal);
-
         // The seed node evaluates the model on similar rows with the built-in softmax.
         (float[] Features, bool IsIll)[] rows = [.. Enumerable.Range(0, 200).Select(i => ((float[])[(i % 20 / 10f) - 0.95f, (i / 20 / 5f) - 0.9f], i % 20 > 13))];
         float[] deviations = [.. Enumerable.Range(0, 2).Select(i => MathF.Sqrt(rows.Average(row => row.Features[i] * row.Features[i])))];

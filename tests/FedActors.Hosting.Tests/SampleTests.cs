@@ -7,6 +7,14 @@ namespace FedActors.Hosting.Tests;
 public sealed class SampleTests
 {
     [Fact]
+    public void The_README_quotes_the_single_file_sample()
+    {
+        string quoted = File.ReadAllText(Path.Combine(Checkout.Root, "README.md")).Split("```csharp\n")[1].Split("\n```")[0];
+
+        Assert.Empty(quoted.Split('\n').Except(File.ReadLines(Path.Combine(Checkout.Root, "samples", "Library", "autoencoder.cs"))));
+    }
+
+    [Fact]
     public void A_seed_hears_from_each_hospital_how_many_rows_it_has()
     {
         using var sample = new WatchedProcess(new ProcessStartInfo("dotnet", [BuiltProgram.PathOf("RowsByHospital")]));

@@ -84,6 +84,18 @@ internal static class LoopBench
                 adam.step();
             }
         }
+
+        // A run ends by scoring its model at each site.
+        using IDisposable untracked = no_grad();
+        foreach (Readings rows in data)
+        {
+            using var loader = utils.data.DataLoader(rows, 256, disposeDataset: false);
+            foreach (Dictionary<string, Tensor> batch in loader)
+            {
+                using var scope = NewDisposeScope();
+                nn.functional.mse_loss(net.call(batch["data"]), batch["data"]).item<float>();
+            }
+        }
     }
 
     private sealed class Reconstruct : TorchTrainer<AutoEncoder>
