@@ -9,9 +9,7 @@ public sealed class OwnLoopTests : LibraryTest
 {
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
 
-    public OwnLoopTests() => LoadLibtorch();
-
-    public static void LoadLibtorch()
+    public OwnLoopTests()
     {
         Installation.RequireLibtorch();
         TorchLibrary.LoadIfInstalled(LibtorchFolders.LibrariesIn(TorchProgram.FindLibraries()!));
