@@ -6,7 +6,9 @@ using static TorchSharp.torch;
 using static TorchSharp.torch.nn;
 
 var plants = new LocalFederation(
-    Site.From("north", Reading.Draw(seed: 1)), Site.From("south", Reading.Draw(seed: 2)), Site.From("east", Reading.Draw(seed: 3)));
+    Site.From("north", Reading.Draw(seed: 1)),
+    Site.From("south", Reading.Draw(seed: 2)),
+    Site.From("east", Reading.Draw(seed: 3)));
 RunResult result = await plants.RunAsync(Job.Train<Reconstruct>() with { Rounds = 20, LearningRate = 0.01 });
 
 FederatedModel detector = result.Model.WithModule<AutoEncoder>((net, rows) => (net.call(rows) - rows).square().mean([1]));

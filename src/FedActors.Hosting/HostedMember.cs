@@ -30,7 +30,8 @@ internal sealed class HostedMember(
         ProgramSetting[] settings = [.. ProgramSettings.Read(program)];
         try
         {
-            _terms = File.Exists(path) ? read(path, [.. settings.Select(setting => setting.Assignment), .. options.Settings], _scope.ServiceProvider, options) : null;
+            string[] assignments = [.. settings.Select(setting => setting.Assignment), .. options.Settings];
+            _terms = File.Exists(path) ? read(path, assignments, _scope.ServiceProvider, options) : null;
             _refusal = ($"no kit was found at {Path.GetDirectoryName(Path.GetFullPath(path))} ({file} is missing); create one "
                 + "with fedactors provision issue, or set FedActors:Kit to its directory.", HostExit.Refused);
         }

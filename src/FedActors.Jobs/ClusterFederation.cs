@@ -31,7 +31,9 @@ public sealed class ClusterFederation : IFederation, IAsyncDisposable
         string kit, ILogger? logger = null, CancellationToken cancellationToken = default) =>
         OwnThread.Run(() => Connect(kit, LoggedMessages.For(logger), cancellationToken));
 
-    /// <summary>Sends the job, with the assembly of your own network if it has one. It starts when earlier runs have ended.</summary>
+    /// <summary>
+    /// Sends the job, with the assembly of your own network if it has one. It starts when earlier runs have ended.
+    /// </summary>
     /// <inheritdoc/>
     public Task<Run> StartAsync(Job job, CancellationToken cancellationToken = default) => OwnThread.Run(() =>
     {

@@ -36,7 +36,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     private (string Name, RunJob Job) Compose(Cue[] cues)
     {
         List<string> causes = [.. ValidateSites()];
-        RehearsedSite[] nodes = [.. sites.Select(site => Collect(causes, () => ReadSite(site), $"{site.Name}: ")).OfType<RehearsedSite>()];
+        RehearsedSite[] nodes =
+            [.. sites.Select(site => Collect(causes, () => ReadSite(site), $"{site.Name}: ")).OfType<RehearsedSite>()];
         RunJob? complete = Collect(causes, () => Complete(nodes, cues));
         string? name = complete is null ? null : Collect(causes, () => ReadName(complete));
         return causes is [] ? (name!, complete!) : throw new InvalidJobException(causes);
@@ -64,7 +65,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             yield return "The federation has no site. Give it some, such as Site.From(\"north\", rows).";
         }
 
-        foreach ((string name, int count) in sites.CountBy(site => site.Name, StringComparer.OrdinalIgnoreCase).Where(each => each.Value > 1))
+        foreach ((string name, int count) in sites.CountBy(site => site.Name, StringComparer.OrdinalIgnoreCase)
+            .Where(each => each.Value > 1))
         {
             yield return $"{count} sites are named {name}. Give each site its own name.";
         }
@@ -108,7 +110,9 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             return "tables. For images, use Job.ClassifyImages";
         }
 
-        return HasOwnData && job.Network is null ? "tables. For a Dataset, use Job.Train with your own network" : null;
+        return HasOwnData && job.Network is null
+            ? "tables. For a TorchSharp data set, use Job.Train with your own network"
+            : null;
     }
 
     private int CountPresent() => sites.Count(site => !site.Cues.Any(cue => cue is { Kind: CueKind.Join, IsAtStart: false }));
@@ -157,7 +161,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             return settings;
         }
 
-        return [.. settings.Except([RunDefaults.BoundedWait, "run.deadline=auto"]), .. plan.IsStudy ? [] : (string[])[WaitForAll]];
+        IEnumerable<string> kept = settings.Except([RunDefaults.BoundedWait, "run.deadline=auto"]);
+        return plan.IsStudy ? [.. kept] : [.. kept, WaitForAll];
     }
 
     /// <summary>Reads all of the run's settings, so that an invalid one is found before the run starts.</summary>

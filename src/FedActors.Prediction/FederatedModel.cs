@@ -17,6 +17,8 @@ namespace FedActors;
 /// </example>
 public sealed class FederatedModel
 {
+    private const string DigestNote = "fedactors.digest";
+
     private readonly byte[] _content;
     private readonly ModelEngine _engine;
 
@@ -71,8 +73,13 @@ public sealed class FederatedModel
     /// <summary>Replaces the file atomically, so that a program which reloads it never sees half a model.</summary>
     public void Save(string path) => DurableFile.Replace(path, Save, isDurable: false);
 
-    /// <summary>Writes the model as a safetensors file, with all that a prediction needs.</summary>
-    public void Save(Stream destination) => destination.Write(_content);
+    /// <summary>Writes the model as a safetensors file, with all that a prediction needs and with its digest.</summary>
+    public void Save(Stream destination)
+    {
+        using var file = new MemoryStream(_content, writable: false);
+        Dictionary<string, string> notes = new(Saved.Notes) { [DigestNote] = Digest };
+        SafetensorsNotes.Rewrite(file, destination, notes, Saved.Path);
+    }
 
     /// <summary>Scores one row. A row that cannot be scored gets a <see cref="Prediction.Problem"/>.</summary>
     /// <exception cref="InvalidModelException">The type lacks a column, or the model needs a network.</exception>
@@ -113,7 +120,13 @@ public sealed class FederatedModel
     internal static FederatedModel FromBytes(byte[] content, string name) => ModelErrors.Translate(() =>
     {
         SavedModel saved = SavedModel.FromBytes(content, name);
-        return new FederatedModel(content, saved, ModelEngines.Create(saved));
+        var model = new FederatedModel(content, saved, ModelEngines.Create(saved));
+        if (saved.Notes.TryGetValue(DigestNote, out string? digest) && digest != model.Digest)
+        {
+            throw new InvalidModelException($"{name} is damaged: its tensors do not have the digest in its note {DigestNote}.");
+        }
+
+        return model;
     });
 
     internal FederatedModel WithEngine(ModelEngine engine) => new(_content, Saved, engine);

@@ -7,7 +7,9 @@ namespace FedActors;
 /// <summary>Registers models for dependency injection.</summary>
 public static class FederatedModelServices
 {
-    /// <summary>Registers a singleton <see cref="IFederatedModel{TRow}"/>, which reads its file when it is first resolved.</summary>
+    /// <summary>
+    /// Registers a singleton <see cref="IFederatedModel{TRow}"/>, which reads its file when it is first resolved.
+    /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="path">The model file.</param>
     /// <param name="reload">

@@ -92,13 +92,19 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
 
     private FederatedModel Read()
     {
-        FederatedModel next = _prepare(FederatedModel.Load(_path));
-        next.FindScorer<TRow>();
-        if (_current is not { } served)
+        var loaded = FederatedModel.Load(_path);
+        if (_current is { } served)
         {
-            return next;
+            RequireSameTask(loaded, served);
         }
 
+        FederatedModel next = _prepare(loaded);
+        next.FindScorer<TRow>();
+        return next;
+    }
+
+    private static void RequireSameTask(FederatedModel next, FederatedModel served)
+    {
         // A class may be added, as when a site has joined.
         bool hasSameKind = next.Classes.Count > 0 == served.Classes.Count > 0;
         if (next.Label != served.Label || !hasSameKind || served.Classes.Except(next.Classes).Any())
@@ -106,8 +112,6 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
             throw new InvalidModelException($"it predicts {Describe(next)}, but the application serves {Describe(served)}. "
                 + "Restart the application if that is intended.");
         }
-
-        return next;
     }
 
     private static string Describe(FederatedModel model) =>

@@ -20,12 +20,16 @@ public static class TorchExtensions
         /// Trains your own class without a label column: on all columns of the sites' tables, or on each site's own
         /// <c>Dataset</c>. A local run calls the class in this process. A cluster's sites receive its assembly for approval.
         /// </summary>
-        /// <typeparam name="TNetwork">A <see cref="TorchTrainer{TModule}"/>, or a <c>Module&lt;Tensor, Tensor&gt;</c>.</typeparam>
+        /// <typeparam name="TNetwork">
+        /// A <see cref="TorchTrainer{TModule}"/>, or a <c>Module&lt;Tensor, Tensor&gt;</c>.
+        /// </typeparam>
         /// <exception cref="InvalidJobException">The class is neither, or cannot be created.</exception>
         public static Job Train<TNetwork>() => Job.ForNetwork(new TorchNetwork(typeof(TNetwork)));
 
         /// <summary>Returns the job with your own class instead of the built-in model, for the same label.</summary>
-        /// <typeparam name="TNetwork">A <see cref="TorchTrainer{TModule}"/>, or a <c>Module&lt;Tensor, Tensor&gt;</c>.</typeparam>
+        /// <typeparam name="TNetwork">
+        /// A <see cref="TorchTrainer{TModule}"/>, or a <c>Module&lt;Tensor, Tensor&gt;</c>.
+        /// </typeparam>
         /// <exception cref="InvalidJobException">The class is neither, or cannot be created.</exception>
         public Job WithNetwork<TNetwork>() => job with { Network = new TorchNetwork(typeof(TNetwork)) };
     }

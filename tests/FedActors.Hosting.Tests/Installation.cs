@@ -37,7 +37,8 @@ public sealed class Installation : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        string[] projects = ["src/FedActors.Cli", "packages/Prediction", "packages/Hosting", "packages/Torch", "packages/Templates"];
+        string[] projects =
+            ["src/FedActors.Cli", "packages/Prediction", "packages/Hosting", "packages/Torch", "packages/Templates"];
         foreach (string project in projects)
         {
             await RunAsync("dotnet", "pack", "--no-build", "-c", BuiltProgram.Configuration, Path.Combine(Checkout.Root, project),

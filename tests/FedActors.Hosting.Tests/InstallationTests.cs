@@ -100,9 +100,11 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
         Installation.RequireLibtorch();
         string samples = Path.Combine(Checkout.Root, "samples", "Library");
         string page = File.ReadAllText(Path.Combine(samples, "README.md"))
-            .Replace("5081", $"{FreePorts.Take()}", StringComparison.Ordinal).Replace("5082", $"{FreePorts.Take()}", StringComparison.Ordinal);
+            .Replace("5081", $"{FreePorts.Take()}", StringComparison.Ordinal)
+            .Replace("5082", $"{FreePorts.Take()}", StringComparison.Ordinal);
 
-        string output = await installed.FollowAsync($"cp -r '{samples}/.' .\n{Tutorial.Script(page)}", "library", secondsMax: 1200);
+        string output =
+            await installed.FollowAsync($"cp -r '{samples}/.' .\n{Tutorial.Script(page)}", "library", secondsMax: 1200);
 
         Tutorial.Check(page, output);
     }
@@ -113,14 +115,16 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
         var federation = new LocalFederation(Library.Patient.DrawSites());
         Job[] jobs =
         [
-            Job.Classify("Outcome", ModelType.Dense) with { Rounds = 20 }, Job.Classify("Outcome", ModelType.Trees) with { Rounds = 20 },
+            Job.Classify("Outcome", ModelType.Dense) with { Rounds = 20 },
+            Job.Classify("Outcome", ModelType.Trees) with { Rounds = 20 },
             Job.Glm("Cost ~ log(Age)", GlmFamily.Gaussian),
         ];
         string folder = Directory.CreateDirectory(Path.Combine(installed.Folder, "serving")).FullName;
         List<string> expected = [];
         foreach ((int number, Job job) in jobs.Index())
         {
-            FederatedModel model = (await federation.RunAsync(job.With("data.columns", new[] { "Age", "Cost" }), TestContext.Current.CancellationToken)).Model;
+            FederatedModel model = (await federation.RunAsync(
+                job.With("data.columns", new[] { "Age", "Cost" }), TestContext.Current.CancellationToken)).Model;
             model.Save(Path.Combine(folder, $"{number}.safetensors"));
             expected.Add($"{model.Predict(new { Age = 80, Cost = 1100.5 })}");
         }

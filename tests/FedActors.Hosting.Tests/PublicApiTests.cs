@@ -6,7 +6,8 @@ namespace FedActors.Hosting.Tests;
 /// <summary>Checks that the public API changes only deliberately.</summary>
 public sealed class PublicApiTests
 {
-    private static readonly string[] Compiled = ["Hosting", "Jobs", "Prediction", "Cluster", "Actors", "Core", "Kernel", "Analyses"];
+    private static readonly string[] Compiled =
+        ["Hosting", "Jobs", "Prediction", "Cluster", "Actors", "Core", "Kernel", "Analyses"];
 
     // The projects whose output becomes the packages.
     private static readonly string[] Packed = ["FedActors.Hosting", "FedActors.Cli", "FedActors.Torch.Jobs"];

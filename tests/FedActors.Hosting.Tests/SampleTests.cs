@@ -11,7 +11,8 @@ public sealed class SampleTests
     {
         string quoted = File.ReadAllText(Path.Combine(Checkout.Root, "README.md")).Split("```csharp\n")[1].Split("\n```")[0];
 
-        Assert.Empty(quoted.Split('\n').Except(File.ReadLines(Path.Combine(Checkout.Root, "samples", "Library", "autoencoder.cs"))));
+        Assert.Empty(
+            quoted.Split('\n').Except(File.ReadLines(Path.Combine(Checkout.Root, "samples", "Library", "autoencoder.cs"))));
     }
 
     [Fact]

@@ -13,7 +13,8 @@ internal sealed record Loan(
         Loan DrawOne()
         {
             var loan = new Loan(
-                Next(), Next(), Next(), Next(), Next(), Next(), Next(), Next(), purposes[random.Next(4)], regions[random.Next(3)], false);
+                Next(), Next(), Next(), Next(), Next(), Next(), Next(), Next(), purposes[random.Next(4)], regions[random.Next(3)],
+                false);
             double margin = loan.Income - loan.Debt + (loan.Rate * loan.Term / 100) + (loan.Purpose == "car" ? 20 : 0);
             return loan with { Repaid = margin + Next() > 80 };
         }
@@ -21,5 +22,6 @@ internal sealed record Loan(
         return [.. Enumerable.Range(0, count).Select(_ => DrawOne())];
     }
 
-    public static Site[] DrawSites(int rows) => [.. Enumerable.Range(0, 3).Select(site => Site.From($"bank-{site}", Draw(site, rows)))];
+    public static Site[] DrawSites(int rows) =>
+        [.. Enumerable.Range(0, 3).Select(site => Site.From($"bank-{site}", Draw(site, rows)))];
 }

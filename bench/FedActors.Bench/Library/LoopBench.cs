@@ -27,7 +27,8 @@ internal static class LoopBench
 
         // The first pair compiles the code.
         pairs.RemoveAt(0);
-        double Median(Func<(double Bare, double Federated), double> figure) => pairs.Select(figure).Order().ElementAt(pairs.Count / 2);
+        double Median(Func<(double Bare, double Federated), double> figure) =>
+            pairs.Select(figure).Order().ElementAt(pairs.Count / 2);
         report.Peer($"bare TorchSharp: {rounds * Sites} tasks of {Rows / BatchRows} steps", Median(pair => pair.Bare), "s");
         report.Ours("own loop in a local federation", Median(pair => pair.Federated), "s");
         report.Ours("own loop, over bare TorchSharp", Median(pair => pair.Federated / pair.Bare), "times", atMost: 1.1);
@@ -67,7 +68,8 @@ internal static class LoopBench
     private static LocalFederation Create(Readings[] data) =>
         new(data.Select((rows, site) => Site.FromDataset($"site-{site}", rows))) { Logger = NullLogger.Instance };
 
-    private static void TrainFederated(Readings[] data, int rounds) => Create(data).RunAsync(Describe(rounds)).GetAwaiter().GetResult();
+    private static void TrainFederated(Readings[] data, int rounds) =>
+        Create(data).RunAsync(Describe(rounds)).GetAwaiter().GetResult();
 
     private static void TrainBare(Readings[] data, int rounds)
     {

@@ -7,7 +7,9 @@ using Microsoft.ML.OnnxRuntime;
 
 namespace FedActors.Bench.Library;
 
-/// <summary>Scores objects with <see cref="FederatedModel"/>, and with ONNX Runtime on the exported model. Both use one thread.</summary>
+/// <summary>
+/// Scores objects with <see cref="FederatedModel"/>, and with ONNX Runtime on the exported model. Both use one thread.
+/// </summary>
 internal static class ServingBench
 {
     private const int Rows = 10_000;
@@ -25,7 +27,8 @@ internal static class ServingBench
             Logger = NullLogger.Instance,
         };
         Job job = Job.Classify(nameof(Loan.Repaid), ModelType.Dense) with { Rounds = 10 };
-        double[] seconds = [.. Enumerable.Range(0, 6).Select(_ => Measure(() => federation.RunAsync(job).GetAwaiter().GetResult()))];
+        double[] seconds =
+            [.. Enumerable.Range(0, 6).Select(_ => Measure(() => federation.RunAsync(job).GetAwaiter().GetResult()))];
         report.Ours("a straggler, a dropout and a late joiner: first run", seconds[0], "s");
         report.Ours("the same when warm", seconds.Skip(1).Order().ElementAt(2), "s", atMost: 1);
     }
@@ -35,11 +38,13 @@ internal static class ServingBench
         var federation = new LocalFederation(Loan.DrawSites(rows: 3000)) { Logger = NullLogger.Instance };
         Job job = Job.Classify(nameof(Loan.Repaid), type) with { Rounds = rounds };
         FederatedModel model = federation.RunAsync(job).GetAwaiter().GetResult().Model;
-        byte[] exported = model.Saved.ReadTrees() is { } trees ? TreeOnnx.Write(trees) : OnnxExport.Write(model.Saved.ReadDense());
+        byte[] exported =
+            model.Saved.ReadTrees() is { } trees ? TreeOnnx.Write(trees) : OnnxExport.Write(model.Saved.ReadDense());
         using var peer = new OnnxPeer(exported);
         Loan[] rows = Loan.Draw(seed: 9, Rows);
 
-        double distance = model.PredictAll(rows).SelectMany(row => row.Scores).Zip(peer.Score(rows), (a, b) => Math.Abs(a - b)).Max();
+        double distance =
+            model.PredictAll(rows).SelectMany(row => row.Scores).Zip(peer.Score(rows), (a, b) => Math.Abs(a - b)).Max();
         report.Ours($"{name}: largest difference from ONNX Runtime", distance * 1e6, "millionths", atMost: 10);
         Race(report, $"{name}, one object", () => Array.ForEach(rows, row => model.Predict(row)),
             () => Array.ForEach(rows, row => peer.Score([row])));

@@ -23,7 +23,9 @@ using (IServiceScope scope = app.Services.CreateScope())
 }
 
 app.MapPost("/risk", (Admission admission, IFederatedModel<Admission> model) =>
-    model.Current is null ? Results.Problem("No model has been trained yet.", statusCode: 503) : Results.Ok(model.Predict(admission)));
+    model.Current is null
+        ? Results.Problem("No model has been trained yet.", statusCode: 503)
+        : Results.Ok(model.Predict(admission)));
 
 // Only the hospital that has an operator's kit can start runs. A real application would require authorization here.
 if (app.Configuration["OperatorKit"] is { } kit)

@@ -18,7 +18,8 @@ internal sealed class SavedModel
     {
         Path = path;
         _content = content;
-        ModelCard card = ModelCard.Read(Read(SafetensorsReader.ReadNotes), path);
+        Notes = Read(SafetensorsReader.ReadNotes);
+        ModelCard card = ModelCard.Read(Notes, path);
         if (schemaFile is not null)
         {
             _givenCard = ModelCard.ReadJson(File.ReadAllText(InputFile.Require("--schema", schemaFile)), schemaFile);
@@ -30,6 +31,9 @@ internal sealed class SavedModel
     public string Path { get; }
 
     public ModelCard Card { get; }
+
+    /// <summary>The metadata of the safetensors file.</summary>
+    public IReadOnlyDictionary<string, string> Notes { get; }
 
     /// <summary>Reads a model's card, but not yet its tensors.</summary>
     /// <param name="path">A model file, or the directory of a run.</param>

@@ -70,7 +70,8 @@ internal static class RunRules
                 $"found {name}, but with privacy.mechanism = central, the accounting requires every site to be sampled in secret "
                 + "with the same probability; set selection.name = auto.");
         rules.With(SettingRules.Asynchronous, run.Versions is not null)
-            .Refuse("selection.name other than auto or uniform", isOwn || kind is not (SelectionKind.Auto or SelectionKind.Uniform),
+            .Refuse("selection.name other than auto or uniform",
+                isOwn || kind is not (SelectionKind.Auto or SelectionKind.Uniform),
                 $"found {name}, but with run.mode other than rounds, a site gets a new task as soon as it is free, so there is "
                 + "no cohort to choose; set selection.name = uniform.");
         rules.With("Secure aggregation or differential privacy", run.WithholdsLosses)

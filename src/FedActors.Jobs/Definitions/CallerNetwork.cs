@@ -23,5 +23,6 @@ internal abstract class CallerNetwork(Type type)
     }
 
     /// <summary>Returns the trainer of one run in this process.</summary>
-    public abstract CallerProgram CreateProgram(IReadOnlyList<Site> sites, int threads, UserFailure failure, MessageSink messages);
+    public abstract CallerProgram CreateProgram(
+        IReadOnlyList<Site> sites, int threads, UserFailure failure, MessageSink messages);
 }

@@ -77,7 +77,8 @@ public sealed record Job
 
     /// <summary>Estimates survival curves.</summary>
     /// <inheritdoc cref="Cox"/>
-    public static Job KaplanMeier(string formula) => new(new RunJob { Analysis = "kaplan-meier", Formula = RequireText(formula) });
+    public static Job KaplanMeier(string formula) =>
+        new(new RunJob { Analysis = "kaplan-meier", Formula = RequireText(formula) });
 
     /// <summary>Summarises each column over all sites.</summary>
     public static Job Describe() => new(new RunJob { Analysis = JobSettings.Describe });

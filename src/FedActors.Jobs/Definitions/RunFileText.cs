@@ -21,7 +21,8 @@ internal static class RunFileText
         // The file may be saved anywhere, so its paths are absolute.
         string include = translated.File is { } file ? $"include required({HoconText.Quoted(file)})\n" : "";
         string[] assembly = translated.Network is { } network ? [SettingText.Format("model.assembly", network.File)] : [];
-        IEnumerable<string> others = settings.Where(setting => assembly is [] || SettingText.ReadName(setting) != "model.assembly");
+        IEnumerable<string> others =
+            settings.Where(setting => assembly is [] || SettingText.ReadName(setting) != "model.assembly");
         return include + HoconText.Lines([.. others, .. assembly]);
     }
 }

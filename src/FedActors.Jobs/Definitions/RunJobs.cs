@@ -47,7 +47,8 @@ internal static class RunJobs
             definition = definition with { Label = DataRequest.NoLabel, IsRegression = true };
         }
 
-        return definition with { IsMasked = job.Masked, Overrides = new() { Settings = [.. settings, .. typed, .. job.Settings] } };
+        string[] all = [.. settings, .. typed, .. job.Settings];
+        return definition with { IsMasked = job.Masked, Overrides = new() { Settings = all } };
     }
 
     /// <summary>Returns all that a job states, as <c>path=value</c>, without the defaults and what is in its file.</summary>
@@ -102,7 +103,7 @@ internal static class RunJobs
 
         if (hasOwnData && !PredictsNoColumn(job))
         {
-            yield return $"A Dataset has its own labels. Use Job.Train<{network.Type.Name}>() for sites with a Dataset.";
+            yield return $"A data set has its own labels. Use Job.Train<{network.Type.Name}>() for sites with a data set.";
         }
     }
 }

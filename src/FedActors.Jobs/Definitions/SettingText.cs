@@ -27,7 +27,8 @@ internal static partial class SettingText
             nameof(value)),
     };
 
-    private static string FormatEntry(IDictionary section, object key) => $"{HoconText.Quoted($"{key}")}={FormatValue(section[key])}";
+    private static string FormatEntry(IDictionary section, object key) =>
+        $"{HoconText.Quoted($"{key}")}={FormatValue(section[key])}";
 
     [GeneratedRegex(@"^[\w-]+(\.[\w-]+)*\z")]
     private static partial Regex PathPattern();

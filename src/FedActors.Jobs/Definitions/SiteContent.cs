@@ -18,6 +18,6 @@ internal abstract record SiteContent
     /// <summary>Examples that only the job's <see cref="CallerNetwork"/> can read.</summary>
     public sealed record Tensors(object Examples) : SiteContent
     {
-        public override string Kind => "a Dataset";
+        public override string Kind => "a TorchSharp data set";
     }
 }

@@ -14,7 +14,8 @@ internal static class SiteNodes
         ["data.",  "node.policy.cell-min", "node.policy.cohort-min", "node.policy.permissions"];
 
     /// <summary>The settings under which a node reads a program's rows, relative to a <c>data</c> section.</summary>
-    public static IReadOnlyList<string> ProgramSource { get; } = ["source=sql", "sql.driver=host", "sql.query=\"(the program's rows)\""];
+    public static IReadOnlyList<string> ProgramSource { get; } =
+        ["source=sql", "sql.driver=host", "sql.query=\"(the program's rows)\""];
 
     public static IEnumerable<string> Validate(Site site) =>
         from name in site.Settings.Select(SettingText.ReadName)
@@ -27,7 +28,8 @@ internal static class SiteNodes
     {
         string[] source = site.Content switch
         {
-            SiteContent.Files { AreImages: true } images => ["source=pictures", SettingText.Format("pictures.directory", images.Path)],
+            SiteContent.Files { AreImages: true } images =>
+                ["source=pictures", SettingText.Format("pictures.directory", images.Path)],
             SiteContent.Files file => ["source=csv", SettingText.Format("csv.file", file.Path)],
             SiteContent.Table => [.. ProgramSource],
             _ => ["source=none", "centres=1"],

@@ -15,7 +15,9 @@ namespace FedActors;
 /// </example>
 public interface ISiteSelection
 {
-    /// <summary>Returns the sites to ask, the preferred ones first. Keep no state, because another seed node may take over.</summary>
+    /// <summary>
+    /// Returns the sites to ask, the preferred ones first. Keep no state, because another seed node may take over.
+    /// </summary>
     /// <param name="present">The sites that can take a task.</param>
     /// <param name="round">The round, from 1.</param>
     /// <param name="random">Is seeded by the run and the round, so that the choice can be repeated.</param>

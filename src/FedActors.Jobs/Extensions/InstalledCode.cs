@@ -29,7 +29,8 @@ internal sealed record InstalledCode(
     public StrategyCatalogue ToCatalogue(Action<Exception>? failed = null, Func<ClientId, string>? nameOf = null)
     {
         StrategyCatalogue catalogue = Strategies.Aggregate(
-            StrategyCatalogue.BuiltIn, (others, type) => StrategyAssembly.Add(others, type, NameStrategy(type), type.Name, failed));
+            StrategyCatalogue.BuiltIn,
+            (others, type) => StrategyAssembly.Add(others, type, NameStrategy(type), type.Name, failed));
         return catalogue with
         {
             Selections = [.. Selections.Select(selection => new UserSelection(selection, failed).Describe(nameOf))],

@@ -14,12 +14,14 @@ internal sealed class UserSelection(ISiteSelection selection, Action<Exception>?
     private int[] Choose(int[] candidates, CohortDraw draw, Func<ClientId, string> nameOf)
     {
         Candidate[] present = [.. candidates.Select(site => new Candidate(
-            nameOf(new ClientId(site)), draw.ExamplesOf(new ClientId(site)), draw.Known.Of(site).Counted, draw.Known.Of(site).Loss))];
+            nameOf(new ClientId(site)), draw.ExamplesOf(new ClientId(site)), draw.Known.Of(site).Counted,
+            draw.Known.Of(site).Loss))];
         Dictionary<string, int> numbers = present.Zip(candidates).ToDictionary(each => each.First.Name, each => each.Second);
         string[] chosen = Ask(present, draw);
         if (chosen.FirstOrDefault(name => !numbers.ContainsKey(name)) is { } absent)
         {
-            throw new StrategyFailedException(_name, $"Select returned {absent}, which is not among the sites that it was given.");
+            throw new StrategyFailedException(
+                _name, $"Select returned {absent}, which is not among the sites that it was given.");
         }
 
         return [.. chosen.Distinct().Select(name => numbers[name])];

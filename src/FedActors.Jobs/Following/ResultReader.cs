@@ -70,7 +70,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
 
     private static Dictionary<string, Score> CollectScores(Evidence found)
     {
-        Dictionary<string, Score> scores = [];
+        Dictionary<string, Score> scores = new(StringComparer.OrdinalIgnoreCase);
         foreach (SummaryScore score in found.Summary?.Scores ?? [])
         {
             scores[SettingType.Kebab(score.Metric)] = new Score(score.Estimate, score.Lower, score.Upper, score.Constant);
@@ -125,7 +125,8 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         {
             return (FederatedModel.FromBytes(handle.ReadModel(cancellation), $"the model of run {ended.Run}"), "");
         }
-        catch (Exception error) when (error is UsageException or InvalidModelException or ProblemException { Problem.Retryable: false })
+        catch (Exception error)
+            when (error is UsageException or InvalidModelException or ProblemException { Problem.Retryable: false })
         {
             return (null, error.Message);
         }

@@ -20,7 +20,8 @@ internal static class JobErrors
     {
         HoconException settings => new InvalidJobException([.. settings.All.Select(Describe)], error),
         UsageException => new InvalidJobException([error.Message], error),
-        ProblemException { Problem: { Reason: Reasons.BadSettings, Detail: var detail } } => new InvalidJobException([detail], error),
+        ProblemException { Problem: { Reason: Reasons.BadSettings, Detail: var detail } } =>
+            new InvalidJobException([detail], error),
         ProblemException or NoSeedException => new ClusterException(error.Message, error),
         MalformedInputException or RunEndedException or TrainerException => new RunFailedException(error.Message, error),
         _ => null,

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace FedActors;
 
 /// <summary>What a run has produced.</summary>
@@ -24,6 +26,12 @@ public sealed class RunResult
     /// <summary>The trained or fitted model.</summary>
     /// <exception cref="InvalidOperationException">The run has no model, or several.</exception>
     public FederatedModel Model => _model ?? throw new InvalidOperationException(_whyNoModel);
+
+    /// <summary>
+    /// The round after which the model was taken. Automatic training keeps the model with the best validation loss, which
+    /// need not be the last. Null if the run has no network.
+    /// </summary>
+    public int? ModelRound => _model?.Saved.Card.Round;
 
     /// <summary>
     /// The model's scores on the test rows of all sites, by name: <c>accuracy</c>, <c>auc</c>, <c>average-precision</c>,
@@ -64,7 +72,13 @@ public enum RunEnding
 /// <param name="Lower">The lower end of its 95 % confidence interval, if it has one.</param>
 /// <param name="Upper">The upper end of that interval.</param>
 /// <param name="Constant">The score of the best constant prediction, if it is known.</param>
-public sealed record Score(double Value, double? Lower = null, double? Upper = null, double? Constant = null);
+public sealed record Score(double Value, double? Lower = null, double? Upper = null, double? Constant = null)
+{
+    /// <summary>Returns the score, and its interval if it has one.</summary>
+    public override string ToString() => Lower is null
+        ? string.Create(CultureInfo.InvariantCulture, $"{Value:G4}")
+        : string.Create(CultureInfo.InvariantCulture, $"{Value:G4} ({Lower:G4} to {Upper:G4})");
+}
 
 /// <summary>A warning about a run.</summary>
 /// <param name="Kind">A name for the kind of warning, such as <c>site-left-out</c>, for a test to assert on.</param>

@@ -20,7 +20,9 @@ internal sealed class UserFailure
         }
     }
 
-    /// <summary>Performs an operation. If the user's code has failed meanwhile, that is thrown instead of its consequence.</summary>
+    /// <summary>
+    /// Performs an operation. If the user's code has failed meanwhile, that is thrown instead of its consequence.
+    /// </summary>
     public T Translate<T>(Func<T> operation)
     {
         T result;

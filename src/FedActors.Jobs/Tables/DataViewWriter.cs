@@ -46,7 +46,8 @@ internal sealed class DataViewWriter
     }
 
     // A key is an index into one site's own list of values, so it means something else at each site.
-    private static bool IsScalar(DataViewType type) => type is PrimitiveDataViewType and not (KeyDataViewType or RowIdDataViewType);
+    private static bool IsScalar(DataViewType type) =>
+        type is PrimitiveDataViewType and not (KeyDataViewType or RowIdDataViewType);
 
     private static bool IsFloats(DataViewType type) =>
         type is VectorDataViewType { IsKnownSize: true } vector && vector.ItemType == NumberDataViewType.Single;

@@ -71,7 +71,8 @@ internal sealed class NetworkEngine(string name, Schema? schema, Func<IFeatureSc
 
     private sealed class Echo : IFeatureScorer
     {
-        public double[] Score(ReadOnlySpan<float> features, int rows) => Array.ConvertAll(features.ToArray(), each => (double)each);
+        public double[] Score(ReadOnlySpan<float> features, int rows) =>
+            Array.ConvertAll(features.ToArray(), each => (double)each);
     }
 
     /// <summary>Has the buffers of one thread.</summary>

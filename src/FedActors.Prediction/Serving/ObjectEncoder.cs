@@ -12,7 +12,8 @@ internal sealed class ObjectEncoder<TRow>
     {
         TableOptions options = new TableOptions().By(schema);
         var missing = new Cells(options.MissingWords);
-        ColumnEncoder[] columns = [.. schema.Columns.Select((column, at) => new ColumnEncoder(at, column, new(), missing, options))];
+        ColumnEncoder[] columns =
+            [.. schema.Columns.Select((column, at) => new ColumnEncoder(at, column, new(), missing, options))];
         _cells = new ObjectRow(binding) { Source = ObjectColumn.NameType(typeof(TRow)) };
         _gaps = new RowGaps(columns, keepsMissing, mayFill: true);
         _encoder = new FeatureEncoder(columns, _gaps.MayFill);

@@ -18,7 +18,8 @@ internal sealed class ObjectTable<TRow>
         {
             string[] inputs =
             [
-                .. derived.Where(each => each.Name == column).SelectMany(each => each.Expression.Columns).Select(each => each.Text),
+                .. derived.Where(each => each.Name == column).SelectMany(each => each.Expression.Columns)
+                .Select(each => each.Text),
             ];
             bool bringsResult = RowBinding<TRow>.Has(column) && !inputs.All(RowBinding<TRow>.Has);
             return inputs is [] || bringsResult ? [column] : inputs;

@@ -32,7 +32,8 @@ internal sealed class RowBinding<TRow>
         List<string> causes = [];
         if (missing is not [])
         {
-            causes.Add($"{ObjectColumn.NameType(typeof(TRow))} has no property for {Cells.List(missing)}. Add one, or name it with [Column].");
+            causes.Add($"{ObjectColumn.NameType(typeof(TRow))} has no property for {Cells.List(missing)}. "
+                + "Add one, or name it with [Column].");
         }
 
         if (typeof(TRow).IsAssignableTo(typeof(System.Collections.IEnumerable)))

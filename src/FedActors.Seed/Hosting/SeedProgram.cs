@@ -74,7 +74,8 @@ internal static class SeedProgram
     {
         ConfigSection root = ConfigurationLoader.Load(file, settings);
         return SeedReader.Read(SeedReader.DescribesRun(root)
-            ? ConfigurationLoader.RequireData(root, "source = declared, declared { features = 12, classes = 2 }") : root, installed);
+            ? ConfigurationLoader.RequireData(root, "source = declared, declared { features = 12, classes = 2 }") : root,
+            installed);
     }
 
     /// <param name="actors">The host program's actors, or null.</param>

@@ -18,7 +18,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
 
         // Sites evaluate a round's model during the next round, or after the run's last round.
         IReadOnlyList<RoundRecord> records = runs.Journal().Read(run, from, countMax + 1);
-        Dictionary<ClientId, string> names = runs.Store.Sites.All().ToDictionary(each => each.Site.Client, each => each.Site.Name);
+        Dictionary<ClientId, string> names =
+            runs.Store.Sites.All().ToDictionary(each => each.Site.Client, each => each.Site.Name);
         return [.. records.Take(countMax).Select((record, at) => RoundRow.Of(record) with
         {
             Sites = RoundSites.List(record, site => names.GetValueOrDefault(site) ?? $"site {site.Value}"),

@@ -30,7 +30,8 @@ internal sealed class AggregatorHost
         if (run.Selection.Own is { } own)
         {
             // The steps that agree on columns and pool scores ask all sites.
-            run = run with { Selection = run.Selection with { Own = options.IsMain ? own with { NameOf = options.NameOf } : null } };
+            var named = options.IsMain ? own with { NameOf = options.NameOf } : null;
+            run = run with { Selection = run.Selection with { Own = named } };
         }
 
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);

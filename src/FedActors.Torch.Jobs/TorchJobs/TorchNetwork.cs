@@ -31,7 +31,8 @@ internal sealed class TorchNetwork : CallerNetwork
 
     public override CallerProgram CreateProgram(IReadOnlyList<Site> sites, int threads, UserFailure failure, MessageSink messages)
     {
-        OwnExamples[] given = [.. sites.Select(site => site.Content).OfType<SiteContent.Tensors>().Select(each => (OwnExamples)each.Examples)];
+        OwnExamples[] given =
+            [.. sites.Select(site => site.Content).OfType<SiteContent.Tensors>().Select(each => (OwnExamples)each.Examples)];
         NetworkTrainer Create(string device) => new(NetworkSource.Of(() => Type), device)
         {
             GivenSites = given is [] ? null : given,
@@ -56,6 +57,8 @@ internal sealed class TorchNetwork : CallerNetwork
             return FindCause(inner);
         }
 
-        return isOfTrainer || error is TrainerException or ShareableException ? new RunFailedException(error.Message, error) : error;
+        return isOfTrainer || error is TrainerException or ShareableException
+            ? new RunFailedException(error.Message, error)
+            : error;
     }
 }

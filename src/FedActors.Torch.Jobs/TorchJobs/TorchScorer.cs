@@ -26,15 +26,22 @@ internal sealed class TorchScorer(TrainedNetwork network, Schema? schema, Func<T
 
     public static FederatedModel Attach(FederatedModel model, TrainedNetwork network, Func<Tensor, Tensor>? score)
     {
+        if (score is null && model.Schema?.Label.Name == DataRequest.NoLabel)
+        {
+            throw new InvalidModelException("The model has no label, so its outputs have no known meaning. Give WithModule a "
+                + "function that scores the rows, such as (net, rows) => net.call(rows).");
+        }
+
         var scorer = new TorchScorer(network, model.Schema, score);
-        var engine = new NetworkEngine(model.Saved.Path, model.Schema, () => scorer) { Classes = score is null ? model.Classes : [] };
+        var engine =
+            new NetworkEngine(model.Saved.Path, model.Schema, () => scorer) { Classes = score is null ? model.Classes : [] };
         return model.WithEngine(engine);
     }
 
     public double[] Score(ReadOnlySpan<float> features, int rows)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        if (score is null && schema!.Label.Name != DataRequest.NoLabel)
+        if (score is null)
         {
             return network.Score(features.ToArray(), rows);
         }
@@ -42,10 +49,11 @@ internal sealed class TorchScorer(TrainedNetwork network, Schema? schema, Func<T
         using IDisposable untracked = no_grad();
         using var scope = NewDisposeScope();
         long[] shape = schema!.Picture is { } picture ? [rows, picture.Channels, picture.Height, picture.Width] : [rows, -1];
-        Tensor scores = (score ?? network.Run)(tensor(features.ToArray()).view(shape));
+        Tensor scores = score(tensor(features.ToArray()).view(shape));
         if (scores.shape is not [var count, ..] || count != rows)
         {
-            throw new InvalidModelException($"The scores of {rows} rows have the shape [{InvariantText.Join(", ", scores.shape)}]; "
+            throw new InvalidModelException(
+                $"The scores of {rows} rows have the shape [{InvariantText.Join(", ", scores.shape)}]; "
                 + "expected one or more numbers for each row. Take a mean over dimension 1, not over the whole batch.");
         }
 
@@ -56,5 +64,6 @@ internal sealed class TorchScorer(TrainedNetwork network, Schema? schema, Func<T
 /// <summary><see cref="ModelEngines"/> creates this by its name.</summary>
 internal sealed class BuiltInNetworks : INetworkLoader
 {
-    public IFeatureScorer Load(SavedModel model) => new TorchScorer(TorchScorer.Load(model, source: null), model.Card.Schema, score: null);
+    public IFeatureScorer Load(SavedModel model) =>
+        new TorchScorer(TorchScorer.Load(model, source: null), model.Card.Schema, score: null);
 }

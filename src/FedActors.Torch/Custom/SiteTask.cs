@@ -3,7 +3,9 @@ using static TorchSharp.torch;
 
 namespace FedActors;
 
-/// <summary>One site's task for a <see cref="TorchTrainer{TModule}"/>: its examples, its settings, and where it reports.</summary>
+/// <summary>
+/// One site's task for a <see cref="TorchTrainer{TModule}"/>: its examples, its settings, and where it reports.
+/// </summary>
 public abstract class SiteTask
 {
     private protected SiteTask()

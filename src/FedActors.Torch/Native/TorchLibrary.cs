@@ -25,7 +25,9 @@ internal static partial class TorchLibrary
         }
     }
 
-    /// <summary>Prefers the program's own libraries, as from TorchSharp-cpu, because a process can load only one libtorch.</summary>
+    /// <summary>
+    /// Prefers the program's own libraries, as from TorchSharp-cpu, because a process can load only one libtorch.
+    /// </summary>
     /// <param name="installed">The folder of the libraries; null to look for it.</param>
     public static bool LoadIfInstalled(string? installed = null)
     {

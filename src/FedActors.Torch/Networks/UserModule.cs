@@ -6,7 +6,9 @@ namespace FedActors.Torch.Networks;
 /// <summary>Loads and creates a user's network or training loop.</summary>
 internal static class UserModule
 {
-    /// <summary>Returns the class with the given name. Without a name, it is the only training loop, or the only module.</summary>
+    /// <summary>
+    /// Returns the class with the given name. Without a name, it is the only training loop, or the only module.
+    /// </summary>
     /// <exception cref="ArgumentException">There is no such class.</exception>
     public static Type Find(string path, string? name)
     {

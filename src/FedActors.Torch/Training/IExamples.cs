@@ -40,6 +40,9 @@ internal sealed class SentExamples(TrainerMessage.Examples about, float[] featur
     /// <summary>The shape in which a user's loop gets each example; null for a flat row.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
+    /// <summary>Whether a user's loop gets only the features.</summary>
+    public bool HasNoLabel { get; init; }
+
     /// <summary>Returns four distinct examples of zeros and ones, which are also valid indices of an embedding.</summary>
     public static SentExamples Sample(TrainerMessage.Start start)
     {
@@ -59,6 +62,11 @@ internal sealed class SentExamples(TrainerMessage.Examples about, float[] featur
         if (Picture is [var channels, var height, var width])
         {
             inputs = inputs.view(-1, channels, height, width);
+        }
+
+        if (HasNoLabel)
+        {
+            return new() { [NamedExamples.Inputs] = scope.MoveToOuter(inputs) };
         }
 
         scope.MoveToOuter(inputs, targets);
@@ -91,7 +99,7 @@ internal sealed class CustomExamples(utils.data.Dataset<IList<Tensor>> set) : IE
         if (items.Any(item => item.Count is 0 or > 2))
         {
             throw new ShareableException("each item of the data set must have an input, and may have a target. For more "
-                + "tensors, use a Dataset whose items are dictionaries");
+                + "tensors, use a data set whose items are dictionaries");
         }
 
         return keys.Take(items[0].Count).Index()

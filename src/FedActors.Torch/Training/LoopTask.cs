@@ -2,7 +2,9 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>What training and evaluation by a user's loop have in common: batches in dispose scopes, and pooled metrics.</summary>
+/// <summary>
+/// What training and evaluation by a user's loop have in common: batches in dispose scopes, and pooled metrics.
+/// </summary>
 internal abstract class LoopTask(Network network, IExamples examples) : SiteTask
 {
     private readonly Dictionary<string, NamedMetric> _metrics = [];

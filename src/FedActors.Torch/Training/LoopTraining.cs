@@ -65,7 +65,7 @@ internal sealed class LoopTraining(
     }
 
     /// <summary>Runs the loop, and writes the trained model to the result.</summary>
-    public TrainerMessage.Trained Run(TorchTrainer trainer, Span<float> result)
+    public TrainerMessage.Trained Run(TorchTrainer trainer, ReadOnlySpan<float> received, Span<float> result)
     {
         try
         {
@@ -78,6 +78,11 @@ internal sealed class LoopTraining(
 
         RequireUsed(trainer.GetType().Name);
         tensors.Save(result);
+        if (!HasChanged(received, result))
+        {
+            Warn($"{trainer.GetType().Name}.Train has changed no weight. Check that it calls its optimiser's step()");
+        }
+
         return new TrainerMessage.Trained(Examples.Count, turn.Steps, FindMean(Loss))
         {
             Metrics = ValidMetrics.Where(metric => metric.Name != Loss).OrNull(),
@@ -86,6 +91,20 @@ internal sealed class LoopTraining(
     }
 
     private static bool IsEmpty(Tensor? gradient) => gradient is null || gradient.count_nonzero().ToInt64() == 0;
+
+    private bool HasChanged(ReadOnlySpan<float> received, ReadOnlySpan<float> result)
+    {
+        foreach ((Tensor parameter, int start) in tensors.Trained)
+        {
+            int length = (int)parameter.numel();
+            if (!received.Slice(start, length).SequenceEqual(result.Slice(start, length)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private bool FinishStep()
     {

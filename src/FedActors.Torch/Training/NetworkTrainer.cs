@@ -11,6 +11,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
     private readonly Dictionary<int, OwnExamples> _sites = [];
     private readonly HashSet<string> _warnings = [];
     private IReadOnlyList<int>? _picture;
+    private bool _hasNoLabel;
     private IExamples? _sample;
     private bool? _needsTwoRows;
 
@@ -41,7 +42,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             random.manual_seed(start.Seed);
             Network = source.Create(start, context, chosen);
             _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start, context);
-            _picture = start.Picture;
+            (_picture, _hasNoLabel) = (start.Picture, start.HasNoLabel == true);
             Tensors = new NetworkTensors(Network.Module);
             var first = new float[Tensors.Length];
             Tensors.Save(first);
@@ -77,7 +78,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
 
-        _sets[about.Set] = new SentExamples(about, features, answers) { Picture = _picture };
+        _sets[about.Set] = new SentExamples(about, features, answers) { Picture = _picture, HasNoLabel = _hasNoLabel };
     }
 
     public TrainerMessage.Trained Train(
@@ -91,7 +92,8 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             BeginTask(task, model);
             GradientTerms? terms = CreateTerms(task, anchor, correction);
             task = task with { Site = NameSite(task.Centre, task.Site) };
-            return new LoopTraining(Network, Tensors, examples, task, turn) { Terms = terms, Warn = Warn }.Run(loop, result);
+            return new LoopTraining(Network, Tensors, examples, task, turn) { Terms = terms, Warn = Warn }
+                .Run(loop, model, result);
         }
 
         CustomTraining.Require(Network.Module, task);
@@ -265,7 +267,8 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
 
     private string? PrivacyFlaw() =>
         Network.Device.type != DeviceType.CPU ? "they are computed on the CPU, so they need training.device = cpu"
-        : Network.Module is ICustomLoss or ICustomOptimizer || Network.Loop is not null || _sites.Count > 0 ? "it has its own loss, optimizer or data"
+        : Network.Module is ICustomLoss or ICustomOptimizer || Network.Loop is not null || _sites.Count > 0
+            ? "it has its own loss, optimizer or data"
         : ClippedGradients.FlawOf(Network, Tensors, () => Probe.OutputOf(Network, 0, 1))
             ?? (Network.MixesRows ? "it mixes the examples of a batch" : null);
 }

@@ -14,7 +14,8 @@ public sealed class ClusterTests : LibraryTest
         await using var federation = new Federation(seedRun: "", nodeRun: "node.policy.cell-min-scope = all-sites\n");
         await federation.SeedAsync(seed => seed.AddStrategy<Damped>().AddSelection(new LeastUsed(2)).AddRule(new MiddleValue()));
         await StartNodesAsync(federation, (node, rows) => node.AddRows(Rows.From(rows)).AddStrategy<Damped>());
-        await using ClusterFederation cluster = await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
+        await using ClusterFederation cluster =
+            await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
         Job[] jobs =
         [
             Fixed, Fixed.WithStrategy<Damped>().WithSelection(new LeastUsed(2)), Fixed.WithRule(new MiddleValue()),
@@ -35,7 +36,8 @@ public sealed class ClusterTests : LibraryTest
             Assert.InRange(Predict(local).Zip(Predict(remote), (first, second) => Math.Abs(first - second)).Average(), 0, 0.05);
         }
 
-        var missing = await Assert.ThrowsAsync<InvalidJobException>(() => cluster.StartAsync(Fixed.WithSelection(new Broken()), Cancellation));
+        var missing = await Assert.ThrowsAsync<InvalidJobException>(
+            () => cluster.StartAsync(Fixed.WithSelection(new Broken()), Cancellation));
         Assert.Contains("AddSelection", missing.Message);
         await Assert.ThrowsAsync<ClusterException>(() => cluster.AttachAsync("unknown", Cancellation));
     }
@@ -46,7 +48,8 @@ public sealed class ClusterTests : LibraryTest
         await using var federation = new Federation(seedRun: "", nodeRun: "");
         IHost seed = await federation.SeedAsync(_ => { });
         await StartNodesAsync(federation, (node, rows) => node.AddRows(Rows.From(rows)));
-        await using ClusterFederation cluster = await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
+        await using ClusterFederation cluster =
+            await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
         await using Run run = await cluster.StartAsync(Fixed with { Rounds = 100_000 }, Cancellation);
         await run.RoundsAsync(Cancellation).FirstAsync(Cancellation);
 
@@ -58,7 +61,8 @@ public sealed class ClusterTests : LibraryTest
         RunResult result = await run.GetResultAsync(Cancellation);
         Assert.Equal(Enumerable.Range(1, result.Rounds.Count), result.Rounds.Select(round => round.Number));
         await using Run again = await cluster.AttachAsync(run.Name, Cancellation);
-        Assert.Equal((RunEnding.Stopped, result.Model.Digest), (result.Ending, (await again.GetResultAsync(Cancellation)).Model.Digest));
+        Assert.Equal(
+            (RunEnding.Stopped, result.Model.Digest), (result.Ending, (await again.GetResultAsync(Cancellation)).Model.Digest));
     }
 
     [Fact]
@@ -70,12 +74,14 @@ public sealed class ClusterTests : LibraryTest
         await StartNodesAsync(
             federation, (node, rows) => node.AddRows((Records records) => records.Read(rows), dataSet: "ward"),
             services => services.AddScoped(_ => new Records(scopes)));
-        await using ClusterFederation cluster = await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
+        await using ClusterFederation cluster =
+            await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
         Job job = Fixed.With("data.set", "ward");
 
         await cluster.RunAsync(job with { Name = "allowed" }, Cancellation);
         var refused = await Assert.ThrowsAsync<RunFailedException>(
-            () => cluster.RunAsync(job.With("data.where", "Age + 1 > Cost").With("run.wait-max", "1s") with { Name = "refused" }, Cancellation));
+            () => cluster.RunAsync(
+                job.With("data.where", "Age + 1 > Cost").With("run.wait-max", "1s") with { Name = "refused" }, Cancellation));
         var broken = await Assert.ThrowsAsync<RunFailedException>(
             () => cluster.RunAsync(job.WithSelection(new Broken()) with { Name = "broken" }, Cancellation));
 
@@ -89,7 +95,8 @@ public sealed class ClusterTests : LibraryTest
     public async Task A_missing_kit_is_a_cluster_exception() =>
         await Assert.ThrowsAsync<ClusterException>(() => ClusterFederation.ConnectAsync(PathOf("none"), Log, Cancellation));
 
-    private static IEnumerable<double> Predict(RunResult result) => result.Model.PredictAll(Patient.Draw(9)).Select(row => row.Scores[0]);
+    private static IEnumerable<double> Predict(RunResult result) =>
+        result.Model.PredictAll(Patient.Draw(9)).Select(row => row.Scores[0]);
 
     private static async Task StartNodesAsync(
         Federation federation, Action<FedActorsOptions, List<Patient>> configure, Action<IServiceCollection>? add = null)

@@ -12,7 +12,8 @@ public sealed class JobTests : LibraryTest
     [InlineData(ModelType.Trees, true)]
     public async Task A_job_with_defaults_learns_and_warns_of_no_setting(ModelType model, bool isSimulated)
     {
-        RunResult result = await Create(isSimulated, Patient.DrawSites(400)).RunAsync(Job.Classify("Outcome", model), Cancellation);
+        RunResult result =
+            await Create(isSimulated, Patient.DrawSites(400)).RunAsync(Job.Classify("Outcome", model), Cancellation);
 
         List<Patient> fresh = Patient.Draw(seed: 9, count: 1000);
         int right = result.Model.PredictAll(fresh).Zip(fresh).Count(each => each.First.Class == each.Second.Outcome);
@@ -31,12 +32,14 @@ public sealed class JobTests : LibraryTest
         Job job = Job.Classify("Outcome", ModelType.Dense) with { Rounds = 5, Seed = 7, Deadline = TimeSpan.FromHours(1) };
         job = job.With("training.batch-size", 16) with { Masked = isMasked };
         File.WriteAllText(PathOf("job.conf"), job.ToRunFile(sites: 3));
-        string[] tables = [.. Patient.Hospitals.Select((name, seed) => $"{name}={Patient.WriteCsv(PathOf($"{name}.csv"), Patient.Draw(seed))}")];
+        string[] tables = [.. Patient.Hospitals.Select(
+            (name, seed) => $"{name}={Patient.WriteCsv(PathOf($"{name}.csv"), Patient.Draw(seed))}")];
         RunCommand(["init", .. tables, "--run", "job.conf", "--to", "federation"]);
 
         JsonElement summary = JsonElement.Parse(RunCommand("simulate", "federation", "--json"));
 
-        string? ofCommand = (summary.TryGetProperty("best", out JsonElement best) ? best : summary).GetProperty("modelDigest").GetString();
+        string? ofCommand =
+            (summary.TryGetProperty("best", out JsonElement best) ? best : summary).GetProperty("modelDigest").GetString();
 
         Assert.Equal(ofCommand, (await SimulateAsync(job)).Model.Digest);
         Assert.Equal(ofCommand, (await RunAsync(job)).Model.Digest);
@@ -61,9 +64,11 @@ public sealed class JobTests : LibraryTest
     {
         Patient[] pooled = [.. Enumerable.Range(0, 3).SelectMany(seed => Patient.Draw(seed))];
         (double age, double cost) = (pooled.Average(row => row.Age), pooled.Average(row => row.Cost));
-        double slope = pooled.Sum(row => (row.Age - age) * (row.Cost - cost)) / pooled.Sum(row => (row.Age - age) * (row.Age - age));
+        double slope =
+            pooled.Sum(row => (row.Age - age) * (row.Cost - cost)) / pooled.Sum(row => (row.Age - age) * (row.Age - age));
 
-        RunResult result = await Create(isSimulated, Patient.DrawSites()).RunAsync(Job.Glm("Cost ~ Age", GlmFamily.Gaussian), Cancellation);
+        RunResult result =
+            await Create(isSimulated, Patient.DrawSites()).RunAsync(Job.Glm("Cost ~ Age", GlmFamily.Gaussian), Cancellation);
 
         Assert.Equal(slope, result.Analyses[0].Terms![1].Estimate!.Value, tolerance: 1e-8);
         Assert.Equal(cost + (slope * (50 - age)), result.Model.Predict(new { Age = 50 }).Value!.Value, tolerance: 1e-6);
@@ -100,11 +105,13 @@ public sealed class JobTests : LibraryTest
     public async Task Every_cause_is_reported_before_training()
     {
         Job job = Mortality.With("aggregation.rule", "median").With("run.late", "carry") with { Masked = true };
-        Site[] sites = [.. Patient.DrawSites(), Site.From("north", Patient.Draw(4)).DropsOut(round: 2).With("data.csv.grup", "Ward")];
+        Site[] sites =
+            [.. Patient.DrawSites(), Site.From("north", Patient.Draw(4)).DropsOut(round: 2).With("data.csv.grup", "Ward")];
 
         var error = await Assert.ThrowsAsync<InvalidJobException>(() => new LocalFederation(sites).StartAsync(job, Cancellation));
 
-        string[] expected = ["2 sites are named north", "SimulatedFederation", "did you mean 'group'", "aggregation.rule: ", "run.late: "];
+        string[] expected =
+            ["2 sites are named north", "SimulatedFederation", "did you mean 'group'", "aggregation.rule: ", "run.late: "];
         Assert.All(expected, text => Assert.Contains(error.Causes, cause => cause.Contains(text, StringComparison.Ordinal)));
         Assert.DoesNotContain("--set", error.Message);
     }
@@ -114,7 +121,8 @@ public sealed class JobTests : LibraryTest
     [InlineData("run.rounds", 9, "set by a property")]
     [InlineData("run.members-min", 4, "there are 3 sites")]
     public async Task A_bad_setting_is_named(string name, int value, string expected) =>
-        Assert.Contains(expected, (await Assert.ThrowsAsync<InvalidJobException>(() => RunAsync(Mortality.With(name, value)))).Message);
+        Assert.Contains(
+            expected, (await Assert.ThrowsAsync<InvalidJobException>(() => RunAsync(Mortality.With(name, value)))).Message);
 
     [Fact]
     public async Task A_value_stays_text()
@@ -128,25 +136,29 @@ public sealed class JobTests : LibraryTest
 
     [Fact]
     public async Task A_missing_column_fails_the_run_with_a_suggestion() => Assert.Contains(
-        "Did you mean \"Outcome\"", (await Assert.ThrowsAsync<RunFailedException>(() => RunAsync(Job.Classify("Outcom")))).Message);
+        "Did you mean \"Outcome\"",
+        (await Assert.ThrowsAsync<RunFailedException>(() => RunAsync(Job.Classify("Outcom")))).Message);
 
     [Fact]
     public async Task A_stopped_run_keeps_its_rounds_and_its_model()
     {
-        await using Run run = await new LocalFederation(Patient.DrawSites()).StartAsync(Mortality with { Rounds = 1_000_000 }, Cancellation);
+        await using Run run =
+            await new LocalFederation(Patient.DrawSites()).StartAsync(Mortality with { Rounds = 1_000_000 }, Cancellation);
         await run.RoundsAsync(Cancellation).FirstAsync(round => round.Number == 3, Cancellation);
 
         await run.StopAsync(Cancellation);
 
         RunResult result = await run.GetResultAsync(Cancellation);
         Assert.Equal((RunEnding.Stopped, true), (result.Ending, result.HasModel));
-        Assert.Equal(Enumerable.Range(1, result.Rounds.Count), await run.RoundsAsync(Cancellation).Select(round => round.Number).ToListAsync(Cancellation));
+        Assert.Equal(Enumerable.Range(1, result.Rounds.Count),
+            await run.RoundsAsync(Cancellation).Select(round => round.Number).ToListAsync(Cancellation));
     }
 
     [Fact]
     public async Task Federations_in_one_process_do_not_disturb_each_other()
     {
-        Job[] jobs = [.. Enumerable.Range(1, 3).Select(seed => Job.Classify("Outcome", ModelType.Dense) with { Rounds = 20, Seed = seed })];
+        Job[] jobs = [.. Enumerable.Range(1, 3)
+            .Select(seed => Job.Classify("Outcome", ModelType.Dense) with { Rounds = 20, Seed = seed })];
         List<string> alone = [];
         foreach (Job job in jobs)
         {

@@ -39,7 +39,8 @@ public sealed class AutoEncoder : Module<Tensor, Tensor>
     public AutoEncoder(int features)
         : base(nameof(AutoEncoder))
     {
-        _layers = Sequential(("in", Linear(features, 8)), ("norm", BatchNorm1d(8)), ("drop", Dropout(0.05)), ("out", Linear(8, features)));
+        _layers = Sequential(
+            ("in", Linear(features, 8)), ("norm", BatchNorm1d(8)), ("drop", Dropout(0.05)), ("out", Linear(8, features)));
         RegisterComponents();
     }
 
@@ -52,7 +53,8 @@ public class Reconstruct : TorchTrainer<AutoEncoder>
     public override void Train(AutoEncoder module, SiteTask task)
     {
         using var adam = optim.Adam(module.parameters(), task.LearningRate);
-        using var loader = TorchSharp.torch.utils.data.DataLoader(task.Data, 32, shuffle: true, task.Device, task.Seed, drop_last: true);
+        using var loader =
+            TorchSharp.torch.utils.data.DataLoader(task.Data, 32, shuffle: true, task.Device, task.Seed, drop_last: true);
         foreach (Dictionary<string, Tensor> batch in task.Batches(loader))
         {
             adam.zero_grad();
@@ -81,6 +83,18 @@ public sealed class FailsAtSouth : Reconstruct
         }
 
         base.Train(module, task);
+    }
+}
+
+public sealed class ForgetsStep : Reconstruct
+{
+    public override void Train(AutoEncoder module, SiteTask task)
+    {
+        foreach (Dictionary<string, Tensor> batch in task.Batches())
+        {
+            task.Backward(functional.mse_loss(module.call(batch["data"]), batch["data"]));
+            task.Report("tensors", batch.Count);
+        }
     }
 }
 

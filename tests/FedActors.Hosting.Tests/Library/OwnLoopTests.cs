@@ -26,9 +26,12 @@ public sealed class OwnLoopTests : LibraryTest
         Assert.Equal(Environment.ProcessId, result.Round(1).Metrics["train_process"], tolerance: 1e-6);
         Assert.InRange(result.Scores["loss"].Value, 0.0001, 0.1);
         Assert.InRange(fresh / result.Scores["loss"].Value, 0.6, 1.6);
-        Assert.NotEqual(0, trained.named_buffers().First(each => each.name.EndsWith("running_mean", StringComparison.Ordinal)).buffer.abs().sum().item<float>());
+        Assert.NotEqual(0, trained.named_buffers().First(each => each.name.EndsWith("running_mean", StringComparison.Ordinal))
+            .buffer.abs().sum().item<float>());
         Assert.Equal((null, 11), (result.Model.Label, result.Model.Encode(Patient.Draw(9)[0]).Length));
         Assert.Empty(Log.Warnings);
+        Assert.InRange(result.ModelRound!.Value, 1, 15);
+        Assert.Throws<InvalidModelException>(() => result.Model.WithModule<AutoEncoder>());
         Assert.DoesNotContain(result.Findings, finding => finding.Kind != "training-problem");
     }
 
@@ -71,7 +74,8 @@ public sealed class OwnLoopTests : LibraryTest
     [Fact]
     public async Task Sites_can_bring_their_own_datasets()
     {
-        Site[] sites = [.. Patient.Hospitals.Select((name, seed) => Site.FromDataset(name, new Points(seed, 100), new Points(seed + 9, 50)))];
+        Site[] sites = [.. Patient.Hospitals.Select(
+            (name, seed) => Site.FromDataset(name, new Points(seed, 100), new Points(seed + 9, 50)))];
 
         RunResult result = await RunAsync(Job.Train<Line>() with { Rounds = 10, LearningRate = 1 }, sites);
 
@@ -102,12 +106,23 @@ public sealed class OwnLoopTests : LibraryTest
     }
 
     [Fact]
+    public async Task A_loop_without_a_label_gets_none_and_is_warned_if_it_takes_no_step()
+    {
+        RunResult result = await RunAsync(Job.Train<ForgetsStep>() with { Rounds = 1 });
+
+        Assert.Equal(1, result.Round(1).Metrics["train_tensors"], tolerance: 1e-6);
+        Assert.Contains(Log.Warnings, line => line.Contains("has changed no weight", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Misuse_is_explained()
     {
         FederatedModel model = (await RunAsync(Mortality.WithNetwork<SmallNetwork>() with { Rounds = 1 })).Model;
 
-        Assert.Contains("task.Batches", (await Assert.ThrowsAsync<RunFailedException>(() => RunAsync(Job.Train<IgnoresBatches>()))).Message);
-        Assert.Contains("override Evaluate", (await Assert.ThrowsAsync<InvalidJobException>(() => RunAsync(Job.Train<PlainSgd>()))).Message);
+        Assert.Contains(
+            "task.Batches", (await Assert.ThrowsAsync<RunFailedException>(() => RunAsync(Job.Train<IgnoresBatches>()))).Message);
+        Assert.Contains(
+            "override Evaluate", (await Assert.ThrowsAsync<InvalidJobException>(() => RunAsync(Job.Train<PlainSgd>()))).Message);
         Assert.Contains("WithModule", Assert.Throws<InvalidModelException>(() => model.Predict(Patient.Draw(0)[0])).Message);
         Assert.Throws<InvalidModelException>(model.ToModule<AutoEncoder>);
         Assert.Throws<InvalidJobException>(() => Job.Train<string>());

@@ -10,7 +10,8 @@ public enum Ward
 }
 
 /// <summary>Generated rows with a gap, a category, a flag and a date.</summary>
-public sealed record Patient(int Age, double? BloodPressure, Ward Ward, bool Smoker, DateOnly Admitted, double Cost, string Outcome)
+public sealed record Patient(
+    int Age, double? BloodPressure, Ward Ward, bool Smoker, DateOnly Admitted, double Cost, string Outcome)
 {
     public static readonly string[] Hospitals = ["north", "south", "east"];
 

@@ -28,14 +28,16 @@ public sealed class PredictionTests : LibraryTest
     public async Task Objects_get_the_answers_of_predict_alone_in_batches_and_from_many_threads(string kind)
     {
         (await RunAsync(Jobs[kind])).Model.Save(PathOf("model.safetensors"));
-        List<Patient> rows = [.. Patient.Draw(seed: 5, count: 300).Select((row, at) => at % 50 == 7 ? row with { Ward = (Ward)9 } : row)];
+        List<Patient> rows =
+            [.. Patient.Draw(seed: 5, count: 300).Select((row, at) => at % 50 == 7 ? row with { Ward = (Ward)9 } : row)];
         Patient.WriteCsv(PathOf("new.csv"), rows);
         RunCommand("predict", "--model", "model.safetensors", "--data", "new.csv", "--to", "answers.csv");
         var model = FederatedModel.Load(PathOf("model.safetensors"));
 
         IReadOnlyList<Prediction> batch = model.PredictAll(rows);
 
-        Assert.Equal(batch.Select(row => row.Scores), rows.AsParallel().AsOrdered().WithDegreeOfParallelism(8).Select(row => model.Predict(row).Scores));
+        Assert.Equal(batch.Select(row => row.Scores),
+            rows.AsParallel().AsOrdered().WithDegreeOfParallelism(8).Select(row => model.Predict(row).Scores));
         Table answers = Table.Open(PathOf("answers.csv"), new TableOptions());
         int[] scores = [.. answers.Layout.Names.Index().Where(each => IsScore(each.Item)).Select(each => each.Index)];
         string[][] lines = [.. answers.EachRow().Select(row => row.Texts())];
@@ -44,7 +46,8 @@ public sealed class PredictionTests : LibraryTest
             scores.Where(at => each.Second[at] != "").Select(at => float.Parse(each.Second[at], CultureInfo.InvariantCulture)),
             each.First.Scores.Select(score => (float)score)));
 
-        bool IsScore(string column) => model.Classes.Count > 0 ? column.StartsWith("P(", StringComparison.Ordinal) : column == "prediction";
+        bool IsScore(string column) =>
+            model.Classes.Count > 0 ? column.StartsWith("P(", StringComparison.Ordinal) : column == "prediction";
     }
 
     [Fact]
@@ -52,7 +55,8 @@ public sealed class PredictionTests : LibraryTest
     {
         FederatedModel model = (await RunAsync(Mortality)).Model;
 
-        var error = Assert.Throws<InvalidModelException>(() => model.Predict(new { Age = new[] { 1 }, blood_pressure = 120, Cost = 3 }));
+        var error =
+            Assert.Throws<InvalidModelException>(() => model.Predict(new { Age = new[] { 1 }, blood_pressure = 120, Cost = 3 }));
 
         Assert.Contains("no property for \"Ward\", \"Smoker\", \"Admitted\"", error.Message);
         Assert.Contains("Age has the type Int32[]", error.Message);
@@ -81,18 +85,34 @@ public sealed class PredictionTests : LibraryTest
             () => FederatedModel.Load(new MemoryStream(whole.GetBuffer(), 0, random.Next((int)whole.Length)))));
     }
 
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_changed_bit_in_the_tensors_is_refused(string kind)
+    {
+        using var saved = new MemoryStream();
+        (await RunAsync(Jobs[kind])).Model.Save(saved);
+        byte[] content = saved.ToArray();
+        int header = 8 + (int)BitConverter.ToUInt64(content);
+
+        content[new Random(1).Next(header, content.Length)] ^= 1;
+
+        Assert.Throws<InvalidModelException>(() => FederatedModel.Load(new MemoryStream(content)));
+    }
+
     [Fact]
     public async Task A_served_model_follows_its_file_unless_the_new_one_is_damaged_or_does_not_fit()
     {
         string file = PathOf("model.safetensors");
         var clock = new ManualTimer();
-        using ServiceProvider services = new ServiceCollection().AddLogging(logs => logs.AddProvider(Log)).AddSingleton<TimeProvider>(clock)
+        using ServiceProvider services =
+            new ServiceCollection().AddLogging(logs => logs.AddProvider(Log)).AddSingleton<TimeProvider>(clock)
             .AddFederatedModel<Admission>(file, reload: true).BuildServiceProvider();
         var served = services.GetRequiredService<IFederatedModel<Admission>>();
         Job fitting = Mortality.With("data.columns", new[] { "Age", "Smoker" });
         FederatedModel first = (await RunAsync(fitting)).Model, second = (await RunAsync(fitting with { Rounds = 9 })).Model;
         FederatedModel wider = (await RunAsync(Mortality)).Model;
-        FederatedModel other = (await RunAsync(Job.Classify("Smoker").With("data.columns", new[] { "Age" }) with { Rounds = 2 })).Model;
+        FederatedModel other =
+            (await RunAsync(Job.Classify("Smoker").With("data.columns", new[] { "Age" }) with { Rounds = 2 })).Model;
         string? ServeAfter(Action<string> write)
         {
             write(file);

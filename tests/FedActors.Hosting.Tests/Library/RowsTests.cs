@@ -16,7 +16,8 @@ public sealed class RowsTests : LibraryTest
     {
         Job job = Job.Classify("Outcome", model) with { Rounds = 4 };
         Site[] files =
-            [.. Patient.Hospitals.Select((name, seed) => Site.FromFile(name, Patient.WriteCsv(PathOf($"{name}.csv"), Patient.Draw(seed))))];
+            [.. Patient.Hospitals.Select(
+                (name, seed) => Site.FromFile(name, Patient.WriteCsv(PathOf($"{name}.csv"), Patient.Draw(seed))))];
 
         Assert.Equal((await RunAsync(job, files)).Model.Digest, (await RunAsync(job)).Model.Digest);
     }
@@ -33,7 +34,8 @@ public sealed class RowsTests : LibraryTest
 
         Assert.Equal(ListEstimates(await RunAsync(Costs)), ListEstimates(mixed));
 
-        static double[] ListEstimates(RunResult result) => [.. result.Analyses[0].Terms!.Select(term => Math.Round(term.Estimate!.Value, 6))];
+        static double[] ListEstimates(RunResult result) =>
+            [.. result.Analyses[0].Terms!.Select(term => Math.Round(term.Estimate!.Value, 6))];
     }
 
     [Fact]
@@ -110,9 +112,11 @@ public sealed class RowsTests : LibraryTest
 
         public long? GetRowCount() => _rows.Count;
 
-        public DataViewRowCursor GetRowCursor(IEnumerable<DataViewSchema.Column> columnsNeeded, Random? rand = null) => new Cursor(this);
+        public DataViewRowCursor GetRowCursor(IEnumerable<DataViewSchema.Column> columnsNeeded, Random? rand = null) =>
+            new Cursor(this);
 
-        public DataViewRowCursor[] GetRowCursorSet(IEnumerable<DataViewSchema.Column> columnsNeeded, int n, Random? rand = null) =>
+        public DataViewRowCursor[] GetRowCursorSet(
+            IEnumerable<DataViewSchema.Column> columnsNeeded, int n, Random? rand = null) =>
             [new Cursor(this)];
 
         private sealed class Cursor(PatientView view) : DataViewRowCursor
@@ -134,7 +138,8 @@ public sealed class RowsTests : LibraryTest
             public override ValueGetter<TValue> GetGetter<TValue>(DataViewSchema.Column column) => (ref value) =>
             {
                 Patient row = view._rows[_position];
-                object[] cells = [row.Cost, (float)row.Age, row.Smoker, $"{row.Ward}".AsMemory(), new VBuffer<float>(2, [1, row.Age])];
+                object[] cells =
+                    [row.Cost, (float)row.Age, row.Smoker, $"{row.Ward}".AsMemory(), new VBuffer<float>(2, [1, row.Age])];
                 value = (TValue)cells[column.Index];
             };
         }

@@ -71,19 +71,22 @@ public sealed class ScenarioTests : LibraryTest
     {
         Job job = Job.Glm("Cost ~ Age", GlmFamily.Gaussian);
 
-        RunResult result = await SimulateAsync(job, Sites[0], Sites[1].DropsOut(round: 1).Returns(TimeSpan.FromMinutes(1)), Sites[2]);
+        RunResult result =
+            await SimulateAsync(job, Sites[0], Sites[1].DropsOut(round: 1).Returns(TimeSpan.FromMinutes(1)), Sites[2]);
 
         Assert.Equal((await SimulateAsync(job)).Model.Digest, result.Model.Digest);
     }
 
     [Fact]
     public async Task A_run_that_loses_its_quorum_has_a_partial_result() => Assert.Equal(
-        RunEnding.Partial, (await SimulateAsync(Mortality, Sites[0], Sites[1].DropsOut(round: 3), Sites[2].DropsOut(round: 3))).Ending);
+        RunEnding.Partial,
+        (await SimulateAsync(Mortality, Sites[0], Sites[1].DropsOut(round: 3), Sites[2].DropsOut(round: 3))).Ending);
 
     [Fact]
     public async Task An_event_that_never_happens_is_a_finding() => Assert.Contains(
         (await SimulateAsync(Mortality, Sites[0], Sites[1].DropsOut(round: 7))).Findings,
-        finding => finding.Kind == "event-not-reached" && finding.Message.StartsWith("south drops out in round 7", StringComparison.Ordinal));
+        finding => finding.Kind == "event-not-reached"
+            && finding.Message.StartsWith("south drops out in round 7", StringComparison.Ordinal));
 
     [Fact]
     public async Task Impossible_events_are_refused()

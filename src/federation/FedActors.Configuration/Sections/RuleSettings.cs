@@ -71,7 +71,8 @@ internal static class RuleSettings
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .Set("rule", OwnMethods.NameOf<RuleKind>(), o => o.Rule?.Name ?? "mean",
-            (o, v) => o with { Rule = OwnMethods.FindBuiltIn<RuleKind>(v) is { } kind ? Usual(kind, o.QuorumMax) : new RemoteRule(v) },
+            (o, v) =>
+                o with { Rule = OwnMethods.FindBuiltIn<RuleKind>(v) is { } kind ? Usual(kind, o.QuorumMax) : new RemoteRule(v) },
             "How updates are combined. \"mean\" is exact and handles any number of updates. The other rules are robust against "
             + "malicious or faulty sites: median, trimmed-mean, krum, multi-krum, bulyan, geometric-median, centered-clipping, "
             + "norm-clipping. A robust rule gives all sites equal weight and keeps every update until the round closes, on "

@@ -52,7 +52,8 @@ internal static class StrategyAssembly
         }
     }
 
-    private static Strategy Create(ConstructorInfo constructor, IStrategySettings settings, string path, Action<Exception>? failed)
+    private static Strategy Create(
+        ConstructorInfo constructor, IStrategySettings settings, string path, Action<Exception>? failed)
     {
         try
         {

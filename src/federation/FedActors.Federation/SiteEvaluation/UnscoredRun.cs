@@ -78,7 +78,7 @@ internal sealed record UnscoredRun(
         Rows = [.. sites.Rows.Select(row => row with { Name = FindName(NameOf, row.Centre) })],
         Participation = Shares?.Shares(
             Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
-        SeriesWarning = Task.Table?.Examples.SeriesColumn is { } column ? TimeSeries.Warning(column) : null,
+        SeriesWarning = Task.SeriesColumn is { } column ? TimeSeries.Warning(column) : null,
     };
 
     /// <summary>Adds what a cluster's sites would disclose about the model and their tables.</summary>

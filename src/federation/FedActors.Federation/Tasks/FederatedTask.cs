@@ -48,6 +48,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>The examples read from a table. Null if the data is not tabular or this process does not train on it.</summary>
     public TableExamples? Table { get; init; }
 
+    /// <inheritdoc cref="SiteRows.SeriesColumn"/>
+    public string? SeriesColumn { get => field ?? Table?.Examples.SeriesColumn; init; }
+
     /// <summary>The sites' comparisons with their own models; null unless the model is built in and really trained.</summary>
     public NetworkComparisons? Comparisons { get; init; }
 

@@ -91,7 +91,8 @@ internal static class FederatedTaskFactory
             Part = part,
             Rest = part?.Rest(),
             ClassNames = examples.ClassNames,
-            Card = CardOf(options with { Data = options.Data with { AgreedSchema = examples.Schema } }) with { Schema = examples.Schema },
+            Card = CardOf(options with { Data = options.Data with { AgreedSchema = examples.Schema } })
+                with { Schema = examples.Schema },
             Picture = examples.Picture(),
             DataLines = [.. examples.Notes, .. ValidationSplit.NotesOn(options, examples)],
             DataFindings = examples.FindOtherUnits(),

@@ -35,6 +35,7 @@ internal static class ProcessTask
             Picture = like?.Picture?.ToArray(),
             Classes = like?.ClassCount ?? 0,
             Targets = like?.TargetCount ?? 0,
+            HasNoLabel = examples?.Schema?.Label.Name == DataRequest.NoLabel ? true : null,
             Settings = SettingsOf(options),
             Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments],
             Centre = options.Site?.Centre ?? 0,
@@ -82,6 +83,7 @@ internal static class ProcessTask
                     .. ValidationSplit.NotesOn(options, examples),
                 ],
                 Processes = processes,
+                SeriesColumn = examples?.SeriesColumn,
                 DataFindings = examples?.FindOtherUnits() ?? [],
                 Comparisons = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,
@@ -202,7 +204,8 @@ internal static class ProcessTask
     {
         if (options.Trainer.Caller is { } caller)
         {
-            return new TrainerCommand { Program = options.Model.Class!, Caller = caller with { Device = SettingType.Kebab(options.Device) } };
+            caller = caller with { Device = SettingType.Kebab(options.Device) };
+            return new TrainerCommand { Program = options.Model.Class!, Caller = caller };
         }
 
         TrainerCommand command = options.Model.Kind switch

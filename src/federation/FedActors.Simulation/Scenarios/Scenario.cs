@@ -145,7 +145,8 @@ internal sealed class Scenario
     /// <exception cref="HoconException">
     /// A setting is invalid, unknown, or not allowed for the command that runs the scenario.
     /// </exception>
-    public static IneffectiveSetting[] Ineffective(string? path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
+    public static IneffectiveSetting[] Ineffective(
+        string? path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
     {
         SettingFile? world = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
         (ConfigSection Root, IneffectiveSetting[] Found)[] runs =

@@ -124,7 +124,8 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     /// <summary>The message for the operator does not reveal whether the column is absent or excluded.</summary>
     private DataRequestException NotOffered(string name, string setting)
     {
-        string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];
+        string[] offered = [.. table.Profile.Columns.Select(column => column.Name)
+            .Where(column => !IsExcluded(column) && column != DataRequest.NoLabel)];
         string near = Wording.Nearest(name, offered) is { } nearest ? $" Did you mean \"{nearest}\"?"
             : setting is not ("where" or "derive") ? ""
             : name.AsSpan().ContainsAny("+-/") ? " For arithmetic, put spaces around the operator."

@@ -55,8 +55,8 @@ internal sealed record ObjectColumn(string Name, MemberInfo Member, Type Type)
 
         foreach (ObjectColumn column in columns.Where(column => !column.IsSupported))
         {
-            yield return $"{NameType(type)}.{column.Member.Name} has the type {column.Type.Name}; expected a number, text, Boolean, "
-                + "enum, date or time. Select the columns into another type, or add [NotMapped].";
+            yield return $"{NameType(type)}.{column.Member.Name} has the type {column.Type.Name}; expected a number, text, "
+                + "Boolean, enum, date or time. Select the columns into another type, or add [NotMapped].";
         }
 
         foreach (ObjectColumn[] same in columns.GroupBy(column => Wording.Key(column.Name)).Select(same => same.ToArray()))

@@ -24,7 +24,9 @@ internal sealed class RowWriter(Stream file)
         _ => TypedText.Of(value),
     };
 
-    /// <summary>Names are always quoted, so that the first bytes cannot be mistaken for the signature of another format.</summary>
+    /// <summary>
+    /// Names are always quoted, so that the first bytes cannot be mistaken for the signature of another format.
+    /// </summary>
     public void WriteHeader(IReadOnlyList<string> names)
     {
         _types = new StoredType?[names.Count];

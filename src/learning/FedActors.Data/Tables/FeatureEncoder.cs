@@ -127,7 +127,8 @@ internal sealed class FeatureEncoder
         {
             if (doubtOf(encoder) is { } doubt)
             {
-                throw new MalformedInputException(_table!.Profile.Source, $"column \"{_table.Layout.Names[encoder.Place]}\": {doubt}");
+                throw new MalformedInputException(
+                    _table!.Profile.Source, $"column \"{_table.Layout.Names[encoder.Place]}\": {doubt}");
             }
         }
     }

@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>Decides whether a row with missing or unknown values can be scored. Rows of files and objects share these rules.</summary>
+/// <summary>
+/// Decides whether a row with missing or unknown values can be scored. Rows of files and objects share these rules.
+/// </summary>
 /// <param name="keepsMissing">Whether the model accepts missing values. Otherwise the schema's fill values replace them.</param>
 /// <param name="mayFill">False if the user has asked that no missing value be filled.</param>
 internal sealed class RowGaps(ColumnEncoder[] columns, bool keepsMissing, bool mayFill)

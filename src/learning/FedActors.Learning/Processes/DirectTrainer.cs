@@ -10,7 +10,9 @@ internal sealed record CallerProgram(Func<string, ITrainerProgram> Create, Func<
     public string Device { get; init; } = "cpu";
 }
 
-/// <summary>Calls a trainer on the threads of this process, so that a debugger reaches it. Nothing limits or confines it.</summary>
+/// <summary>
+/// Calls a trainer on the threads of this process, so that a debugger reaches it. Nothing limits or confines it.
+/// </summary>
 internal sealed class DirectTrainer : TrainerWorker
 {
     private readonly CallerProgram _caller;

@@ -38,6 +38,9 @@ public static class TrainerMessage
         /// <summary>The number of targets per example; 0 for classification, or if no examples are sent.</summary>
         public int Targets { get; init; }
 
+        /// <summary>True if the targets are only placeholders, as for an autoencoder; otherwise null.</summary>
+        public bool? HasNoLabel { get; init; }
+
         /// <summary>The script-specific settings, as a JSON object; null for none.</summary>
         public JsonElement? Settings { get; init; }
 

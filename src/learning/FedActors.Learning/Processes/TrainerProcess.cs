@@ -75,7 +75,8 @@ internal sealed class TrainerProcess : TrainerWorker
         using TrainerWatch watch = Watch();
         try
         {
-            _pipe.Write(FrameKind.Examples, JsonSerializer.SerializeToUtf8Bytes(about, TrainerJson.Default.Examples), features, answers);
+            _pipe.Write(
+                FrameKind.Examples, JsonSerializer.SerializeToUtf8Bytes(about, TrainerJson.Default.Examples), features, answers);
             Answer(watch, FrameKind.Taken, TrainerJson.Default.Taken);
             IsBusy = false;
         }
@@ -85,7 +86,8 @@ internal sealed class TrainerProcess : TrainerWorker
         }
     }
 
-    public override (TrainerMessage.Taken Text, float[] Numbers) Arrange(TrainerMessage.Part part, ReadOnlySpan<float> whole = default) =>
+    public override (TrainerMessage.Taken Text, float[] Numbers) Arrange(
+        TrainerMessage.Part part, ReadOnlySpan<float> whole = default) =>
         Ask(FrameKind.Part, JsonSerializer.SerializeToUtf8Bytes(part, TrainerJson.Default.Part), FrameKind.Taken, TrainerJson.Default.Taken, whole);
 
     public override void Save(TrainerMessage.Part part)
@@ -130,7 +132,8 @@ internal sealed class TrainerProcess : TrainerWorker
         }
     }
 
-    public override (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model)
+    public override (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(
+        TrainerMessage.Evaluate asked, ReadOnlySpan<float> model)
     {
         (TrainerMessage.Evaluated found, float[] answers) = Ask(
             FrameKind.Evaluate, JsonSerializer.SerializeToUtf8Bytes(asked, TrainerJson.Default.Evaluate), FrameKind.Evaluated,

@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>One instance of a trainer, in a child process or in this one, with the examples that it holds. Not thread-safe.</summary>
+/// <summary>
+/// One instance of a trainer, in a child process or in this one, with the examples that it holds. Not thread-safe.
+/// </summary>
 internal abstract class TrainerWorker : IDisposable
 {
     // The example sets that the trainer holds, with their set numbers, from least to most recently used.

@@ -37,7 +37,8 @@ internal sealed record LocalJob(string? File, ScenarioOverrides Overrides)
         }
 
         (string verb, string pronoun) = ignored.Length == 1 ? ("is", "it") : ("are", "them");
-        messages.Note($"simulator settings do not apply in real time: {string.Join(", ", ignored)} in {File ?? "the job"} {verb} ignored; "
+        messages.Note(
+            $"simulator settings do not apply in real time: {string.Join(", ", ignored)} in {File ?? "the job"} {verb} ignored; "
             + $"only fedactors simulate uses {pronoun}.");
     }
 }

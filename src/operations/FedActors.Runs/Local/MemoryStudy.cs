@@ -25,7 +25,8 @@ internal sealed class MemoryStudy(LocalJob job, ConfigSection root, MessageSink 
         }
 
         QueryOutcome outcome = InProcessQueries.Run(
-            PlanQueries(options, study), options.Configuration, source, study.AnswererOf, options.ThreadCount, new MemoryJournal(),
+            PlanQueries(options, study), options.Configuration, source, study.AnswererOf, options.ThreadCount,
+            new MemoryJournal(),
             new MemoryModelStore(), observe, stop);
         progress?.End(outcome);
         return outcome;

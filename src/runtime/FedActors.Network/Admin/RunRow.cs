@@ -121,7 +121,8 @@ internal sealed record RoundRow(
 /// <summary>The names of a round's sites, by what became of their tasks.</summary>
 /// <param name="Counted">The sites whose updates are in the round's model, including late updates of earlier rounds.</param>
 internal sealed record RoundSites(
-    IReadOnlyList<string> Counted, IReadOnlyList<string> Stragglers, IReadOnlyList<string> Dropouts, IReadOnlyList<string> Refused)
+    IReadOnlyList<string> Counted, IReadOnlyList<string> Stragglers, IReadOnlyList<string> Dropouts,
+    IReadOnlyList<string> Refused)
 {
     private const int SitesMax = 100;
 
