@@ -38,7 +38,7 @@ public sealed class FederatedModel
     public IReadOnlyList<string> Classes => Schema?.Label.Classes ?? [];
 
     /// <summary>The columns that the model reads, in the order of <see cref="Encode{TRow}"/>.</summary>
-    public IReadOnlyList<string> Columns => field ??= [.. Schema?.Columns.Select(column => column.Name) ?? []];
+    public IReadOnlyList<string> Columns => field ??= _engine.Columns;
 
     /// <summary>The SHA-256 digest of the model's tensors. Equal models have equal digests, whichever run made them.</summary>
     public string Digest => field ??= $"{new TensorFile(Saved.ReadWeights().Stored.Tensors).Digest()}";

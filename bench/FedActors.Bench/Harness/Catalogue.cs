@@ -58,6 +58,7 @@ internal static class Catalogue
         new("quality-linear", "default linear and softmax models on fresh rows, compared with scikit-learn", QualityBench.Linear),
         new("quality-mlp", "default dense networks on fresh rows, compared with PyTorch", QualityBench.Dense),
         new("quality-trees", "default boosted trees on fresh rows, compared with XGBoost", QualityBench.Trees),
+        new("quality-auto", "model.kind = auto on tables, series and text, compared with LightGBM and scikit-learn", AutoQualityBench.Run),
         new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
         new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
         new("churn", "accuracy on fresh rows if sites die, join late, work in shifts or send noise", ChurnBench.Run),

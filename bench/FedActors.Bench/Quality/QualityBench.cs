@@ -42,7 +42,7 @@ internal static class QualityBench
 
     private static void Tables(BenchReport report, string family, double ratioMax, params string[] modules)
     {
-        QualityTask[] tasks = [.. ChosenTables(report).Where(task => CanRun(report, task))];
+        QualityTask[] tasks = [.. Choose(report, QualityTask.Tables)];
         using QualityPeer? peer = tasks.Length == 0 ? null : QualityPeer.Start(report, modules);
         if (peer is null)
         {
@@ -111,11 +111,11 @@ internal static class QualityBench
         return file;
     }
 
-    private static IEnumerable<QualityTask> ChosenTables(BenchReport report) =>
-        Environment.GetEnvironmentVariable(TasksVariable)?.Split(',').Select(name =>
-            QualityTask.Tables.FirstOrDefault(task => task.Name == name) ?? throw new InvalidOperationException(
-                $"{TasksVariable} names \"{name}\"; expected {string.Join(", ", QualityTask.Tables.Select(task => task.Name))}."))
-        ?? QualityTask.Tables.Take(report.IsQuick ? 2 : int.MaxValue);
+    public static IEnumerable<QualityTask> Choose(BenchReport report, IReadOnlyList<QualityTask> all) =>
+        (Environment.GetEnvironmentVariable(TasksVariable)?.Split(',').Select(name =>
+            all.FirstOrDefault(task => task.Name == name) ?? throw new InvalidOperationException(
+                $"{TasksVariable} names \"{name}\"; expected {string.Join(", ", all.Select(task => task.Name))}."))
+        ?? all.Take(report.IsQuick ? 2 : int.MaxValue)).Where(task => CanRun(report, task));
 
     private static bool CanRun(BenchReport report, QualityTask task)
     {
@@ -127,7 +127,7 @@ internal static class QualityBench
         return task.Obstacle is null;
     }
 
-    private static int[] Seeds(BenchReport report) => report.IsQuick ? [1] : [1, 2, 3];
+    public static int[] Seeds(BenchReport report) => report.IsQuick ? [1] : [1, 2, 3];
 
     private sealed record Trial(string Name, int Seed, FreshScores Scores, int Rounds, double Seconds, string? Failure = null)
     {

@@ -74,4 +74,11 @@ internal sealed class QualityPeer : IDisposable
 
 /// <summary>The log losses, RMSEs or accuracies of three models on the same fresh rows.</summary>
 /// <param name="ErrorsAboveConstant">Our loss minus the constant's, in standard errors of that paired difference.</param>
-internal sealed record FreshScores(double Ours, double Pooled, double Constant, double ErrorsAboveConstant);
+internal sealed record FreshScores(double Ours, double Pooled, double Constant, double ErrorsAboveConstant)
+{
+    /// <summary>The name of the pooled model, if several competed.</summary>
+    public string? Reference { get; init; }
+
+    /// <summary>The loss of repeating the last season; null unless the task is a forecast.</summary>
+    public double? LastSeason { get; init; }
+}

@@ -26,6 +26,12 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
 
     public bool HasImages { get; init; }
 
+    /// <summary>For a task of <c>quality-auto</c>: log loss, RMSE or deviance. Otherwise null.</summary>
+    public string? Loss { get; init; }
+
+    /// <summary>How far ahead a series is forecast; null for independent rows.</summary>
+    public string? Horizon { get; init; }
+
     public string? Source =>
         Published?.Split('/') is [var name, var file] && DatasetLocation.Find(name) is { } folder
             ? Path.Combine(folder, file) : null;

@@ -67,12 +67,45 @@ class Images:
         return {"ours": 100 * is_right.sum() / len(classes), "pooled": 100 * (pooled == classes).mean()}
 
 
+class Contest:
+    """A task of quality-auto. Its series are predicted with their whole past, and scored on their latest fifth."""
+
+    def __init__(self, folder: Path, task: dict[str, Any], seed: int) -> None:
+        import auto_tasks
+
+        self.horizon, self.loss, self.seed = task["horizon"], task["loss"], seed
+        table, fresh = auto_tasks.create(task["name"], task["source"], task["rows"], self.horizon is not None, seed)
+        table.to_csv(folder / "sites.csv", index=False)
+        self.rows, self.every = len(table), pandas.concat([table.drop(columns="site"), fresh], ignore_index=True)
+        self.classes = sorted(set(self.every.outcome)) if self.loss == "log loss" else []
+        (self.every if self.horizon else fresh).to_csv(folder / "fresh.csv", index=False)
+
+    def score(self, predictions: pandas.DataFrame) -> dict[str, Any]:
+        import auto_references
+
+        labels = (self.every.outcome.map(self.classes.index) if self.classes else self.every.outcome).to_numpy()
+        table, check = self.every.drop(columns=tasks.LABEL), numpy.random.default_rng(self.seed).permutation(self.rows)[::5]
+        scores: dict[str, Any] = {}
+        if self.horizon:
+            step = self.every.groupby("unit").time.diff().median()
+            table = auto_references.add_past(self.every, pandas.Timedelta(self.horizon), step)
+            check = numpy.flatnonzero(self.every[:self.rows].groupby("unit").time.rank(pct=True) > 0.8)
+            repeated = table[[name for name in table if name.startswith("season ")][-1]]
+            scores["lastSeason"] = auto_references.measure(self.loss, labels[self.rows:], repeated[self.rows:])
+            predictions = predictions[self.rows:len(labels)]
+        ours = predictions[[f"P({name})" for name in self.classes] or "prediction"].to_numpy(float)
+        pooled, scores["reference"] = auto_references.predict(table, labels, self.rows, check, self.loss, self.seed)
+        return scores | {name: auto_references.measure(self.loss, labels[self.rows:], values)
+                         for name, values in {"ours": ours, "pooled": pooled}.items()}
+
+
 def main() -> None:
-    task: Table | Images
+    task: Table | Images | Contest
     for request in map(json.loads, sys.stdin):
         scores: Scores = {}
         if "task" in request:
-            task = (Images if request["task"]["hasImages"] else Table)(Path(request["folder"]), request["task"], request["seed"])
+            kind: type[Table | Images | Contest] = Images if request["task"]["hasImages"] else Table
+            task = (Contest if request["task"]["loss"] else kind)(Path(request["folder"]), request["task"], request["seed"])
         else:
             predictions = pandas.read_csv(request.pop("predictions"))
             scores = task.score(predictions, **request["reference"])

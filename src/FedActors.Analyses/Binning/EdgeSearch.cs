@@ -28,6 +28,9 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
     /// <summary>The lower bounds of all bins but the first.</summary>
     public float[] Edges() => [.. Intervals.Skip(1).Select(interval => FloatKey.ValueOf(interval.Lower))];
 
+    /// <summary>The lower bounds of all bins.</summary>
+    public float[] LowerBounds() => [.. Intervals.Select(interval => FloatKey.ValueOf(interval.Lower))];
+
     /// <param name="counts">The sum of the sites' answers to <see cref="Ask"/>.</param>
     /// <param name="allRows">The number of training rows, including those without a value in this column.</param>
     public EdgeSearch Update(ReadOnlySpan<long> counts, int bins, long allRows)

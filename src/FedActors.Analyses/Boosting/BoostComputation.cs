@@ -162,9 +162,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         .Select(trial => ((int?)trial.Fold, trial.Level)).Concat(query.Level is { } level ? [(null, level)] : []);
 
     private static TrainingState Advance(int? fold, SeedBooster booster, TrainingState training, SumReader total) =>
-        total.Span(Field(Behind, fold))[0] == 0 ? booster.Update(training, total.Span(Field(Sums, fold)))
-        : !training.Resends ? training with { Resends = true }
-        : throw new AnalysisException("a site rejected the trees even after they were resent. Start the run again.");
+        booster.Advance(training, total.Span(Field(Behind, fold))[0], total.Span(Field(Sums, fold)));
 
     private BoostState Begin(BoostState state, LabelCensus labels, SumReader total)
     {
@@ -257,7 +255,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             problem, [.. problem.StatedEdges.Select((stated, feature) => stated ?? searches.GetValueOrDefault(feature)?.Edges() ?? [])]);
         setup = setup with { BaseMargins = Earlier?.BaseMargins ?? setup.BaseMargins };
         string key = _pages.Put(JsonSerializer.SerializeToUtf8Bytes(setup, BoostJson.Default.BoostSetup));
-        TrainingState first = BoosterWith(setup, state).Start(key);
+        TrainingState first = SeedBooster.Start(key, problem.Outputs);
         Trial[]? trials = state.Trials?.Select(trial => trial with { Training = first }).ToArray();
         return state with { Labels = labels, Searches = null, Training = first, Trials = trials };
     }

@@ -50,6 +50,11 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         }
     }
 
+    /// <summary>Removes the counts of the labels' magnitudes from an answer. Only trees need them.</summary>
+    public static void WithholdMagnitudes(SumWriter sum) => sum.Integers("labels").Clear();
+
+    public static long CountRows(SumReader total) => total.Span("rows")[0];
+
     /// <summary>Returns the sum of the training labels, in the fixed-point units used for gradients.</summary>
     public static long SumOfLabels(ReadOnlySpan<double> labels, int[] rows, double bound)
     {

@@ -26,8 +26,8 @@ internal sealed class SeedBooster(
 
     public static bool IsFinished(TrainingState state) => state is { Growth: null, StartsIteration: false };
 
-    public TrainingState Start(string setupKey) =>
-        new(setupKey) { Growth = new TreeGrowth(problem.Outputs).Save(), StartsIteration = true, Resends = true };
+    public static TrainingState Start(string setupKey, int outputs) =>
+        new(setupKey) { Growth = new TreeGrowth(outputs).Save(), StartsIteration = true, Resends = true };
 
     /// <summary>Ends growth between two iterations. The last one is still scored.</summary>
     public TrainingState Stop(TrainingState state) => state with { Growth = null, StartsIteration = hasTestRows };
@@ -44,6 +44,20 @@ internal sealed class SeedBooster(
         return state.Resends ? query with { Setup = setup, Ensemble = TreeCodec.ForSites(Ensemble(state, state.Iteration)) }
             : state.StartsIteration ? query with { Previous = TreeCodec.ForSites(TreeCodec.Decode(pages.NewestFirst(state.Trees).First())) }
             : query;
+    }
+
+    /// <summary>Applies the sums, or arranges to resend the trees if a site has lost them.</summary>
+    /// <param name="behind">The number of sites that could not answer.</param>
+    public TrainingState Advance(TrainingState state, long behind, ReadOnlySpan<long> sums)
+    {
+        if (behind == 0)
+        {
+            return Update(state, sums);
+        }
+
+        return state.Resends
+            ? throw new AnalysisException("a site rejected the trees even after they were resent. Start the run again.")
+            : state with { Resends = true };
     }
 
     public TrainingState Update(TrainingState state, ReadOnlySpan<long> sums)

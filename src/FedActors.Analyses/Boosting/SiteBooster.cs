@@ -15,6 +15,7 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     private const int ShardRowsMin = 1 << 15;
 
     private readonly IRangeRunner _threads = data.Threads;
+    private readonly Concealment _concealment = new();
     private BoostSetup? _setup;
 
     // The training shards, followed by one shard with the test rows.
@@ -22,7 +23,7 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     private long[][] _partials = [];
     private int _iteration = -1;
     private (int Iteration, HistogramLayout Layout)? _layout;
-    private (int Step, long[] Values)? _noise;
+    
 
     /// <summary>
     /// Writes the requested sums. Returns false if the site is missing earlier trees, which the seed node must then resend.
@@ -31,7 +32,7 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     {
         if (!CatchUp(query))
         {
-            Conceal(query.Step, sums.Span);
+            _concealment.Fill(query.Step, sums.Span);
             return false;
         }
 
@@ -122,21 +123,5 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
         {
             TensorPrimitives.Add(histograms.Span, partial.AsSpan(0, histograms.Length), histograms.Span);
         }
-    }
-
-    /// <summary>
-    /// Fills the answer with random values when the site cannot compute it. If the site sent zeros, the seed node would learn
-    /// the sum of the other sites, and could derive this site's histograms once the query is repeated. A retried task gets the
-    /// same random values, because a mask must never be reused for a different answer.
-    /// </summary>
-    private void Conceal(int step, Span<long> sums)
-    {
-        if (_noise is not { } noise || noise.Step != step || noise.Values.Length != sums.Length)
-        {
-            _noise = noise = (step, new long[sums.Length]);
-            RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(noise.Values.AsSpan()));
-        }
-
-        noise.Values.CopyTo(sums);
     }
 }

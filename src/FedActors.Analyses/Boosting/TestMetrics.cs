@@ -61,6 +61,14 @@ internal sealed class TestMetrics
                 continue;
             }
 
+            if (setup.IsPoisson)
+            {
+                // Only the loss is measured. 
+                double mean = Math.Exp(Math.Clamp(rows.Margins[0][row], -80, 80));
+                AddFraction(sums, 0, Math.Min(1, PoissonLoss.Deviance(mean, rows.Labels[row]) / setup.GradientBound / LossMax));
+                continue;
+            }
+
             double error = Math.Min(1, Math.Abs((double)rows.Margins[0][row] - rows.Labels[row]) / setup.GradientBound);
             double deviation = Math.Clamp(((double)rows.Labels[row] - setup.BaseMargins[0]) / setup.GradientBound, -1, 1);
             AddFraction(sums, 0, error * error);
@@ -77,6 +85,11 @@ internal sealed class TestMetrics
     {
         double rows = sums[0], bound = setup.GradientBound;
         double Mean(int index) => Math.ScaleB(sums[1 + (2 * index)] + Math.ScaleB(sums[2 + (2 * index)], -Bits), -Bits) / rows;
+        if (setup.IsPoisson)
+        {
+            return [Mean(0) * bound * LossMax, double.NaN, double.NaN];
+        }
+
         if (_classes == 0)
         {
             double variance = Mean(3) - (Mean(2) * Mean(2));

@@ -27,7 +27,7 @@ internal sealed class TrainingRows
         SamplingKeys = options.RowShare < 1 ? keys : null;
         if (options.TestShare > 0)
         {
-            (Training, HeldOut) = Divide(Training, options.TestShare, data, contents, problem.Study.Seed + 2);
+            (Training, HeldOut) = Divide(problem, Training, options.TestShare, data, contents, problem.Study.Seed + 2);
             (Scored, Repeated) = (MayScore(problem, data, HeldOut) ? HeldOut : [], repeated);
         }
     }
@@ -45,7 +45,7 @@ internal sealed class TrainingRows
         // A small site holds out more to reach its threshold. That costs little, because the final model uses these rows too.
         foreach (double share in ValidationShares)
         {
-            (int[] rest, int[] held) = Divide(Training, share, data, contents, problem.Study.Seed + 5, fold);
+            (int[] rest, int[] held) = Divide(problem, Training, share, data, contents, problem.Study.Seed + 5, fold);
             if (MayScore(problem, data, held) && (data.IsMasked || MayScore(problem, data, rest)))
             {
                 (Training, HeldOut, Scored) = (rest, held, held);
@@ -95,11 +95,12 @@ internal sealed class TrainingRows
 
     /// <summary>Holds out a share of the rows. Both parts are in ascending order.</summary>
     private static (int[] Kept, int[] Held) Divide(
-        int[] rows, double share, ISiteData data, ulong[] contents, ulong seed, int fold = 0)
+        TreeProblem problem, int[] rows, double share, ISiteData data, ulong[] contents, ulong seed, int fold = 0)
     {
         if (data.Times is { } times)
         {
-            (int[] earlier, int[] latest) = new TimeSplit(times, data.People).Divide(rows, share);
+            People together = problem.Options.SplitsByTimeAlone ? People.OnePerRow(data.Rows) : data.People;
+            (int[] earlier, int[] latest) = new TimeSplit(times, together).Divide(rows, share);
             return ([.. earlier.Order()], [.. latest.Order()]);
         }
 

@@ -12,15 +12,16 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
         new Describe.DescribeMethod(),
         new Counting.CountMethod(),
         new Trees.TreesMethod(),
+        new Contests.AutoMethod(),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;
 
     /// <summary>
-    /// The valid values of <c>analysis.kind</c>. Boosted trees are not included, because they are selected with
+    /// The valid values of <c>analysis.kind</c>. Models are not included, because they are selected with
     /// <c>model.kind</c>.
     /// </summary>
-    public IReadOnlyList<string> Kinds => [.. methods.Select(method => method.Kind).Where(kind => kind != StudyPlan.TreesKind)];
+    public IReadOnlyList<string> Kinds => [.. methods.Select(method => method.Kind).Where(kind => kind is not (StudyPlan.TreesKind or StudyPlan.AutoKind))];
 
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);
 

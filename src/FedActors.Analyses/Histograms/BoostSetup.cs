@@ -19,6 +19,10 @@ internal sealed record BoostSetup(
     /// <summary>The largest row count for which no int64 sum of gradients or Hessians can overflow.</summary>
     public const long RowsMax = long.MaxValue >> GradientBits;
 
+    /// <summary>Whether the Hessians are in the label's unit, as the gradients are.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPoisson { get; init; }
+
     /// <summary>The real value of one fixed-point gradient unit.</summary>
     [JsonIgnore]
     public double GradientUnit => Math.ScaleB(GradientBound, -GradientBits);
@@ -28,7 +32,7 @@ internal sealed record BoostSetup(
     /// bound.
     /// </summary>
     [JsonIgnore]
-    public double HessianUnit => ClassWeights.Length == 0 ? Math.ScaleB(1, -HessianBits) : GradientUnit;
+    public double HessianUnit => ClassWeights.Length == 0 && !IsPoisson ? Math.ScaleB(1, -HessianBits) : GradientUnit;
 
     [JsonIgnore]
     public BinFormat Format => !CountsRows ? BinFormat.WithoutCounts : HasFewRows ? BinFormat.Packed : BinFormat.WithCounts;

@@ -28,6 +28,12 @@ internal static class Gradients
             {
                 Store((margin - label) * weight, new Vector<float>(1 << BoostSetup.HessianBits), pairs[0], row);
             }
+            else if (objective == TreeObjective.Poisson)
+            {
+                // The true Hessian is the mean alone. Adding the label bounds each step, however far the mean is below it.
+                Vector<float> mean = Exp(margin);
+                Store((mean - label) * weight, (mean + label) * weight * 0.5f, pairs[0], row);
+            }
             else if (objective == TreeObjective.Logistic)
             {
                 Vector<float> p = Vector<float>.One / (Vector<float>.One + Exp(-margin));

@@ -54,6 +54,10 @@ internal sealed class Shard
         {
             Margins[output].AsSpan().Fill(_setup.BaseMargins[output]);
             _partitions[output].Reset();
+            if (_problem.Options.HasOffsets)
+            {
+                AddOffsets(_data[TreeOptions.NameOffsets(output)], Margins[output]);
+            }
         }
 
         SiteMargins.Add(trees, _problem.Features, _data, _rows.Span, Margins);
@@ -93,6 +97,15 @@ internal sealed class Shard
         {
             (int output, int node) = (nodes[2 * i], nodes[(2 * i) + 1]);
             Builder.Add(_partitions[output].RowsOf(node), pairs[output], layout, histograms.Slice(i * layout.Length, layout.Length));
+        }
+    }
+
+    private void AddOffsets(ReadOnlySpan<double> offsets, float[] margins)
+    {
+        ReadOnlySpan<int> rows = _rows.Span;
+        for (int i = 0; i < rows.Length; i++)
+        {
+            margins[i] += (float)offsets[rows[i]];
         }
     }
 

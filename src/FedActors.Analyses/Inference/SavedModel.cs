@@ -1,3 +1,4 @@
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
 using FedActors.Analyses.TreeFiles;
 
@@ -60,6 +61,18 @@ internal sealed class SavedModel
         }
 
         return trees;
+    }
+
+    /// <summary>Returns the winner of a contest, or null if the file holds another kind of model.</summary>
+    public AutoModelFile? ReadAuto()
+    {
+        AutoModelFile? auto = Read(AutoModelFile.Read);
+        if (auto is not null && _givenCard is not null)
+        {
+            throw new UsageException("--schema does not apply to this model, because its file lists the columns. Remove the option.");
+        }
+
+        return auto;
     }
 
     /// <summary>Returns the model that an analysis has fitted, or null if the file holds another kind of model.</summary>

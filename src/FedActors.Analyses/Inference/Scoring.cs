@@ -1,3 +1,4 @@
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
 using FedActors.Analyses.TreeFiles;
 using FedActors.Analyses.TreeInference;
@@ -51,6 +52,15 @@ internal sealed class Scoring : IDisposable
         {
             var predictor = new TreePredictor(trees, OpenTable(request, trees.Schema), request.KeptColumns, request.Explains);
             return new Scoring(predictor, trees.Card, InputKind.Row, request) { PartialTrees = trees.Partial };
+        }
+
+        if (model.ReadAuto() is { } auto)
+        {
+            var predictor = new AutoPredictor(auto, OpenTable(request, auto.Schema), request.KeptColumns);
+            return new Scoring(predictor, auto.Card, InputKind.Row, request with { KeptColumns = predictor.Kept })
+            {
+                PartialTrees = auto.IsPartial ? PartialTrees.OfContest : null,
+            };
         }
 
         if (model.ReadFitted() is { } fitted)

@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Methods;
 /// </summary>
 internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 {
-    public const string TreesKind = "trees", CountKind = "count-people";
+    public const string TreesKind = "trees", AutoKind = "auto", CountKind = "count-people";
 
     /// <summary>Whether the run is a count. Sites then keep one row per person, so every rule on rows counts people.</summary>
     [JsonIgnore]
@@ -17,8 +17,12 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
 
+    /// <summary>Whether the run trains boosted trees, or holds the contest of <c>model.kind = auto</c>.</summary>
+    [JsonIgnore]
+    public bool TrainsModel => Analyses is [{ Kind: TreesKind or AutoKind }];
+
     /// <summary>Whether sites compare the model with their own on their test rows. With folds, they do so on all rows.</summary>
-    public bool ComparesOnTestRows() => TrainsTrees && Validation is null or { Folds: 0, FoldColumn: null };
+    public bool ComparesOnTestRows() => TrainsModel && Validation is null or { Folds: 0, FoldColumn: null };
 
     /// <summary>Whether validation rows choose the number of trees.</summary>
     [JsonIgnore]

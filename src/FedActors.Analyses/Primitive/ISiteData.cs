@@ -39,6 +39,15 @@ public interface ISiteData
     /// <summary>Receives the comparison that the site makes after the run; null if it makes none.</summary>
     internal Action<DeferredComparison>? Defer => null;
 
+    /// <summary>Whether the site's policy lists boosted trees among its analyses.</summary>
+    internal bool AllowsTrees => true;
+
+    /// <summary>Returns a column as an array, which the caller must not change.</summary>
+    internal double[] ArrayOf(string column) => this[column].ToArray();
+
+    /// <summary>Returns the cells of a column of free text; null if the site has no text in it.</summary>
+    internal string[]? TextsOf(string column) => null;
+
     /// <summary>Whether the site's policy grants the permission.</summary>
     bool Permits(SitePermissions permission);
 
@@ -99,4 +108,7 @@ public enum SitePermissions
     /// Adding the site's classes and categories to a masked run that has begun. The node checks this permission.
     /// </summary>
     NewCategories = 4096,
+
+    /// <summary>Using columns of free text as features. The sums of hashed words can reveal the words.</summary>
+    FreeText = 8192,
 }

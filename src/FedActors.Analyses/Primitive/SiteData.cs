@@ -29,9 +29,21 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
 
     public Action<DeferredComparison>? Defer { get; init; }
 
-    public ReadOnlySpan<double> this[string column] => columns.TryGetValue(column, out double[]? values) ? values
-        : column == Study.GroupColumn ? Enumerable.Range(0, rows).Select(row => (double)row).ToArray()
-        : throw new DisclosureException($"the query reads the column \"{column}\", which is not listed in the run's description");
+    public bool AllowsTrees { get; init; } = true;
+
+    /// <summary>The cells of each column of free text.</summary>
+    public IReadOnlyDictionary<string, string[]>? Texts { get; init; }
+
+    public ReadOnlySpan<double> this[string column] => ArrayOf(column);
+
+    public double[] ArrayOf(string column) => columns.GetValueOrDefault(column) ?? column switch
+    {
+        Study.GroupColumn => [.. Enumerable.Range(0, rows).Select(row => (double)row)],
+        Study.SeriesColumn => new double[rows],
+        _ => throw new DisclosureException($"the query reads the column \"{column}\", which is not listed in the run's description"),
+    };
+
+    public string[]? TextsOf(string column) => Texts?.GetValueOrDefault(column);
 
     public bool Permits(SitePermissions permission) => Permissions.HasFlag(permission);
 
@@ -42,7 +54,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
         return new SiteData(chosen.Length, subset)
         {
             Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep, Threads = Threads,
-            CountsOverAllSites = CountsOverAllSites,
+            CountsOverAllSites = CountsOverAllSites, AllowsTrees = AllowsTrees,
+            Texts = Texts?.ToDictionary(column => column.Key, column => Array.ConvertAll(chosen, row => column.Value[row])),
             Times = Times is { } times ? Array.ConvertAll(chosen, row => times[row]) : null,
         };
     }

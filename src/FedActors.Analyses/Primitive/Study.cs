@@ -16,6 +16,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// </summary>
     internal const string GroupColumn = "(group)";
 
+    /// <summary>The name of the column that numbers each row's series. Without a key, all rows of a site are one series.</summary>
+    internal const string SeriesColumn = "(series)";
+
     /// <summary>The disclosure threshold for totals, which is the highest threshold of any site.</summary>
     public int CellMin { get; init; } = 1;
 
@@ -50,6 +53,14 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>Whether a node of an earlier release keeps automatic trees from growing their trial model.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool LacksTrial { get; init; }
+
+    /// <summary>Whether test scores allow for groups and time. That needs such rows, and nodes that can count them.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool CountsUnits { get; init; }
+
+    /// <summary>The name of <c>data.csv.group</c>, if a model reads each group's past; otherwise null.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? GroupName { get; init; }
 
     /// <summary>Whether all nodes can say if a logistic regression is worse than guessing at their site.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -123,6 +134,10 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     /// <summary>Whether the values are dates, stored as days since 1970-01-01.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDate { get; init; }
+
+    /// <summary>Whether the column holds free text. Its numeric values are then hashes of the cells.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool IsText { get; init; }
 
     /// <summary>
     /// Whether the column is used only to organise rows, such as a fold or group column. A "." in a formula does not include

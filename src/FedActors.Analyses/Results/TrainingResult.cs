@@ -23,6 +23,10 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
     /// <summary>How an automatic run chose its number of trees; otherwise null.</summary>
     public TreeChoice? Choice { get; init; }
 
+    /// <summary>How <c>model.kind = auto</c> has chosen the model; null for boosted trees.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ContestResult? Contest { get; init; }
+
     /// <summary>How far the run got, or null if it finished.</summary>
     public PartialTrees? Partial { get; init; }
 
@@ -33,9 +37,14 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
 /// <summary>The completed and the planned iterations of a run that ended without a final result.</summary>
 internal sealed record PartialTrees(int Trees, int TreesMax)
 {
-    public string Notice() => $"This model is partial: it was saved after {Trees} of {TreesMax} trees.";
+    /// <summary>A contest has no planned number of trees.</summary>
+    public static PartialTrees OfContest { get; } = new(0, 0);
+
+    public string Notice() => this == OfContest
+        ? "This model is partial: it is the best one that was complete when its run ended, and it has no test scores."
+        : $"This model is partial: it was saved after {Trees} of {TreesMax} trees.";
 }
 
 /// <param name="Share">The feature's fraction of the total gain of all features.</param>
-/// <param name="Gain">The total loss reduction of the splits on the feature.</param>
+/// <param name="Gain">The total loss reduction of the splits on the feature, or after a contest, the rise of the loss without it.</param>
 internal sealed record FeatureImportance(string Feature, double Share, double Gain, int Splits);

@@ -23,6 +23,9 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
 
     public People People { get => field ?? People.OnePerRow(Rows); init; }
 
+    /// <summary>Each row's value in <c>data.time-column</c>; null if the rows were held out at random.</summary>
+    public double[]? Order { get; private init; }
+
     /// <summary>Whether all values are finite and small enough that a sum of their fourth powers cannot overflow.</summary>
     public bool IsUsable => Values.Concat(Outcomes).All(value => Math.Abs(value) < 1e16);
 
@@ -53,6 +56,12 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
 
     /// <summary>Whether a row has a prediction. A model predicts NaN for an unseen level, or if the fit has diverged.</summary>
     public bool HasPrediction(int row) => double.IsFinite(Values[row * Target.Width]);
+
+    /// <summary>Adds the people and the times of the site's rows that were predicted.</summary>
+    public HeldOut From(ISiteData data, int[] rows) => this with
+    {
+        People = data.People.Subset(rows), Order = data.Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
+    };
 
     public HeldOut Predictable() => Only([.. Enumerable.Range(0, Rows).Where(HasPrediction)]);
 

@@ -11,7 +11,12 @@ internal sealed record ScoringSites(long Scoring, long Absent, long Unlisted, lo
 
 /// <param name="Sites">The participating sites, or null before the first round.</param>
 /// <param name="HasSmallSites">Whether sites with fewer rows than their threshold contribute; null until that is decided.</param>
-internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled, bool? HasSmallSites = null);
+internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled, bool? HasSmallSites = null)
+{
+    /// <summary>Null if the rows count as independent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UnitTotals? Units { get; init; }
+}
 
 /// <param name="Pooled">The query for the pooled scores, or null in the first round.</param>
 /// <param name="IsExposed">
@@ -51,6 +56,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     /// </summary>
     public bool PoolsSmallSites { get; init; }
 
+    private bool CountsUnits => study.CountsUnits && target.Kind != PredictionKind.Risk;
+
     public HeldOutState Start() => new(null, Pooled().Start());
 
     public HeldOutQuery? Ask(HeldOutState state) => state.Sites is null ? new(null, false)
@@ -62,7 +69,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     /// <summary>Whether enough sites contribute. A masked figure needs three.</summary>
     public bool HasScores(HeldOutState state) => state.Sites!.Scoring > 0 && !(IsExposed(state.Sites) && study.CellMin > 1);
 
-    public SumLayout Layout(HeldOutQuery query) => query.Pooled is { } pooled ? Pooled().Layout(pooled)
+    public SumLayout Layout(HeldOutQuery query) => query.Pooled is { } pooled ? AddUnits(Pooled().Layout(pooled))
         : new SumLayout().Fixed("sites", 5).Fixed("own scores", study.Sites.Count * ScoresBySite.SlotLength);
 
     public void Answer(HeldOutQuery query, ISiteData data, SumWriter sum)
@@ -71,6 +78,11 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         if (query.Pooled is { } pooled)
         {
             Scorer(study.RowsMin, _ => offered).Answer(pooled, data, sum);
+            if (CountsUnits)
+            {
+                UnitTotals.Answer(offered, sum);
+            }
+
             return;
         }
 
@@ -93,7 +105,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     {
         if (state.Sites is not null && !CountsSmallSites(state))
         {
-            return state with { Pooled = Pooled().Update(state.Pooled, total) };
+            return state with { Pooled = Pooled().Update(state.Pooled, total), Units = CountsUnits ? UnitTotals.Read(total) : null };
         }
 
         long[] sites = total.Integers("sites");
@@ -119,6 +131,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
                 state.Pooled.Deserialize(ScoresJson.Default.MeanScoringState)!.Totals ?? new(0, 0, 0, null), study.RowsMin)
             : ModelSummaries.Of(ClassTotals.Of(state.Pooled.Deserialize(ScoresJson.Default.ClassScoringState)!), study.RowsMin,
                 classNames, isMerged: sites.Coarse > 0);
+        summary = state.Units?.Apply(summary) ?? summary;
         return summary.Covering(sites.Absent == 0 ? all : (int)sites.Scoring, all, Causes);
     }
 
@@ -150,13 +163,33 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
                 : $"The AUC is computed from bins, and is within {ScoreIntervals.Text(error)} of its exact value.");
         }
 
+        HeldOutScores[] own = state.Units is null ? sites.Own : Array.ConvertAll(sites.Own, WithoutIntervals);
         return Result(result with
         {
-            Sites = ScoresBySite.Protected(sites.Own, result.All, sites.Unlisted, study.RowsMin),
+            All = state.Units is { } units ? Widen(result.All, units) : result.All,
+            Sites = ScoresBySite.Protected(own, result.All, sites.Unlisted, study.RowsMin),
             AucErrorMax = isCoarse ? null : result.AucErrorMax,
             Notes = notes.Count == 0 ? null : notes,
         });
     }
+
+    /// <summary>Removes intervals that assume independent rows.</summary>
+    private static HeldOutScores WithoutIntervals(HeldOutScores scores) => Widen(scores, new UnitTotals(null, Units: 1, DesignEffect: 1));
+
+    private static HeldOutScores Widen(HeldOutScores scores, UnitTotals units)
+    {
+        static Interval? Bare(Interval? score) => score is null ? null : new Interval(score.Estimate);
+        long rows = scores.Rows ?? 0;
+        return scores with
+        {
+            Auc = units.Widen(scores.Auc, rows, isShare: true), Accuracy = units.Widen(scores.Accuracy, rows, isShare: true),
+            Rmse = units.Widen(scores.Rmse, rows, isShare: false), LogLoss = units.Widen(scores.LogLoss, rows, isShare: false),
+            Brier = units.Widen(scores.Brier, rows, isShare: false), R2 = Bare(scores.R2),
+            CalibrationSlope = Bare(scores.CalibrationSlope), CalibrationIntercept = Bare(scores.CalibrationIntercept),
+        };
+    }
+
+    private SumLayout AddUnits(SumLayout layout) => CountsUnits ? UnitTotals.AddTo(layout) : layout;
 
     /// <summary>Returns the predictions that a site contributes to the pooled scores.</summary>
     private HeldOut Offered(HeldOut all, ISiteData data, HeldOutQuery query)

@@ -8,12 +8,18 @@ internal sealed class CodedRows
     {
         int position = study.Sites.ToList().IndexOf(site.Name), count = study.Columns.Count;
         var coded = new double[count][];
+        Dictionary<string, string[]> texts = [];
         List<double[]> required = [.. table.Columns.Where((_, i) => table.IsRequired[i]).Select(column => column.Values)];
         (Missing, IsUnlisted) = (new long[count], new bool[count]);
         MissingPeople = new long[count];
         foreach ((int i, StudyColumn column) in study.Columns.Index())
         {
             int own = table.Columns.ToList().FindIndex(each => Wording.Key(each.Name) == Wording.Key(column.Name));
+            if (own >= 0 && table.Columns[own].Texts is { } cells)
+            {
+                texts[column.Name] = column.IsText ? cells : throw new DisclosureException($"the query reads the text \"{column.Name}\" as numbers");
+            }
+
             coded[i] = own >= 0 ? Code(table.Columns[own], column, table.CompleteRows, out IsUnlisted[i])
                 : SiteValues(column, site.Name, table.AllRows);
             if (IsUnlisted[i] && ToleratesUnlisted(study, column))
@@ -39,12 +45,19 @@ internal sealed class CodedRows
             columns[Study.GroupColumn] = GroupsOf(groups, rows);
         }
 
+        if (table.Series is { } series)
+        {
+            columns[Study.SeriesColumn] = Array.ConvertAll(rows, row => series[row]);
+        }
+
         (Incomplete, HoldsBack) = (table.AllRows - rows.Length, table.HoldsBack);
         IncompletePeople = table.AllPeople.Repeat ? table.AllPeople.Count(row => Array.BinarySearch(rows, row) < 0) : Incomplete;
         Data = new SiteData(rows.Length, columns)
         {
             Site = position, CellMin = site.CellMin, IsMasked = site.IsMasked, Permissions = site.Permissions, Keep = site.Keep,
             Threads = site.Threads, CountsOverAllSites = site.CountsOverAllSites, Defer = site.Defer,
+            AllowsTrees = site.AllowsTrees,
+            Texts = texts.ToDictionary(column => column.Key, column => Array.ConvertAll(rows, row => column.Value[row])),
             Times = table.Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         };
     }

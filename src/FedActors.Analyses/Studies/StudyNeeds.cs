@@ -24,6 +24,8 @@ internal static class StudyNeeds
             EventColumns = Distinct(all.SelectMany(needs => needs.EventColumns)),
             UsesAllColumns = all.Any(needs => needs.UsesAllColumns),
             UsesFeatures = all.Any(needs => needs.UsesFeatures),
+            PlansFeatures = all.Any(needs => needs.PlansFeatures),
+            SeriesColumn = all.Select(needs => needs.SeriesColumn).OfType<string>().FirstOrDefault(),
             FollowsOtherAnalyses = all.Any(needs => needs.FollowsOtherAnalyses)
                 && all.All(needs => needs.FollowsOtherAnalyses || needs is { Columns: [], UsesAllColumns: false }),
             Outcome = all.Select(needs => needs.Outcome).OfType<string>().FirstOrDefault(),

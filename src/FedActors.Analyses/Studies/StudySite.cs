@@ -16,6 +16,9 @@ internal sealed record StudySite(string Name)
 
     public SitePermissions Permissions { get; init; }
 
+    /// <inheritdoc cref="ISiteData.AllowsTrees"/>
+    public bool AllowsTrees { get; init; } = true;
+
     public IRangeRunner Threads { get; init; } = InlineRangeRunner.Instance;
 
     /// <summary>A callback that receives private results, which never leave the site.</summary>

@@ -71,7 +71,7 @@ internal sealed class StudySource : IStudySource
     {
         StudyState state = Read(checkpoint);
         Array.ForEach(state.Pages ?? [], page => _pages.Put(page));
-        return state.Pages is null ? (checkpoint, _plan.TrainsTrees) : (Write(state with { Pages = null }), true);
+        return state.Pages is null ? (checkpoint, _plan.TrainsModel) : (Write(state with { Pages = null }), true);
     }
 
     public Query Describe(byte[] query)

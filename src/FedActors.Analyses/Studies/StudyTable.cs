@@ -73,11 +73,15 @@ internal sealed class StudyTable
     /// <summary>Each row's value in <c>data.time-column</c>; null if held-out rows are chosen at random.</summary>
     public double[]? Times { get; private init; }
 
+    /// <summary>The number of each row's series; null if the table is one series, or if the run reads no past.</summary>
+    public double[]? Series { get; private init; }
+
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; private init; }
 
     /// <exception cref="DataRequestException">A column is unavailable or cannot be read.</exception>
-    public static StudyTable Read(SiteRows rows, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key = null)
+    public static StudyTable Read(
+        SiteRows rows, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key = null, SitePermissions permissions = default)
     {
         Table table = rows.Table;
         needs = needs.UsesFeatures ? needs.WithLabel(table.Options.Label!, table.Options.IsRegression) : needs;
@@ -98,10 +102,14 @@ internal sealed class StudyTable
                 || StudyNeeds.For(plan.References, name) is not null;
         ValueColumn[] columns = [.. reader.Run()
             .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
-        StudyTable read = new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups,
+        (ValueColumn[] texts, IReadOnlyList<(string Name, string Reason)> skipped) =
+            needs.PlansFeatures ? PlannedColumns.ReadTexts(table, choice.Skipped, permissions) : ([], choice.Skipped);
+        bool[] isRequired = [.. chosen.Select(each => each.IsRequired), .. new bool[texts.Length]];
+        StudyTable read = new([.. columns, .. texts], isRequired, table.Lines, groups,
             new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {
-            Options = table.Options, Skipped = choice.Skipped, TestShare = rows.Data.TestShare,
+            Options = table.Options, Skipped = skipped, TestShare = rows.Data.TestShare,
+            Series = needs.PlansFeatures && rows.TimeColumn is not null ? PlannedColumns.ReadSeries(rows, needs.SeriesColumn, groups) : null,
             Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn,
             RowsPerPerson = plan.CountsPeople ? 1 : rows.RowsPerPerson,
         };
@@ -158,6 +166,7 @@ internal sealed class StudyTable
     {
         Options = Options, Skipped = Skipped, TestShare = TestShare, RowsPerPerson = RowsPerPerson, SeriesColumn = SeriesColumn,
         Times = Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
+        Series = Series is { } series ? Array.ConvertAll(rows, row => series[row]) : null,
     };
 
     private static double[][] TermsOf(Table table, AnalysisNeeds needs)

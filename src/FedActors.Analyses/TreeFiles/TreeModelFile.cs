@@ -8,10 +8,13 @@ namespace FedActors.Analyses.TreeFiles;
 /// run or site names, so identical models have identical files.
 /// </summary>
 /// <param name="MissingWords">The strings that represent a missing value in the tables, in addition to the built-in ones.</param>
-internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> MissingWords)
+internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> MissingWords) : IStudyModelFile
 {
     /// <summary>The metadata key that identifies a file as boosted trees. The entry's value is the format version.</summary>
     public const string Note = "fedactors.trees";
+
+    /// <summary>The metadata key of a feature plan. A file that has one holds the winner of a contest.</summary>
+    public const string PlanNote = "fedactors.plan";
 
     private const string Version = "1", PartialNote = "fedactors.partial";
 
@@ -34,7 +37,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
 
     public ModelCard Card => new() { Schema = Schema };
 
-    /// <summary>The digest of the tensors, computed in the same way as for other models.</summary>
+    
     public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
 
     /// <summary>Returns the ensemble from a run's result, or null if the run did not train trees.</summary>
@@ -58,7 +61,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     public static TreeModelFile? Read(Stream file, string source)
     {
         IReadOnlyDictionary<string, string> notes = SafetensorsReader.ReadNotes(file, source);
-        if (!notes.TryGetValue(Note, out string? version))
+        if (!notes.TryGetValue(Note, out string? version) || notes.ContainsKey(PlanNote))
         {
             return null;
         }

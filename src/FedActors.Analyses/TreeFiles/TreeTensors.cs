@@ -25,7 +25,8 @@ internal sealed class TreeTensors
     private TreeTensors(IReadOnlyList<StudyColumn> features, float[][] nodes, float[] levels) =>
         (_features, _nodes, _levels) = (features, nodes, levels);
 
-    public static ModelVector Of(TreeModel model)
+    /// <param name="further">Tensors to store beside the trees.</param>
+    public static ModelVector Of(TreeModel model, params (string Name, float[] Values)[] further)
     {
         TreeNode[] nodes = [.. model.Trees.SelectMany(tree => tree.Nodes)];
         (string Name, float[] Values)[] tensors =
@@ -33,6 +34,7 @@ internal sealed class TreeTensors
             (BaseMargins, model.BaseMargins), (Sizes, [.. model.Trees.Select(tree => (float)tree.Nodes.Length)]),
             .. NodeTensors.Select(tensor => (tensor.Name, nodes.Select(tensor.ValueOf).ToArray())),
             (RightLevels, [.. nodes.SelectMany(node => node.RightLevels ?? []).Select(level => (float)level)]),
+            .. further,
         ];
         tensors = Array.FindAll(tensors, tensor => tensor.Values.Length > 0);
         return new ModelVector(

@@ -11,6 +11,9 @@ internal enum TreeObjective
 
     /// <summary>A numeric label. The margin is the prediction.</summary>
     SquaredError,
+
+    /// <summary>A count or an amount. The margin is the logarithm of the prediction.</summary>
+    Poisson,
 }
 
 /// <summary>

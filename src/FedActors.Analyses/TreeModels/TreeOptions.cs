@@ -68,6 +68,17 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     /// </summary>
     public string? From { get; init; }
 
+    /// <summary>Whether a numeric label has the Poisson loss. Only a contest sets this and the next two properties.</summary>
+    public bool IsPoisson { get; init; }
+
+    /// <summary>Whether each row's margins start from its values in the columns of <see cref="NameOffsets"/>.</summary>
+    public bool HasOffsets { get; init; }
+
+    /// <summary>Whether the latest rows of every group are held out, instead of the groups that end last.</summary>
+    public bool SplitsByTimeAlone { get; init; }
+
+    public static string NameOffsets(int output) => $"(offset {output})";
+
     /// <exception cref="AnalysisException">A setting is missing or out of range.</exception>
     public static TreeOptions Read(AnalysisSettings settings)
     {

@@ -56,7 +56,7 @@ internal sealed class TreeProblem
 
     private static TreeObjective ObjectiveOf(TreeOptions options, StudyColumn label) => (options.IsRegression, label.Levels) switch
     {
-        (true, null) => TreeObjective.SquaredError,
+        (true, null) => options.IsPoisson ? TreeObjective.Poisson : TreeObjective.SquaredError,
         (true, { } levels) => throw new AnalysisException(
             $"regression needs numbers in \"{label.Name}\", found {Cells.List(levels)}. Set data.csv.regression = false."),
         (false, { Count: 2 }) => TreeObjective.Logistic,

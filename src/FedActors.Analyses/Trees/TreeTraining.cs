@@ -120,5 +120,5 @@ internal sealed class TreeTraining(TreeProblem problem)
         (this, Sha256Digest.Of(JsonMarshal.GetRawUtf8Value(model!.Value))),
         () => HeldOut.Of(_target,
             [TreePredictions.Of(TreeModel.Read(model.Value), data, TrainingRows.Of(problem, data).HeldOut)])
-            with { People = data.People.Subset(TrainingRows.Of(problem, data).HeldOut) })) { PoolsSmallSites = true };
+            .From(data, TrainingRows.Of(problem, data).HeldOut))) { PoolsSmallSites = true };
 }

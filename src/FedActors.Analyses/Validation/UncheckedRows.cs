@@ -22,6 +22,10 @@ internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteDat
 
     public ReadOnlySpan<double> this[string column] => rows[column];
 
+    public double[] ArrayOf(string column) => rows.ArrayOf(column);
+
+    public string[]? TextsOf(string column) => rows.TextsOf(column);
+
     public bool Permits(SitePermissions permission) => staysAtSite || rows.Permits(permission);
 
     public ISiteData Subset(ReadOnlySpan<int> chosen) => new UncheckedRows(rows.Subset(chosen), staysAtSite);

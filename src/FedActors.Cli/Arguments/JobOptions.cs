@@ -5,8 +5,8 @@ internal static class JobOptions
 {
     private static readonly Option<string?> Label = Options.Text("--label", "COLUMN", "Train a model that predicts this column.");
 
-    private static readonly Option<string?> Model = Options.Text("--model", "KIND|FILE", "With --label: softmax (logistic "
-        + "regression), logistic (the same for two classes), "
+    private static readonly Option<string?> Model = Options.Text("--model", "KIND|FILE", "With --label: auto (plans the "
+        + "features, and keeps the best of linear models and trees), softmax (logistic regression), logistic (the same for two classes), "
         + "linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
         + "resnet18, softmax or mlp. With either: your own network, as a .py script, a .dll (TorchSharp) or a .pt file "
         + "(TorchScript). Alone: a Flower app's folder or an NVFlare script. Your code is sent to the sites, except that init "
@@ -19,6 +19,9 @@ internal static class JobOptions
 
     private static readonly Option<bool> Regression =
         Options.Flag("--regression", "With --label: predict a number, not a class.");
+
+    private static readonly Option<string?> Horizon = Options.Text("--horizon", "PERIOD", "With --label: forecast this far "
+        + "ahead, such as 6h or 7d. It implies --model auto, and needs --set data.time-column=COLUMN.");
 
     private static readonly Option<string?> Analysis = Options.Text("--analysis", "KIND", "Compute statistics instead of "
         + "training: describe (a table of all columns), glm (regression), cox or kaplan-meier (survival).");
@@ -40,7 +43,7 @@ internal static class JobOptions
     public static Option<bool> Masks { get; } = Options.Flag("--masks",
         "Use secure aggregation, so that the seed node sees only the sum of the sites' updates. It needs three sites.");
 
-    public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Class, Regression, Analysis, Formula, Family, RunFile];
+    public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Class, Regression, Horizon, Analysis, Formula, Family, RunFile];
 
     /// <summary>Returns the first of <see cref="Chosen"/> that the user has given, or null.</summary>
     public static Option? FindFirstGiven(ParseResult parsed) =>
@@ -61,6 +64,7 @@ internal static class JobOptions
             File = file ?? parsed.GetValue(RunFile),
             Label = parsed.GetValue(Label),
             IsRegression = parsed.GetValue(Regression),
+            Horizon = parsed.GetValue(Horizon),
             Model = parsed.GetValue(Model),
             ModelClass = parsed.GetValue(Class),
             Analysis = parsed.GetValue(Analysis),

@@ -46,6 +46,12 @@ internal static class ModelCommand
             return;
         }
 
+        if (SavedModel.Open(path).ReadAuto() is { } auto)
+        {
+            AutoModelText.Print(auto);
+            return;
+        }
+
         if (FittedModelFile.Open(path) is { } fitted)
         {
             Show(fitted, model);

@@ -29,7 +29,7 @@ internal static class InitCommand
             "init",
             "Create a federation on this machine: a certificate authority, all kits and a run file. With --host, create "
             + "one for several machines.",
-            "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome",
+            "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model auto",
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model trees",
             "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
             "fedactors init --to photos north=photos-north south=photos-south --model cnn",
@@ -74,7 +74,7 @@ internal static class InitCommand
             (long?[] rows, Schema? schema) = Check(plan, parsed.GetValue(InitClasses.Distinct));
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
-            return Print(Summary(federation, plan, rows, schema));
+            return Print(Summary(federation, plan, rows, schema, suggestsAuto: job is { Label: not null, Model: null, Horizon: null }));
         }));
     }
 
@@ -104,7 +104,7 @@ internal static class InitCommand
         }
     }
 
-    private static IEnumerable<string> Summary(LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema)
+    private static IEnumerable<string> Summary(LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema, bool suggestsAuto)
     {
         yield return $"Created a federation of {Figures.Count(plan.Sites.Count, "site")} in {federation.Root}.";
         int width = plan.Sites.Max(site => site.Name.Length);
@@ -124,12 +124,17 @@ internal static class InitCommand
             yield return InitImages.Explain(shape);
         }
 
-        string task = plan.Run.Study is { TrainsTrees: false } study
+        string task = plan.Run.Study is { TrainsModel: false } study
             ? $"computes {string.Join(", ", study.Analyses.Select(analysis => analysis.Kind))}"
             : $"trains a model of kind {SettingType.Kebab(plan.Run.Model.Kind)}"
                 + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "");
         yield return plan.HasRun ? $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}."
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
+        if (suggestsAuto)
+        {
+            yield return "With --model auto, a run plans its features and compares several models, which often predicts better.";
+        }
+
         foreach (string line in PermissionNotice.DescribeVisibility(plan.Run))
         {
             yield return line;

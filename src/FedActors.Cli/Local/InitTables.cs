@@ -5,6 +5,8 @@ namespace FedActors.Cli.Local;
 /// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
 internal static class InitTables
 {
+    private const string GrantText = "To grant that at every site, add --set 'node.policy.permissions=[free-text]'.";
+
     /// <summary>Returns the number of rows that the run will use at a site, or null if the site has no table yet.</summary>
     /// <exception cref="MalformedInputException">The table is damaged, or lacks a column that the run needs.</exception>
     public static long? Check(InitPlan plan, InitSite site)
@@ -25,7 +27,7 @@ internal static class InitTables
         {
             return site.File is null ? null
                 : plan.Run.PrivateStudy() is { } declared ? CountRows(declared, node.Federation.Data)
-                : CountRows(plan.Run, needs, node.Federation.Data);
+                : CountRows(plan.Run, needs, node.Federation.Data, node.Rules);
         }
         catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
         {
@@ -78,7 +80,7 @@ internal static class InitTables
         return table.People.Sum(person => person.Length);
     }
 
-    private static long CountRows(FederationOptions run, AnalysisNeeds? needs, DataOptions data)
+    private static long CountRows(FederationOptions run, AnalysisNeeds? needs, DataOptions data, DataSetRules rules)
     {
         DataRequest request = run.Data.RequestForSites;
         using SiteRows rows = needs is null ? SiteRows.Open(data, request)
@@ -94,6 +96,40 @@ internal static class InitTables
 
         ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
         ErrorLine.Warn(rows.OverlapWarning is { } overlap ? [$"{data.Csv.File}: {overlap}."] : []);
-        return needs is null ? rows.Table.Lines.Length : StudyTable.Read(rows, run.Study!, needs).AllRows;
+        if (needs is null)
+        {
+            RequireFeature(run, rows.Table);
+            return rows.Table.Lines.Length;
+        }
+
+        StudyTable table = StudyTable.Read(rows, run.Study!, needs, permissions: rules.Permissions);
+        if (needs.UsesFeatures && table.Columns.Count < 2)
+        {
+            throw RefuseTable(rows.Table, table.Skipped, needs.PlansFeatures);
+        }
+
+        ErrorLine.Warn(table.Skipped.Where(column => column.Reason == PlannedColumns.NoPermission)
+            .Select(column => $"{data.Csv.File}: column \"{column.Name}\" is skipped: {column.Reason}. {GrantText}"));
+        return table.AllRows;
+    }
+
+    /// <summary>A column that is constant at one site can still differ between sites.</summary>
+    private static void RequireFeature(FederationOptions run, Table table)
+    {
+        string[] others = [.. table.Options.Ignored, .. table.Options.Owners(), table.Options.Label ?? ""];
+        ColumnProfile[] columns = [.. table.Profile.Columns.Where(column => !DataRequest.Names(others, column.Name))];
+        if (run.Data.Schema is null && Array.TrueForAll(columns, column => column is { PassedOver: not null, IsConstant: false }))
+        {
+            throw RefuseTable(table, [.. columns.Select(column => (column.Name, column.PassedOver!))], plansFeatures: false);
+        }
+    }
+
+    private static UsageException RefuseTable(Table table, IReadOnlyList<(string Name, string Reason)> skipped, bool plansFeatures)
+    {
+        bool hasText = FreeText.Read(table, skipped.Select(column => table.Profile.Find(column.Name)!)).Any();
+        string reasons = string.Concat(skipped.Select(column => $" Column \"{column.Name}\" is skipped: {column.Reason}."));
+        string model = plansFeatures ? "" : " Free text needs --model auto and the permission free-text.";
+        return new UsageException($"{table.Profile.Source}: no column can be a feature for \"{table.Options.Label}\".{reasons}"
+            + (hasText ? $"{model} {GrantText}" : ""));
     }
 }

@@ -26,7 +26,7 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
                 Say($"wrote {path}");
             }
 
-            if (result.Options.Study!.TrainsTrees)
+            if (result.Options.Study!.TrainsModel)
             {
                 string predict = CommandText.Of("predict", "--model", run.Directory.ModelPath, "--data", "FILE");
                 Say($"predict each row of a table: {predict}");

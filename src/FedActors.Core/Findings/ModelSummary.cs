@@ -19,6 +19,14 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     /// <summary>Null unless one of two classes is rare.</summary>
     public RareEvent? RareEvent { get; init; }
 
+    /// <summary>The number of groups to which the test rows belong; null if each row stands alone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Groups { get; init; }
+
+    /// <summary>The scores of naive forecasts on the same rows; null unless the rows are a series.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Baseline>? Baselines { get; init; }
+
     /// <summary>Whether the test rows have also chosen the model.</summary>
     public bool IsOptimistic { get; init; }
 
@@ -45,7 +53,12 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
             return summary;
         }
 
-        Finding[] listed = [.. findings.Where(each => each is not (Finding.TrainingProblem or Finding.SiteBadlyServed))];
+        // Findings on the scores themselves arise with the summary, before the others.
+        Finding[] listed =
+        [
+            .. findings.Where(each => each is not (Finding.TrainingProblem or Finding.SiteBadlyServed))
+                .Union(summary?.Findings?.Where(each => each is Finding.FewGroups or Finding.BaselineUnbeaten) ?? []),
+        ];
         return (summary ?? None("the sites hold no test rows of their own")) with
         {
             Findings = listed is [] ? null : listed,
@@ -83,6 +96,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
 /// <param name="Constant">The score of the best constant prediction on the same rows; null if it is withheld.</param>
 internal sealed record SummaryScore(
     SummaryMetric Metric, double Estimate, double? Lower = null, double? Upper = null, double? Constant = null);
+
+/// <summary>The score of repeating an earlier label.</summary>
+/// <param name="Season">The length of the repeated season, such as "7 days"; null for the last known value.</param>
+internal sealed record Baseline(string? Season, SummaryMetric Metric, double Score);
 
 /// <param name="Rows">The number of test rows of the rare class.</param>
 internal sealed record RareEvent(string Class, long Rows, IReadOnlyList<CutOff> CutOffs);

@@ -61,6 +61,13 @@ public sealed record Job
     public static Job Regress(string label, ModelType model = ModelType.Linear) =>
         new(new RunJob { Label = RequireText(label), IsRegression = true, Model = NameModel(model) });
 
+    /// <summary>Learns to forecast the number in a column from its past, with <see cref="ModelType.Auto"/>.</summary>
+    /// <param name="label">The column to forecast.</param>
+    /// <param name="time">The column of dates and times.</param>
+    /// <param name="horizon">How far ahead the model forecasts.</param>
+    public static Job Forecast(string label, string time, TimeSpan horizon) => Regress(label, ModelType.Auto)
+        .With("data.time-column", RequireText(time)).With("model.horizon", FormattableString.Invariant($"{horizon.TotalSeconds}s"));
+
     /// <summary>Learns to classify the sites' images, which are in one subfolder for each class.</summary>
     public static Job ClassifyImages(ModelType model = ModelType.Cnn) =>
         new(new RunJob { Model = NameModel(model) ?? "softmax" }) { NeedsImages = true };
@@ -137,6 +144,7 @@ public sealed record Job
         ModelType.Linear => null,
         ModelType.Dense => "mlp",
         ModelType.Trees => "trees",
+        ModelType.Auto => JobSettings.Auto,
         ModelType.Cnn => "cnn",
         ModelType.ResNet18 => "resnet18",
         _ => throw new ArgumentOutOfRangeException(nameof(model), model, null),
@@ -160,6 +168,9 @@ public enum ModelType
 
     /// <summary>ResNet-18, for images. It needs <c>fedactors install-trainer</c>.</summary>
     ResNet18,
+
+    /// <summary>The best of linear models and boosted trees on planned features, for tables.</summary>
+    Auto,
 }
 
 /// <summary>The distribution of a generalised linear model's outcome.</summary>

@@ -84,7 +84,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
     private RunData Read(SiteRows rows, bool selectsNone)
     {
-        StudyTable table = StudyTable.Read(rows, _plan, Needs);
+        StudyTable table = StudyTable.Read(rows, _plan, Needs, permissions: options.Rules.Permissions);
         table = selectsNone ? table.Subset([]) : table;
 
         // The history compares studies that share a column, and a count reads none.

@@ -11,7 +11,7 @@ internal static class StudyStep
         DataSetRules rules = options.Rules;
         var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers, node.Log) { Region = brief.Region };
         var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", guard.Approved.IsMasked);
-        bool trainsTrees = part.Description!.Study!.TrainsTrees;
+        bool trainsTrees = part.Description!.Study!.TrainsModel;
         bool compares = part.Description.Study.ComparesOnTestRows();
         DeferredComparison? comparison = null;
         void Defer(DeferredComparison compare)
@@ -28,7 +28,7 @@ internal static class StudyStep
             CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
             Keep = result => node.Site.Keep(part.Run, result, node.Log), Defer = compares ? Defer : null,
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
-            Admit = guard.Admit, Screen = guard.Screen, CountsOverAllSites = guard.CountsOverAllSites,
+            AllowsTrees = StudyPolicy.AllowsTrees(rules), Admit = guard.Admit, Screen = guard.Screen, CountsOverAllSites = guard.CountsOverAllSites,
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
             Answered = (layout, answer) =>
             {

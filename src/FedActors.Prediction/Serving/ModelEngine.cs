@@ -13,6 +13,9 @@ internal abstract class ModelEngine(string name, Schema? schema)
 {
     public Schema? Schema => schema;
 
+    /// <summary>The columns that the model reads.</summary>
+    public virtual IReadOnlyList<string> Columns => [.. schema?.Columns.Select(column => column.Name) ?? []];
+
     protected string Name => name;
 
     /// <exception cref="InvalidModelException">The model cannot score such rows.</exception>

@@ -16,6 +16,11 @@ internal static class ModelEngines
             return new TreeEngine(model.Path, trees);
         }
 
+        if (model.ReadAuto() is { } auto)
+        {
+            return new AutoEngine(model.Path, auto);
+        }
+
         if (model.ReadFitted() is { } fitted)
         {
             return new FittedEngine(model.Path, fitted);

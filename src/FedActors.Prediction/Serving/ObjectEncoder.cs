@@ -19,6 +19,9 @@ internal sealed class ObjectEncoder<TRow>
         _encoder = new FeatureEncoder(columns, _gaps.MayFill);
     }
 
+    /// <inheritdoc cref="RowEncoder.MayLackAll"/>
+    public bool MayLackAll { get; init; }
+
     /// <summary>Writes a network's features. Returns why the row cannot be scored, or null.</summary>
     public string? Encode(TRow row, Span<float> features)
     {
@@ -41,7 +44,7 @@ internal sealed class ObjectEncoder<TRow>
 
     private string? End(bool isEncoded)
     {
-        if (isEncoded)
+        if (isEncoded && !MayLackAll)
         {
             _gaps.EndRow(_cells);
         }

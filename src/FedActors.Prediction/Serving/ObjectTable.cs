@@ -10,8 +10,9 @@ internal sealed class ObjectTable<TRow>
     private readonly RowBinding<TRow> _binding;
 
     /// <param name="model">The model's name in messages.</param>
+    /// <param name="further">Columns that the model reads beside the schema's features.</param>
     /// <exception cref="InvalidModelException">The type lacks a column.</exception>
-    public ObjectTable(string model, Schema schema)
+    public ObjectTable(string model, Schema schema, params IEnumerable<string> further)
     {
         DerivedColumn[] derived = DerivedColumn.Parse(schema.Derived);
         IEnumerable<string> ListInputs(string column)
@@ -27,12 +28,12 @@ internal sealed class ObjectTable<TRow>
 
         _schema = schema;
         _binding = RowBinding<TRow>.ForColumns(
-            model, [.. schema.Columns.SelectMany(column => ListInputs(column.Name)).DistinctBy(Wording.Key)]);
+            model, [.. schema.Columns.Select(column => column.Name).Concat(further).SelectMany(ListInputs).DistinctBy(Wording.Key)]);
     }
 
     public static IReadOnlyList<string> KeptColumns { get; } = [IndexColumn];
 
-    public static int ReadIndex(IReadOnlyList<string> kept) => int.Parse(kept[0], CultureInfo.InvariantCulture);
+    public static int ReadIndex(IReadOnlyList<string> kept) => int.Parse(kept[^1], CultureInfo.InvariantCulture);
 
     /// <param name="rows">At least one row.</param>
     public Table Open(ReadOnlySpan<TRow> rows)

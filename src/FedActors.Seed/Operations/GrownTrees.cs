@@ -31,7 +31,7 @@ internal static class GrownTrees
     /// <exception cref="IOException">The checkpoint is missing from the store.</exception>
     public static byte[]? ResultOf(FederationStore store, FederationOptions run)
     {
-        if (run.Study is not { TrainsTrees: true }
+        if (run.Study is not { TrainsModel: true }
             || store.LastEntry(run.Name)?.Open(store.Name) is not { Strategy: QueryBlob.RecordKind, ServerVectors: { } digest }
             || store.Runs.Find(run.Name) is not { } known
             || FixedCohort.Find(store, run.Name, known.Configuration) is not { } cohort)

@@ -1,5 +1,5 @@
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
-using FedActors.Analyses.TreeFiles;
 using FedActors.Learning.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -106,7 +106,7 @@ internal sealed class ModelFileEndpoint(SeedView view)
             return (null, problem);
         }
 
-        byte[][] models = TreeModelFile.Of(result) is { } trees ? [trees.ToBytes()]
+        byte[][] models = StudyModels.Find(result) is { } trees ? [trees.ToBytes()]
             : [.. FittedModelFile.Models(facts.Plan ?? new StudyPlan([]), result, facts.Run).Select(FittedModelFile.Write)];
         return models is [var only] ? (new Download(only.Length, stream => stream.Write(only)), null)
             : Refuse(409, Reasons.NoResult, $"Run {run} has fitted {models.Length} models. See `fedactors results --to DIR`.");

@@ -30,7 +30,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
                     + "requires at least three sites or regions in the parent run.");
         }
 
-        bool trainsTrees = description.Study!.Privacy is null ? description.Study.TrainsTrees
+        bool trainsTrees = description.Study!.Privacy is null ? description.Study.TrainsModel
             : throw new MalformedInputException("the parent run", "regions do not support person-privacy.");
         RunOptions run = own.Run with
         {
@@ -48,11 +48,21 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
             Description = description.Purpose ?? "",
             Study = description.Study,
             Validation = description.Study.Validation,
-            Model = trainsTrees ? new ModelOptions { Kind = ModelKind.Trees } : own.Study is null ? own.Model : new ModelOptions(),
+            Model = ChooseModel(description.Study, own),
             MasksByDefault = false,
             Run = RegionOptions.Of(run),
             Data = own.Data with { Request = description.Data },
         };
+    }
+
+    private static ModelOptions ChooseModel(StudyPlan plan, FederationOptions own)
+    {
+        if (plan.TrainsModel)
+        {
+            return new ModelOptions { Kind = plan.TrainsTrees ? ModelKind.Trees : ModelKind.Auto };
+        }
+
+        return own.Study is null ? own.Model : new ModelOptions();
     }
 
     /// <summary>Reports the region's readiness to the parent run until the parent has fixed its cohort.</summary>

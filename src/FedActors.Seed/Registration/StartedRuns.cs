@@ -68,7 +68,7 @@ internal static class StartedRuns
         };
 
     public static RunKind KindOf(FederationOptions? run) =>
-        run?.Study is not { } study ? RunKind.Training : study.TrainsTrees ? RunKind.Trees : RunKind.Analysis;
+        run?.Study is not { } study ? RunKind.Training : study.TrainsModel ? RunKind.Trees : RunKind.Analysis;
 
     /// <summary>Returns the options that stand in for settings that this release cannot read.</summary>
     public static FederationOptions Unreadable(string run) =>

@@ -17,7 +17,7 @@ internal sealed class ComputeStep : IRunStep
         });
         run.Progress.Fix(cohort);
         run.Term.WhileLeading(() => run.Lane.Tables.Decisions.Restrict(study.Sites));
-        if (run.Options.Study is { TrainsTrees: true, Privacy: null })
+        if (run.Options.Study is { TrainsModel: true, Privacy: null })
         {
             run.Term.WhileLeading(() => run.Lane.Tables.Newcomers = new LateForTrees(run, study));
         }

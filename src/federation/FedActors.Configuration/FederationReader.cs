@@ -99,7 +99,7 @@ internal static class FederationReader
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
         options = options with { Run = TimeoutSettings.Read(root, options.Run) };
         options = OwnMethods.Resolve(root, options, isOpen: isNode || usual.Strategy.Catalogue.IsOpen);
-        bool isStudy = (options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode;
+        bool isStudy = (options.Study is not null || options.Model.IsOfStudy) && !isNode;
         SettingRules rules = shared ?? new();
         new FileRules(rules, root, options, isNode).AddStated(isStudy);
         if (isStudy)
@@ -113,7 +113,7 @@ internal static class FederationReader
 
         // A node's configuration may include the run file, but the node always receives its analysis and tree settings from the
         // seed nodes.
-        options = options.Model.Kind != ModelKind.Trees ? options : options with
+        options = !options.Model.IsOfStudy ? options : options with
         {
             Model = usual.Model,
             Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },

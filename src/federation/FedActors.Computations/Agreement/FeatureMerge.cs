@@ -75,6 +75,13 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
     public IReadOnlyList<string>? MissingWords(IEnumerable<StudyColumn> columns) =>
         MissingUnion.Of(sites, columns.SelectMany(column => column.Levels ?? []), []) is [_, ..] words ? words : null;
 
+    private static string? DescribeMixedText((string Site, SiteColumn? Column)[] found)
+    {
+        string[] others = [.. found.Where(each => each.Column is { IsText: false, IsEmpty: false }).Select(each => each.Site)];
+        return others is [] || !found.Any(each => each.Column!.IsText) ? null
+            : $"it is free text at some sites, but at {SchemaMerge.Names(others)} it has numbers or only a few different values";
+    }
+
     private bool IsSkipped(string name)
     {
         string key = Wording.Key(name);
@@ -88,6 +95,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             : against.Length == 0 ? null
             : against.Length == sites.Length ? against[0].Column!.PassedOver
             : $"at {SchemaMerge.Names(against.Select(each => each.Site))} {against[0].Column!.PassedOver}";
+        reason ??= DescribeMixedText(found);
         if (reason is not null)
         {
             notes.Add($"column \"{name}\" is skipped: {reason}");

@@ -40,6 +40,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// </summary>
     public string? PassedOver { get; init; }
 
+    /// <summary>Whether the column holds free text, of which the description says nothing else.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsText { get; init; }
+
     /// <summary>Whether the description omits the column's contents, because too few rows have a value.</summary>
     [JsonIgnore]
     public bool IsEmpty => Words is { Count: 0 } && PassedOver is null;

@@ -51,6 +51,14 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GrowsTrial { get; init; }
 
+    /// <summary>Whether a model's test rows have groups or times. It is null for analyses, and from earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HasDependentRows { get; init; }
+
+    /// <inheritdoc cref="Study.GroupName"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? GroupName { get; init; }
+
     /// <summary>Whether the node knows the check for a reversed outcome. Nodes of earlier releases do not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksOutcomes { get; init; }

@@ -28,6 +28,8 @@ internal static class StudyDescription
         SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
         ChecksOutcomes = true,
         GrowsTrial = table.Options.Label is not null,
+        HasDependentRows = table.Options.Label is null ? null : table.Groups is not null || table.Times is not null,
+        GroupName = table.Series is null ? null : table.Options.Group,
     };
 
     /// <summary>
@@ -38,6 +40,11 @@ internal static class StudyDescription
 
     private static SiteColumn Describe(StudyTable table, ValueColumn column, int cellMin)
     {
+        if (column.Texts is not null)
+        {
+            return new SiteColumn(column.Name, ColumnKind.Number) { IsText = true };
+        }
+
         ValueColumn complete = table.Incomplete == 0 ? column : column.Subset(table.CompleteRows);
         ColumnProfile profile = PeopleProfile.OfColumn(complete, table.People, cellMin) with { PassedOver = null };
         if (column.Words is null)

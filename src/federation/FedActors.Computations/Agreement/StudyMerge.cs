@@ -75,7 +75,7 @@ internal sealed class StudyMerge
             _sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns.Select(column => column.Name));
 
         // Trees show their findings in the model's summary.
-        _notes.AddRange(_plan.TrainsTrees ? [] : units.Select(finding => finding.Describe().TrimEnd('.')));
+        _notes.AddRange(_plan.TrainsModel ? [] : units.Select(finding => finding.Describe().TrimEnd('.')));
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
@@ -103,7 +103,9 @@ internal sealed class StudyMerge
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
             Findings = units is [] ? null : units,
-            ChecksOutcomes = !_plan.TrainsTrees && _sites.Length > 1 && _sites.All(each => each.Table.ChecksOutcomes),
+            ChecksOutcomes = !_plan.TrainsModel && _sites.Length > 1 && _sites.All(each => each.Table.ChecksOutcomes),
+            CountsUnits = _sites.All(each => each.Table.HasDependentRows is not null) && _sites.Any(each => each.Table.HasDependentRows == true),
+            GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
             LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
         };
     }
@@ -174,7 +176,7 @@ internal sealed class StudyMerge
         bool isStated = StudyNeeds.For(_plan.Levels, name) is not null || StudyNeeds.For(_plan.References, name) is not null || StudyNeeds.IsSite(name);
         bool isBlank = found.All(each => each.Column is { IsEmpty: true, HasOther: false }) && !isStated && !DataRequest.Names(_needs.Categorical, name);
         var column = new StudyColumn(name) { IsAuxiliary = _plan.Validation?.FoldColumn is { } fold && DataRequest.Names([fold], name) };
-        return !merged.HasCategories || isBlank ? column with { Unit = merged.Unit, IsDate = merged.Kind == ColumnKind.Date } : column with
+        return !merged.HasCategories || isBlank ? column with { Unit = merged.Unit, IsDate = merged.Kind == ColumnKind.Date, IsText = found.Any(each => each.Column.IsText) } : column with
         {
             Levels = StudyLevels.Of(_plan, name, merged, found, _notes),
             HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),

@@ -7,6 +7,9 @@ namespace FedActors.Computations.InProcess;
 /// <param name="Notes">Notes for the user about how the files were read.</param>
 internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)> Sites, IReadOnlyList<string> Notes)
 {
+    // A run file that names the tables itself has no site whose consent it would need.
+    private const SitePermissions OfAuthor = SitePermissions.FreeText;
+
     /// <summary>
     /// Each site's people in a run with <c>person-privacy</c>, whose other tables have no columns; otherwise null.
     /// </summary>
@@ -66,7 +69,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
                 DataOptions data = site.Own.Data.WithFactors(StudyNeeds.Factors(options.Study!, needs));
                 using SiteRows own =
                     Note(SiteRows.OpenForStudy(data, options.Data.RequestForSites, needs.Columns, needs.UsesFeatures));
-                return (site.Name, StudyTable.Read(own, options.Study!, needs));
+                return (site.Name, StudyTable.Read(own, options.Study!, needs, permissions: site.Rules.Permissions));
             })], notes);
         }
 
@@ -75,14 +78,14 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             return new([.. NamesOf(files).Zip(files).OrderBy(each => each.First, StringComparer.Ordinal).Select(each =>
             {
                 using SiteRows own = Open(each.Second);
-                return (each.First, StudyTable.Read(own, options.Study!, needs));
+                return (each.First, StudyTable.Read(own, options.Study!, needs, permissions: OfAuthor));
             })], notes);
         }
 
         using SiteRows all = Open(options.Data.Csv.File);
         notes.AddRange(options.Partition.WarnOfKey(options.Data.Csv.Table.Key, count ?? 1));
         var division = new SiteDivision(options, all.Table, count);
-        StudyTable table = StudyTable.Read(all, options.Study!, needs, division.ReadKeys());
+        StudyTable table = StudyTable.Read(all, options.Study!, needs, division.ReadKeys(), OfAuthor);
         return new([.. division.Divide(table, needs)
             .Select(site => (site.Site, Table: site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))
             .Select(site => options.Study!.CountsPeople ? (site.Site, site.Table.OnePerPerson()) : site)], notes);

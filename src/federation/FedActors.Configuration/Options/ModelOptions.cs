@@ -1,3 +1,4 @@
+using FedActors.Analyses.Contests;
 using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Configuration.Options;
@@ -8,6 +9,7 @@ internal sealed record ModelOptions
     public const string NoSettings = "{}";
 
     private static readonly TreeOptions NoTrees = new("", IsRegression: false);
+    private static readonly AutoOptions NoContest = new("", IsRegression: false);
 
     public Normalisation Normalisation { get; init; }
 
@@ -27,6 +29,11 @@ internal sealed record ModelOptions
     /// The settings of <c>model.trees</c>. They exclude the label and the other settings that are common to all models.
     /// </summary>
     public TreeOptions Trees { get; init; } = NoTrees;
+
+    public AutoOptions Auto { get; init; } = NoContest;
+
+    /// <summary>Whether the model is trained from exact sums over a fixed set of sites, as analyses are computed.</summary>
+    public bool IsOfStudy => Kind is ModelKind.Trees or ModelKind.Auto;
 
     /// <summary>For boosted trees, the declared levels of each categorical column and of the label, by column name.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> TreeLevels { get; init; } =
@@ -126,7 +133,7 @@ internal sealed record ModelOptions
 
 internal enum ModelKind
 {
-    Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare, Trees,
+    Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare, Trees, Auto,
 }
 
 internal enum InitialisationKind

@@ -86,12 +86,14 @@ internal static class ModelSettings
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
-            "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, for "
+            "The kind of model. For tables, auto lets linear models and trees compete (docs/models/automatic-model.md). "
+            + "Also built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, for "
             + "tables), cnn and resnet18 (images), lstm (character-level text). For your own network "
             + "(docs/models/pytorch-scripts.md): python, torchscript, module. For existing Flower or NVFlare client code "
             + "(docs/models/flower-and-nvflare.md): flower, nvflare. For runs with data.source = none: none, a flat vector "
             + "with synthetic updates.")
             .CountsAlways().In(Everywhere)
+        .With(AutoSettings.Section, o => o, (_, v) => v)
         .With(TreeSettings.Section, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (for kind = python or nvflare), the Flower app's pyproject.toml (kind = flower), or "

@@ -89,9 +89,10 @@ internal static class StudyReader
     {
         string kind = section.HasValue(Kind) ? section.RequiredString(Kind) : throw section.Error(
             Kind, $"this setting is required; choose one of {string.Join(", ", methods.Kinds)}.");
-        if (kind == StudyPlan.TreesKind)
+        if (kind is StudyPlan.TreesKind or StudyPlan.AutoKind)
         {
-            throw section.Error(Kind, "trees are a model, not an analysis. Set model.kind = trees and data.label instead.");
+            throw section.Error(Kind, $"{kind} {(kind == StudyPlan.TreesKind ? "are" : "is")} a model, not an analysis. Set model.kind = {kind} "
+                + "and data.label instead.");
         }
 
         IAnalysisMethod? method = methods.Find(kind);

@@ -54,7 +54,7 @@ internal static class StudySettings
     {
         // For boosted trees, the plan is derived from other settings, so it is written only to the run identity, which needs
         // the plan's stopping criteria.
-        if (options.Study is not { } plan || (plan.TrainsTrees && !isIdentity))
+        if (options.Study is not { } plan || (plan.TrainsModel && !isIdentity))
         {
             return [];
         }

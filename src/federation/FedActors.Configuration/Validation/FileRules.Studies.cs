@@ -44,7 +44,21 @@ internal sealed partial class FileRules
             .Refuse("validation without a predictive model", options.Validation is not null && fitsNothing,
                 "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this section.");
         AddCommon(hasModel: plan is null);
-        AddTrees(plan is null);
+        AddTrees(plan is null && Model.Kind != ModelKind.Auto);
+        AddContest();
+    }
+
+    private void AddContest()
+    {
+        const string Instead = "Remove this setting, or set model.kind = trees.";
+        rules.With("model.kind = auto", Model.Kind == ModelKind.Auto)
+            .Refuse("data.schema", Data.Schema is not null,
+                "model.kind = auto plans its own features. Select the columns with data.columns.")
+            .Refuse("model.from", Model.From is not null, $"model.kind = auto cannot start from an earlier model. {Instead}")
+            .Refuse("validation", options.Validation is not null, $"model.kind = auto draws its own folds. {Instead}")
+            .Refuse("person-privacy", options.PersonPrivacy is not null, $"model.kind = auto adds no noise. {Instead}")
+            .Refuse("run.rounds = 0", Run.RoundsMax == 0,
+                "found 0, which evaluates a model without training. Score the model on a table with fedactors predict.");
     }
 
     private void AddTrees(bool isTrees)

@@ -32,7 +32,7 @@ internal static class StudyRun
         bool hasKey = root.HasValue("data.csv.key") || root.HasValue("data.sql.key");
         return usual with
         {
-            Name = TreeSettings.AreIn(root) ? StudyPlan.TreesKind : "study",
+            Name = TreeSettings.AreIn(root) ? SettingType.Kebab(root.Choice("model.kind", ModelKind.Trees)) : "study",
 
             // Receipts are off by default for boosted trees, because training takes hundreds of rounds and a site stores each
             // receipt as a separate file.
@@ -52,6 +52,11 @@ internal static class StudyRun
     public static FederationOptions Of(ConfigSection root, FederationOptions options)
     {
         FederationOptions study = WithoutTraining(root, options);
+        if (options.Model.Kind == ModelKind.Auto)
+        {
+            return ContestRun.Of(root, options, study);
+        }
+
         return PersonPrivacySettings.Apply(root, options.Study is null ? TreeRun.Of(root, options, study) : study);
     }
 
@@ -97,10 +102,10 @@ internal static class StudyRun
     /// <exception cref="HoconException">The file describes analyses.</exception>
     public static void RequireTraining(ConfigSection root, FederationOptions options)
     {
-        if (options.Study is { TrainsTrees: true })
+        if (options.Study is { TrainsModel: true })
         {
             throw root.Error("model.kind",
-                "found trees, which this command does not support. Use fedactors run, simulate, sweep or start.");
+                $"found {SettingType.Kebab(options.Model.Kind)}, which this command does not support. Use fedactors run, simulate, sweep or start.");
         }
 
         if (options.Study is not null)
@@ -116,8 +121,17 @@ internal static class StudyRun
     public static string? WhyIgnored(string path, StudyPlan plan)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
-        return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : plan.TrainsTrees ? TreeRun.WhyIgnored(path, plan)
-            : "has no effect in an analysis run, which " + (
+        if (StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder))
+        {
+            return null;
+        }
+
+        if (plan.TrainsModel)
+        {
+            return plan.TrainsTrees ? TreeRun.WhyIgnored(path, plan) : ContestRun.WhyIgnored(path);
+        }
+
+        return "has no effect in an analysis run, which " + (
             path.EndsWith("test-share", StringComparison.Ordinal) ? "uses all rows. To hold out rows, set validation.folds."
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."
             : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."

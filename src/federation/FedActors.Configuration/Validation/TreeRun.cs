@@ -55,6 +55,7 @@ internal static class TreeRun
     {
         null => "model.kind",
         From => "model.from",
+        _ when AutoSettings.Names.Contains(setting) => $"model.{setting}",
         Weights => $"training.{Weights}",
         "best-by" or "patience" or "target" => $"run.{setting}",
         Label or "regression" or "test-share" => root.HasValue($"data.{setting}") ? $"data.{setting}" : $"data.csv.{setting}",
@@ -89,15 +90,22 @@ internal static class TreeRun
         };
     }
 
+    /// <summary>If the sites hold the tables, each site's own settings supply the values that the run does not specify.</summary>
+    public static DataRequest RequestOf(DataOptions data) => data.IsTable
+        ? new DataRequest { Label = data.Label, Regression = data.IsRegression, TestShare = data.TestShare }
+        : data.RequestForSites;
+
+    /// <summary>Returns a value in the form of an analysis's setting.</summary>
+    public static IReadOnlyList<string> One(object? value) => value switch
+    {
+        null => [],
+        bool flag => [flag ? "true" : "false"],
+        _ => [$"{value}"],
+    };
+
     private static StudyPlan PlanOf(FederationOptions options)
     {
-        (DataOptions data, RunOptions run) = (options.Data, options.Run);
-
-        // If the sites hold the tables, each site's own settings supply the values that the run does not specify.
-        DataRequest request = !data.IsTable ? data.RequestForSites
-            : new DataRequest { Label = data.Label, Regression = data.IsRegression, TestShare = data.TestShare };
-        static IReadOnlyList<string> One(object? value) =>
-            value is null ? [] : [value is bool flag ? (flag ? "true" : "false") : $"{value}"];
+        (DataRequest request, RunOptions run) = (RequestOf(options.Data), options.Run);
         (string Name, IReadOnlyList<string> Values)[] settings =
         [
             .. TreeSettings.ValuesOf(
@@ -124,7 +132,7 @@ internal static class TreeRun
     /// Returns the declared levels of the categorical columns. As for other models, <c>data.csv.categories</c> can specify the
     /// order of the classes.
     /// </summary>
-    private static SortedDictionary<string, IReadOnlyList<string>>? LevelsOf(FederationOptions options)
+    public static SortedDictionary<string, IReadOnlyList<string>>? LevelsOf(FederationOptions options)
     {
         var levels = new SortedDictionary<string, IReadOnlyList<string>>(options.Model.TreeLevels.ToDictionary(),
             StringComparer.Ordinal);

@@ -13,14 +13,22 @@ internal static class TrainingSection
     {
         FeatureImportance[] shown = Shown(training);
         int others = training.Importance.Count - shown.Length;
+        string rest = others == 0 ? "" : $" Not shown: {Figures.Count(others, "feature")} with "
+            + $"{training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the total";
+        if (training.Contest is not null && shown.Length > 0)
+        {
+            string[][] rows = [.. shown.Select(column => new[] { column.Feature, $"{column.Share:0.0%}" })];
+            return new ResultTable("Feature importance", ["Column", "Share"], rows)
+            {
+                Note = $"A share measures how much the test loss rises if each site shuffles that column.{rest}{(others == 0 ? "" : ".")}",
+            };
+        }
+
         return shown.Length == 0 ? null : new ResultTable(
             "Feature importance", ["Feature", "Share of gain", "Splits"],
             [.. shown.Select(feature => new[] { feature.Feature, $"{feature.Share:0.0%}", StudyNumbers.Count(feature.Splits) })])
         {
-            Note = "The gain of a split is the reduction in training loss."
-                + (others == 0 ? ""
-                    : $" Not shown: {Figures.Count(others, "feature")} with "
-                        + $"{training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the total gain."),
+            Note = "The gain of a split is the reduction in training loss." + (others == 0 ? "" : $"{rest} gain."),
         };
     }
 

@@ -1,4 +1,4 @@
-using FedActors.Analyses.TreeFiles;
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Trees;
 
 namespace FedActors.Reports.Studies;
@@ -19,7 +19,7 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
         }
 
         ILookup<bool, ValidationResult> schemes = (trees.Validation ?? []).ToLookup(each => each.Scheme == TreeResult.TestScheme);
-        return new(TreeModelFile.Of(result)!.Digest, training, schemes[true].FirstOrDefault()?.All, [.. schemes[false]]);
+        return new(StudyModels.Find(result)!.Digest, training, schemes[true].FirstOrDefault()?.All, [.. schemes[false]]);
     }
 
     /// <inheritdoc cref="Of(StudyResult)"/>

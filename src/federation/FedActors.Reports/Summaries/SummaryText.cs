@@ -23,7 +23,9 @@ internal sealed record SummaryText(
 
         string rarity = summary.RareEvent is not { } rare ? ""
             : $" Only {rare.Rows} of them are \"{rare.Class}\", so accuracy says little.";
-        string verdict = summary.AgainstConstant == ConstantComparison.Better ? " Overall, it clearly beats guessing." : "";
+        bool isBeaten = summary.Findings?.Any(finding => finding is Finding.BaselineUnbeaten) == true;
+        bool isClear = summary.AgainstConstant == ConstantComparison.Better && !isBeaten;
+        string verdict = string.Concat((summary.Baselines ?? []).Select(Meaning)) + (isClear ? " Overall, it clearly beats guessing." : "");
         bool hasCutOffs = summary.RareEvent is { CutOffs.Count: > 0 };
         string?[] notes =
         [
@@ -58,6 +60,9 @@ internal sealed record SummaryText(
             + "(data.test-share) would tell.",
         _ => null,
     };
+
+    private static string Meaning(Baseline baseline) => $" Repeating the last {baseline.Season ?? "known value"} is "
+        + (baseline.Metric == SummaryMetric.Rmse ? $"off by {ScoreIntervals.Text(baseline.Score)}." : $"right for {Figures.Percent(baseline.Score)}.");
 
     private static string Meaning(SummaryScore score)
     {

@@ -7,7 +7,14 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
 {
     public string Name => Profile.Name;
 
-    public ValueColumn Subset(int[] rows) => this with { Values = Array.ConvertAll(rows, row => Values[row]) };
+    /// <summary>The cells of free text, whose hashes are the values; null for any other column.</summary>
+    public string[]? Texts { get; init; }
+
+    public ValueColumn Subset(int[] rows) => this with
+    {
+        Values = Array.ConvertAll(rows, row => Values[row]),
+        Texts = Texts is { } cells ? Array.ConvertAll(rows, row => cells[row]) : null,
+    };
 
     /// <summary>Converts the column to a category. Each distinct number becomes a level, as with R's <c>factor</c>.</summary>
     public ValueColumn AsCategory()

@@ -41,6 +41,9 @@ internal sealed class RowEncoder
     /// </summary>
     public bool KeepsMissing { get; init; }
 
+    /// <summary>Whether a row without any value can be scored, because the model also reads its text.</summary>
+    public bool MayLackAll { get; init; }
+
     public bool HasLabel => _label is not null;
 
     /// <summary>Warnings about columns in which the model recognises no value. They are shown before any prediction.</summary>
@@ -92,7 +95,7 @@ internal sealed class RowEncoder
 
     private EncodedRow Finish(CellRows rows, bool isEncoded)
     {
-        if (isEncoded)
+        if (isEncoded && !MayLackAll)
         {
             Gaps.EndRow(rows);
         }

@@ -11,9 +11,11 @@ internal static class JobSettings
     public const string FamilyHelp =
         "With --analysis glm: binomial (logistic regression), gaussian (linear regression) or poisson (counts).";
 
+    public const string Auto = "auto";
+
     private const string Linear = "linear";
 
-    private static readonly string[] TableModels = ["softmax", "logistic", Linear, "mlp", "trees"];
+    private static readonly string[] TableModels = [Auto, "softmax", "logistic", Linear, "mlp", "trees"];
     private static readonly string[] ImageModels = ["cnn", "resnet18", "softmax", "mlp"];
 
     public static IReadOnlyList<string> BuiltInModels { get; } = [.. TableModels.Union(ImageModels)];
@@ -83,7 +85,12 @@ internal static class JobSettings
 
         if (job.Label is null)
         {
-            Refuse(job, "--label COLUMN", "--regression");
+            Refuse(job, "--label COLUMN", "--regression", "--horizon");
+        }
+
+        if (job.Model is not (null or Auto) || job.Network is not null)
+        {
+            Refuse(job, "--model auto", "--horizon");
         }
 
         if (job.Analysis is null or Describe)
@@ -99,7 +106,7 @@ internal static class JobSettings
 
     private static List<string> ChooseOwnData(RunJob job, OwnNetwork network)
     {
-        if (ListGiven(job, "--label", "--regression", "--analysis", "--formula", "--family", "--run") is [var option, ..])
+        if (ListGiven(job, "--label", "--regression", "--horizon", "--analysis", "--formula", "--family", "--run") is [var option, ..])
         {
             throw new UsageException($"{option} does not apply, because {network.File} loads its own data here. Remove it.");
         }
@@ -111,7 +118,7 @@ internal static class JobSettings
     {
         bool isRegression = job.IsRegression || job.Model == Linear;
         string usualKind = isRegression ? Linear : "softmax";
-        string kind = FindModelKind(job, network, TableModels, "tables") ?? usualKind;
+        string kind = FindModelKind(job, network, TableModels, "tables") ?? (job.Horizon is null ? usualKind : Auto);
         if (isRegression && (kind is "softmax" or "logistic"))
         {
             throw new UsageException($"--model {kind} predicts classes, but --regression predicts a number. Remove one of them.");
@@ -121,6 +128,11 @@ internal static class JobSettings
         if (isRegression)
         {
             settings.Add("data.regression=true");
+        }
+
+        if (job.Horizon is not null)
+        {
+            settings.Add($"model.horizon={HoconText.Quoted(job.Horizon)}");
         }
 
         return settings;
@@ -176,6 +188,7 @@ internal static class JobSettings
         "--run" => job.File is not null,
         "--label" => job.Label is not null,
         "--regression" => job.IsRegression,
+        "--horizon" => job.Horizon is not null,
         "--model" => job.Model is not null,
         "--class" => job.ModelClass is not null,
         "--analysis" => job.Analysis is not null,

@@ -15,6 +15,9 @@ internal sealed record RunJob
     /// <summary>Whether <see cref="Label"/> is a number instead of a class.</summary>
     public bool IsRegression { get; init; }
 
+    /// <summary>How far ahead <see cref="Label"/> is forecast, such as 7d.</summary>
+    public string? Horizon { get; init; }
+
     /// <summary>The kind of a built-in model, or the path of the user's own network.</summary>
     public string? Model { get; init; }
 

@@ -1,5 +1,5 @@
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
-using FedActors.Analyses.TreeFiles;
 using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;
@@ -44,7 +44,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     {
         StoredStudy study = _result?.Study ?? throw RefuseMissingModel();
         IReadOnlyList<string>? missingWords = _result.Options.Data.Csv.Table.MissingWords;
-        return TreeModelFile.Of(study.Result, missingWords)?.ToBytes()
+        return StudyModels.Find(study.Result, missingWords)?.ToBytes()
             ?? FittedModelFile.Write(StudyFiles.RequireOneModel(study, missingWords));
     }
 
@@ -70,7 +70,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     {
         StudyFile file = LoadTables();
         FederationOptions options = file.Options;
-        RunKind kind = options.Study!.TrainsTrees ? RunKind.Trees : RunKind.Analysis;
+        RunKind kind = options.Study!.TrainsModel ? RunKind.Trees : RunKind.Analysis;
         var lifecycle = new LocalLifecycle(options.Name, kind, new RunPlan(RunPlan.OfAnalysis));
         LocalStudy? study = null;
         WatchedSource? source = null;

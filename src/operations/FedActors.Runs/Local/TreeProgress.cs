@@ -17,7 +17,7 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
     /// <summary>Starts reporting a study's progress. Returns null if the study does not train trees.</summary>
     public static TreeProgress? Follow(LocalStudy study, ExportedRun run, string? progressPath, MessageSink messages)
     {
-        if (!run.Options.Study!.TrainsTrees)
+        if (!run.Options.Study!.TrainsModel)
         {
             return null;
         }

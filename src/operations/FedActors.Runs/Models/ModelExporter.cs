@@ -1,3 +1,4 @@
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
 using FedActors.Analyses.TreeExports;
 using FedActors.Analyses.TreeFiles;
@@ -55,6 +56,11 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             return WriteTrees(trees, facts: null);
         }
 
+        if (model.ReadAuto() is { } auto)
+        {
+            return WriteAuto(auto, facts: null);
+        }
+
         if (stated == ModelFormat.XGBoost)
         {
             throw RefuseXGBoost();
@@ -99,6 +105,11 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             return WriteTrees(trees, study.Facts);
         }
 
+        if (AutoModelFile.Of(study.Result) is { } auto)
+        {
+            return WriteAuto(auto, study.Facts);
+        }
+
         return Format == ModelFormat.XGBoost ? throw RefuseXGBoost() : WriteFitted(StudyFiles.RequireOneModel(study));
     }
 
@@ -110,6 +121,10 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             messages.Warn($"the model of run {run} is a partial result ({cause}).");
         }
     }
+
+    private static UsageException RefuseExtras(AutoModelFile auto) => new(
+        $"ONNX and XGBoost files cannot hold this model's {string.Join(", ", auto.ListExtras())}. Serve its safetensors file with "
+        + "`fedactors predict` or the package FedActors.Prediction, or train with --model trees.");
 
     private static UsageException RefuseXGBoost() =>
         new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
@@ -181,6 +196,24 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
 
         return new ExportedModel(place, destination, Format) { IsOfStudy = true };
+    }
+
+    /// <exception cref="UsageException">The format cannot hold the model.</exception>
+    private ExportedModel WriteAuto(AutoModelFile auto, StudyFacts? facts)
+    {
+        if (Format != ModelFormat.Safetensors || (stated is null && _extension == ".json"))
+        {
+            return WriteTrees(auto.ToPlainTrees() ?? throw RefuseExtras(auto), facts);
+        }
+
+        if (auto.IsPartial)
+        {
+            messages.ReportStatus(PartialTrees.OfContest.Notice());
+        }
+
+        StudyFiles.WriteFile(destination, auto.ToBytes());
+        var place = new ModelPlace(facts?.Run ?? "", 0, $"{auto.Digest}", "") { Partial = facts?.Partial };
+        return new ExportedModel(place, destination, ModelFormat.Safetensors) { IsOfStudy = true };
     }
 
     /// <param name="facts">The facts of the run on a cluster, or null if the trees come from a file.</param>

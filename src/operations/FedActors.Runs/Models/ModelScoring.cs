@@ -14,7 +14,7 @@ internal static class ModelScoring
     /// <exception cref="MalformedInputException">The model or the data are unusable.</exception>
     public static Scoring Open(SavedModel model, PredictionRequest request, ConfigSection? training, MessageSink messages)
     {
-        if (model.ReadTrees() is not null)
+        if (model.ReadTrees() is not null || model.ReadAuto() is not null)
         {
             return Scoring.Open(model, request);
         }

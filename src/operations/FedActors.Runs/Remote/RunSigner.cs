@@ -98,7 +98,7 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
             data = data with { Set = project.DataSet };
         }
 
-        bool usesAllColumns = data.Columns is [] && run.Study is null or { TrainsTrees: true, Privacy: null };
+        bool usesAllColumns = data.Columns is [] && run.Study is null or { TrainsModel: true, Privacy: null };
         if (usesAllColumns && project.Columns is { } columns)
         {
             IEnumerable<string> features = columns.Concat(data.Derive?.Keys ?? [])

@@ -1,5 +1,5 @@
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
-using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Runs.Runners;
 
@@ -19,7 +19,7 @@ internal static class StudyFiles
             files.AddRange(FittedModelFile.All(plan, result, facts.Run, missingWords));
         }
 
-        if (TreeModelFile.Of(result, missingWords) is { } trees)
+        if (StudyModels.Find(result, missingWords) is { } trees)
         {
             files.Add((SavedModel.FileName, trees.ToBytes()));
         }
@@ -38,7 +38,7 @@ internal static class StudyFiles
     /// <summary>Writes the run's trees, or the one model that it has fitted.</summary>
     public static ModelPlace WriteModel(string file, StoredStudy study, IReadOnlyList<string>? missingWords = null)
     {
-        if (TreeModelFile.Of(study.Result, missingWords) is { } trees)
+        if (StudyModels.Find(study.Result, missingWords) is { } trees)
         {
             WriteFile(file, trees.ToBytes());
             return new ModelPlace(study.Facts.Run, 0, $"{trees.Digest}", "") { Partial = study.Facts.Partial };

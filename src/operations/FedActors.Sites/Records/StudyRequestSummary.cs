@@ -8,7 +8,7 @@ internal static class StudyRequestSummary
         StudyPlan plan = request.Description.Study!;
         foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
         {
-            yield return (plan.TrainsTrees ? "Method" : plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
+            yield return (plan.TrainsModel ? "Method" : plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
                 Analysis(analysis, request.Study?.Summaries.ElementAtOrDefault(i)));
         }
 
@@ -74,6 +74,16 @@ internal static class StudyRequestSummary
                 + "might describe a single row";
         }
 
+        if (request.Description.Study is { TrainsModel: true, TrainsTrees: false })
+        {
+            yield return "for planning the features: the label's sign and share of zeros, the spacing and rough period of dates, "
+                + "each feature's mean, spread and quantiles, and the name of a group column if the run has a time column";
+            yield return "for each candidate and up to five folds: gradients, and losses on the validation rows";
+            yield return "with masks or the permission unmasked-histograms: products of features, and the trees' histograms, "
+                + "in which a cell might describe a single row";
+            yield return "with the permission free-text: counts and gradients of hashed words, which can reveal the words";
+        }
+
         if (request.Description.Study.ChoosesTrees)
         {
             yield return "the same histograms for up to five trial models without their validation rows, and scores on those "
@@ -86,7 +96,7 @@ internal static class StudyRequestSummary
                 + "leaves one site out";
         }
 
-        if (request.Description.Study is { Validation: not null } or { TrainsTrees: true }
+        if (request.Description.Study is { Validation: not null } or { TrainsModel: true }
             && request.Allowed.HasFlag(SiteMetrics.TestScores))
         {
             yield return "scores of held-out predictions, including this site's own scores if node.policy.metrics allows them";

@@ -44,6 +44,6 @@ internal static class ProjectScope
             ? StudyNeeds.Of(plan, methods) : null;
         return (needs?.Columns.Concat(needs.OptionalColumns) ?? []).Where(name => !StudyNeeds.IsSite(name))
             .Concat(run.Data.Columns).Concat(run.Data.Where is { } filter ? RowFilter.Parse(filter).Columns : [])
-            .Concat(new[] { run.Data.Label, run.Data.TimeColumn }.OfType<string>());
+            .Concat(new[] { run.Data.Label, run.Data.TimeColumn, needs?.SeriesColumn }.OfType<string>());
     }
 }

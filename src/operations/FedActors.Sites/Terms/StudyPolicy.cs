@@ -35,7 +35,7 @@ internal static class StudyPolicy
 
     /// <summary>Returns the permissions that every site must grant.</summary>
     public static SitePermissions Required(AnalysisNeeds needs, bool isMasked) =>
-        needs.Permissions | (needs.UsesFeatures && !isMasked ? SitePermissions.UnmaskedHistograms : 0);
+        needs.Permissions | (needs is { UsesFeatures: true, PlansFeatures: false } && !isMasked ? SitePermissions.UnmaskedHistograms : 0);
 
     /// <summary>
     /// Returns a site's policy without the rules for model updates. A study's privacy is checked in its review.
@@ -52,6 +52,16 @@ internal static class StudyPolicy
         | (rules.Metrics is { Noise: 0 } exact && exact.Allows(SiteMetrics.TestScores) ? SitePermissions.TestScores : 0)
         | (rules.Metrics is { Noise: 0 } all && all.Allows(Scores | SiteMetrics.Examples) ? SitePermissions.FiguresBySite : 0);
 
+    /// <summary>Whether a contest may have trees among its candidates.</summary>
+    public static bool AllowsTrees(DataSetRules rules) => rules.Policy is null || Lists(rules.Policy, StudyPlan.TreesKind);
+
+    private static string NameWork(StudyPlan plan) => plan switch
+    {
+        { TrainsTrees: true } => "trees",
+        { TrainsModel: true } => "automatic models",
+        _ => "analyses",
+    };
+
     private static (string Rule, string Problem)? OwnRule(StudyPlan plan, SitePermissions required, DataSetRules rules)
     {
         if (plan.Privacy is { } privacy && PrivacyRule(privacy, rules.Policy) is { } weak)
@@ -62,7 +72,7 @@ internal static class StudyPolicy
         if (plan.Privacy is null && rules.RequiresPrivacy)
         {
             return ("privacy-required",
-                $"{(plan.TrainsTrees ? "trees" : "analyses")} are computed without noise, but the site requires differential "
+                $"{NameWork(plan)} are computed without noise, but the site requires differential "
                 + "privacy in "
                 + (rules.ExampleBudget is null ? "node.policy.privacy" : "node.example-privacy")
                     + (plan.CountsPeople ? "; add --epsilon 0.1" : "; set person-privacy.epsilon"));
@@ -83,7 +93,7 @@ internal static class StudyPolicy
         if (!rules.Metrics.Allows(Needed))
         {
             return ("metrics",
-                $"{(plan.TrainsTrees ? "trees" : "analyses")} disclose column names and row counts, so the site must add "
+                $"{NameWork(plan)} disclose column names and row counts, so the site must add "
                 + "\"columns\" and \"examples\" to node.policy.metrics");
         }
 

@@ -1,0 +1,132 @@
+using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Features;
+
+namespace FedActors.Analyses.Contests;
+
+/// <param name="Scores">The state of test scoring; null until the contest has ended, or if no rows are held out.</param>
+internal sealed record AutoTrainingState(ContestState Contest, HeldOutState? Scores, Appraisal? Appraisal);
+
+/// <summary>A query of the contest, or one with the winner. The latter asks for test scores, or else for the appraisal.</summary>
+/// <param name="Contest">With a model, it holds only the plan.</param>
+internal sealed record AutoTrainingQuery(ContestQuery Contest, PlannedModel? Model, HeldOutQuery? Scores);
+
+/// <summary>Holds the contest, and then scores only its winner on the sites' test rows.</summary>
+internal sealed class AutoTraining(ContestProblem problem)
+    : IComputation<AutoTrainingState, AutoTrainingQuery>, IReportsProgress<AutoTrainingState>, IFinishesEarly<AutoTrainingState>,
+        IImmutableMessages
+{
+    private readonly Contest _contest = new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
+    private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Raw.Classes);
+
+    public AutoTrainingState Start() => new(_contest.Start(), null, null);
+
+    public AutoTrainingQuery? Ask(AutoTrainingState state)
+    {
+        if (_contest.Ask(state.Contest) is { } asked)
+        {
+            return new AutoTrainingQuery(asked, null, null);
+        }
+
+        if (state.Scores is not { } scores || state.Appraisal is not null)
+        {
+            return null;
+        }
+
+        HeldOutQuery? next = CreateScoring().Ask(scores);
+        return next is null && !MayAppraise(state)
+            ? null
+            : new AutoTrainingQuery(problem.AskWithPlan(state.Contest), LoadWinner(state.Contest).ForSites(), next);
+    }
+
+    public string? Progress(AutoTrainingState state) => _contest.Progress(state.Contest) ?? "scoring the test rows";
+
+    public SumLayout Layout(AutoTrainingQuery query) => query switch
+    {
+        { Model: null } => _contest.Layout(query.Contest),
+        { Scores: { } scores } => CreateScoring().Layout(scores),
+        _ => Appraisal.Layout(problem.BasisOf(query.Contest).Plan),
+    };
+
+    public void Answer(AutoTrainingQuery query, ISiteData data, SumWriter sum)
+    {
+        if (query.Model is not { } model)
+        {
+            _contest.Answer(query.Contest, data, sum);
+            return;
+        }
+
+        ContestRows rows = problem.RowsOf(query.Contest, data);
+        if (query.Scores is not { } scores)
+        {
+            Appraisal.Answer(rows, new PlannedScorer(rows.Basis.Plan, model), sum);
+            return;
+        }
+
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(model, ContestJson.Default.PlannedModel);
+        HeldOut predicted = data.Cached((rows, Sha256Digest.Of(json)), () => PredictTestRows(rows, model));
+        CreateScoring(predicted).Answer(scores, data, sum);
+        data.Defer?.Invoke(ContestAlone.Compare(problem, data, rows, predicted));
+    }
+
+    public AutoTrainingState Update(AutoTrainingState state, SumReader total)
+    {
+        if (state.Scores is not { } scores)
+        {
+            ContestState next = _contest.Update(state.Contest, total);
+            bool scoresNext = next.Stage == ContestStage.Done && problem.Options.TestShare > 0;
+            return new AutoTrainingState(next, scoresNext ? CreateScoring().Start() : null, null);
+        }
+
+        return CreateScoring().Ask(scores) is null
+            ? state with { Appraisal = Appraisal.Read(problem.PlanOf(state.Contest), total) }
+            : state with { Scores = CreateScoring().Update(scores, total) };
+    }
+
+    public AnalysisResult Finish(AutoTrainingState state)
+    {
+        HeldOutScoring scoring = CreateScoring();
+        return new AutoResult(problem, state.Contest, LoadWinner(state.Contest))
+        {
+            Summary = state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows,
+            Test = state.Scores is { } done && scoring.HasScores(done) ? scoring.Finish(done).Validation![0] : null,
+            Appraisal = state.Appraisal,
+        }.Build();
+    }
+
+    /// <summary>Until the winner is complete, the best linear model is the result of a run that ends early.</summary>
+    public AnalysisResult? FinishEarly(AutoTrainingState state)
+    {
+        ContestState contest = state.Contest;
+        if (contest.Model is not null)
+        {
+            return new AutoResult(problem, contest, LoadWinner(contest)).Build();
+        }
+
+        if (contest.Weights is not { } weights)
+        {
+            return null;
+        }
+
+        Candidate[] linear = [.. (contest.Candidates ?? []).Where(each => each.Kind < CandidateKind.Trees)];
+        contest = contest with { Winner = linear is [] ? contest.Winner : linear[ComparisonStage.Choose(linear)] };
+        PlannedModel model = problem.CreateLinear(contest, contest.Link, PackedFloats.Unpack(problem.Pages.Get(weights)));
+        return new AutoResult(problem, contest, model).Build();
+    }
+
+    /// <summary>The appraisal covers the sites that score on their own. If other sites differ, a subtraction would expose them.</summary>
+    private bool MayAppraise(AutoTrainingState state) =>
+        CreateScoring().Summarise(state.Scores!, problem.Raw.Label.Levels).Rows >= state.Contest.Labels!.TestRows
+        && state.Contest.Labels.TestRows > 0;
+
+    private PlannedModel LoadWinner(ContestState state) => problem.Load(state.Model!, ContestJson.Default.PlannedModel);
+
+    private HeldOut PredictTestRows(ContestRows rows, PlannedModel model)
+    {
+        int[] test = rows.Divide(ContestRows.NoFold).HeldOut;
+        double[] values = new PlannedScorer(rows.Basis.Plan, model).Predict(rows.Planned.Subset(test));
+        return HeldOut.Of(_target, [new Predicted(values, rows.SelectLabels(test))]).From(rows.Data, test);
+    }
+
+    /// <param name="predicted">Null at the seed node.</param>
+    private HeldOutScoring CreateScoring(HeldOut? predicted = null) => new(_target, problem.Study, _ => predicted!) { PoolsSmallSites = true };
+}

@@ -1,0 +1,86 @@
+using FedActors.Analyses.Additive;
+using FedActors.Analyses.Boosting;
+using FedActors.Analyses.Features;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Contests;
+
+/// <summary>A site's rows under a feature plan. Row numbers refer to the rows that a model can learn from.</summary>
+internal sealed class ContestRows
+{
+    /// <summary>Stands for all training rows.</summary>
+    public const int NoFold = -1;
+
+    private readonly TreeProblem _raw;
+    private readonly bool _hidesSmallCells;
+
+    public ContestRows(TreeProblem raw, AdditiveBasis basis, ISiteData data)
+    {
+        (_raw, Basis, _hidesSmallCells) = (raw, basis, ContestProblem.HidesSmallCells(data) && data.CellMin > 1);
+        PlannedRows all = PlannedRows.Compute(basis.Plan, data);
+        History = all.History;
+        Sources = basis.Plan.Series is { Horizon: > 0 } ? FindForecastRows(data) : [.. Enumerable.Range(0, data.Rows)];
+        (Data, Planned) = Sources.Length == data.Rows ? (data, all) : (data.Subset(Sources), all.Subset(Sources));
+        Labels = Data.ArrayOf(raw.Label.Name);
+    }
+
+    public AdditiveBasis Basis { get; }
+
+    /// <summary>The table's own columns.</summary>
+    public ISiteData Data { get; }
+
+    public PlannedRows Planned { get; }
+
+    public double[] Labels { get; }
+
+    /// <summary>The past of the whole table; null if the rows have no order in time.</summary>
+    public SeriesHistory? History { get; }
+
+    /// <summary>Each row's number in the whole table.</summary>
+    public int[] Sources { get; }
+
+    public int[] Training => Divide(NoFold).Training;
+
+    /// <summary>A site that hides small cells leaves out the terms that only a few of its people have.</summary>
+    public SparseRows Design => field ??= new SparseRows(Basis, Planned, _hidesSmallCells ? FindRareTerms() : null);
+
+    /// <summary>Divides the training rows for a fold. Without a fold, the test rows are held out.</summary>
+    public TrainingRows Divide(int fold) => fold switch
+    {
+        NoFold => TrainingRows.Of(_raw, Data),
+        >= 0 and < TrainingRows.TrialFolds => TrainingRows.ForTrial(_raw, Data, fold),
+        _ => throw new DisclosureException("the query names a fold that does not exist"),
+    };
+
+    /// <summary>Returns the validation rows that the site may score. They are never test rows.</summary>
+    public int[] SelectValidation(int fold) => fold == NoFold ? [] : Divide(fold).Scored;
+
+    public double[] SelectLabels(int[] rows) => Array.ConvertAll(rows, row => Labels[row]);
+
+    /// <summary>Keeps the rows with enough history, and one row for each time of a series, whatever the table's order.</summary>
+    private int[] FindForecastRows(ISiteData data)
+    {
+        ulong[] contents = FoldDraw.ContentsOf(_raw.Study, data);
+        return
+        [
+            .. Enumerable.Range(0, data.Rows).Where(History!.HasHistory).OrderBy(row => contents[row])
+                .DistinctBy(row => (History.SeriesOf(row), History.Times[row])).Order(),
+        ];
+    }
+
+    private bool[] FindRareTerms()
+    {
+        var all = new SparseRows(Basis, Planned);
+        int[] people = new int[all.Width], lastPerson = [.. Enumerable.Repeat(-1, all.Width)];
+        foreach (int row in Training.OrderBy(row => Data.People[row]))
+        {
+            foreach (int term in all.TermsOf(row))
+            {
+                people[term] += lastPerson[term] == Data.People[row] ? 0 : 1;
+                lastPerson[term] = Data.People[row];
+            }
+        }
+
+        return [.. people.Select((count, term) => term > 0 && count < Data.CellMin)];
+    }
+}

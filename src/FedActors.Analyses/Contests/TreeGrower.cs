@@ -1,0 +1,73 @@
+using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Boosting;
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Histograms;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Contests;
+
+/// <summary>The seed node's side of the trees that grow in one stage.</summary>
+/// <param name="isRefit">Whether the trees learn from all training rows, and have a fixed number.</param>
+internal sealed class TreeGrower(ContestProblem problem, bool isRefit)
+{
+    private readonly ConcurrentDictionary<(bool IsStacked, int Fold), SeedBooster> _boosters = new();
+
+    public TreeEntry Start(ContestState state, bool isStacked, int count)
+    {
+        TreeProblem trees = TreeRecipe.Create(problem.Study, problem.PlanOf(state), state.Link, state.Labels!.Rows, isStacked);
+        float[][] edges = problem.Load(state.Edges!, ContestJson.Default.SingleArrayArray);
+        BoostSetup setup = state.Labels.SetupWith(trees, [.. problem.PlanOf(state).SelectForTrees(state.Link).Select(at => edges[at])]);
+        setup = setup with { BaseMargins = problem.CreateLinear(state, state.Link, []).BaseMargins, IsPoisson = state.Link == Link.Log };
+        var first = SeedBooster.Start(problem.Store(setup, BoostJson.Default.BoostSetup), trees.Outputs);
+        Trial[] trials = isRefit ? [new Trial(ContestRows.NoFold, Rows: 0, Sites: 0)] : state.Folds!;
+        return new TreeEntry(isStacked, Array.ConvertAll(trials, trial => trial with { Training = first }), count);
+    }
+
+    public SeedBooster FindBooster(ContestState state, TreeEntry entry, Trial trial) => _boosters.GetOrAdd((entry.IsStacked, trial.Fold), _ =>
+    {
+        int count = isRefit ? entry.Count : TreeRecipe.CountMax;
+        TreeProblem trees = TreeRecipe.Create(problem.Study, problem.PlanOf(state), state.Link, state.Labels!.Rows, entry.IsStacked, count);
+        BoostSetup setup = problem.Load(trial.Training!.Setup, BoostJson.Default.BoostSetup);
+        return new SeedBooster(trees, new TestMetrics(trees), problem.Pages, setup, earlier: [], hasTestRows: !isRefit)
+        {
+            Models = state.Trees!.Sum(each => each.Trials.Length),
+        };
+    });
+
+    /// <summary>Returns the model from which a fold's trees start.</summary>
+    public PlannedModel FindStart(ContestState state, bool isStacked, int fold)
+    {
+        string? weights = isRefit ? state.Weights : state.FoldWeights?[Array.FindIndex(state.Folds!, each => each.Fold == fold)];
+        return problem.CreateLinear(state, state.Link, isStacked ? PackedFloats.Unpack(problem.Pages.Get(weights!)) : []);
+    }
+
+    /// <summary>Returns a candidate's model for a fold. Stacked trees that are absent count as none.</summary>
+    public PlannedModel Assemble(ContestState state, CandidateKind kind, int fold)
+    {
+        if (kind == CandidateKind.Average)
+        {
+            return PlannedModel.Average(Assemble(state, CandidateKind.Trees, fold), Assemble(state, CandidateKind.LinearAndTrees, fold));
+        }
+
+        PlannedModel start = FindStart(state, isStacked: kind != CandidateKind.Trees, fold);
+        if (state.Trees?.FirstOrDefault(each => each.IsStacked == (kind != CandidateKind.Trees)) is not { } entry)
+        {
+            return start;
+        }
+
+        Trial trial = entry.Trials.First(each => each.Fold == fold);
+        return start with { Trees = FindBooster(state, entry, trial).Ensemble(trial.Training!, entry.Count) };
+    }
+
+    /// <summary>Returns the validation loss after 0, 1, 2, ... iterations, as far as all folds have been scored.</summary>
+    public double[] ListLosses(ContestState state, TreeEntry entry)
+    {
+        (long Rows, double[][] History)[] all =
+            [.. entry.Trials.Select(trial => (trial.Rows, FindBooster(state, entry, trial).History(trial.Training!)))];
+        return
+        [
+            .. Enumerable.Range(0, all.Min(each => each.History.Length))
+                .Select(at => all.Sum(each => each.Rows * each.History[at][0]) / all.Sum(each => each.Rows)),
+        ];
+    }
+}

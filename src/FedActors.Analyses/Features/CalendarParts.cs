@@ -1,0 +1,44 @@
+namespace FedActors.Analyses.Features;
+
+/// <summary>The parts of dates and times. A time that was written with an offset has the parts of its UTC time.</summary>
+internal static class CalendarParts
+{
+    /// <summary>Returns the parts that can be learnt from dates with this spread.</summary>
+    /// <param name="days">The length of the period that the dates cover.</param>
+    public static IEnumerable<PlannedFeature> Plan(string column, double days, bool hasTimes)
+    {
+        const int Week = 7, Hours = 24;
+
+        // Dates that span decades are dates of birth or the like, whose weekdays mean nothing.
+        bool hasWeeks = days is >= 2 * Week - 1 and < 20 * 365;
+        (bool Applies, FeatureKind Kind, int Levels)[] parts =
+        [
+            (hasTimes && days > 1, FeatureKind.TimeOfDay, 0),
+            (hasWeeks, FeatureKind.Weekday, Week),
+            (hasWeeks && days >= 180, FeatureKind.DayOfMonth, 0),
+            (days >= 400, FeatureKind.DayOfYear, 0),
+            (hasWeeks && hasTimes, FeatureKind.HourAndWeekend, 2 * Hours),
+            (hasWeeks && hasTimes, FeatureKind.HourOfWeek, Week * Hours),
+        ];
+        return parts.Where(part => part.Applies).Select(part => new PlannedFeature(part.Kind, column) { Levels = part.Levels });
+    }
+
+    public static double Compute(FeatureKind kind, double days)
+    {
+        if (SeriesPlan.ToDate(days) is not { } date)
+        {
+            return double.NaN;
+        }
+
+        int sinceMonday = ((int)date.DayOfWeek + 6) % 7;
+        return kind switch
+        {
+            FeatureKind.TimeOfDay => date.TimeOfDay.TotalHours,
+            FeatureKind.Weekday => sinceMonday,
+            FeatureKind.DayOfMonth => date.Day,
+            FeatureKind.DayOfYear => date.DayOfYear,
+            FeatureKind.HourAndWeekend => date.Hour + (sinceMonday >= 5 ? 24 : 0),
+            _ => date.Hour + (24 * sinceMonday),
+        };
+    }
+}

@@ -1,0 +1,35 @@
+namespace FedActors.Analyses.Features;
+
+/// <summary>Says in a few sentences what a feature plan computes.</summary>
+internal static class FeatureText
+{
+    public static IEnumerable<string> Describe(FeaturePlan plan)
+    {
+        string label = plan.Label.Column.Name;
+        if (plan.Series is { Horizon: > 0 } series)
+        {
+            string each = series.Key is null ? "" : $" for each {series.Key}";
+            yield return $"It forecasts {label}{each} up to {series.Describe(series.Horizon)} ahead, in steps of "
+                + $"{series.Describe(1)}, from at least {series.Describe(series.Horizon + series.Window - 1)} of recent rows.";
+        }
+
+        string?[] parts =
+        [
+            Name("the calendar parts of", plan.Features.Where(each => each.Kind != FeatureKind.Value && !each.ReadsPast).Select(each => each.Column)),
+            Name("earlier values of", plan.Features.Where(each => each.ReadsPast).Select(each => each.Column)),
+            Name("the words of", plan.Words.Select(words => words.Column)),
+        ];
+        if (parts.Any(part => part is not null))
+        {
+            yield return $"Its features include {string.Join("; ", parts.OfType<string>())}.";
+        }
+
+        if (plan.Label.IsNonNegative)
+        {
+            yield return $"It never predicts below zero, because no site has a negative value in {label}.";
+        }
+    }
+
+    private static string? Name(string what, IEnumerable<string> columns) =>
+        columns.Distinct().ToArray() is [_, ..] names ? $"{what} {Cells.List(names)}" : null;
+}

@@ -1,0 +1,46 @@
+namespace FedActors.Analyses.Features;
+
+/// <summary>The features of some rows. Training and every kind of prediction get them from <see cref="Compute"/>.</summary>
+/// <param name="Features">One column for each feature of the plan. A missing value is NaN.</param>
+/// <param name="Texts">The cells of each text column, by name.</param>
+/// <param name="Levels">Each row's level as a margin, by link; empty unless predictions start from the level.</param>
+internal sealed record PlannedRows(
+    int Count, double[][] Features, IReadOnlyDictionary<string, string[]> Texts, IReadOnlyDictionary<Link, double[]> Levels)
+{
+    /// <summary>Null if the plan has no series, and for a subset.</summary>
+    public SeriesHistory? History { get; private init; }
+
+    public static PlannedRows Compute(FeaturePlan plan, ISiteData rows)
+    {
+        SeriesHistory? history = plan.Series is null ? null : new SeriesHistory(plan, rows);
+        double[] ComputeOne(PlannedFeature feature)
+        {
+            if (feature.ReadsPast)
+            {
+                return history!.Compute(feature);
+            }
+
+            double[] cells = rows.ArrayOf(feature.Column);
+            return feature.Kind == FeatureKind.Value ? cells : Array.ConvertAll(cells, cell => CalendarParts.Compute(feature.Kind, cell));
+        }
+
+        Dictionary<string, string[]> texts = plan.Inputs.Where(column => column.IsText)
+            .ToDictionary(column => column.Name, column => rows.TextsOf(column.Name) ?? [.. Enumerable.Repeat("", rows.Rows)]);
+        Dictionary<Link, double[]> levels = plan.HasLevel ? plan.Label.Links.ToDictionary(link => link, history!.ComputeLevels) : [];
+        return new PlannedRows(rows.Rows, [.. plan.Features.Select(ComputeOne)], texts, levels) { History = history };
+    }
+
+    /// <summary>The name under which trees read a feature.</summary>
+    public static string NameOf(int feature) => $"feature {feature}";
+
+    public PlannedRows Subset(int[] rows)
+    {
+        T[] Pick<T>(T[] all) => Array.ConvertAll(rows, row => all[row]);
+        return new PlannedRows(
+            rows.Length, Array.ConvertAll(Features, Pick), Texts.ToDictionary(each => each.Key, each => Pick(each.Value)),
+            Levels.ToDictionary(each => each.Key, each => Pick(each.Value)));
+    }
+
+    /// <summary>Returns the features under the names that trees use.</summary>
+    public Dictionary<string, double[]> NameFeatures() => Features.Index().ToDictionary(each => NameOf(each.Index), each => each.Item);
+}

@@ -1,0 +1,84 @@
+namespace FedActors.Analyses.Features;
+
+/// <summary>The clock of a table whose rows follow each other in time. Lengths are in steps of that clock.</summary>
+/// <param name="Time">The time column.</param>
+/// <param name="Step">The usual distance between rows: seconds for dates, and otherwise the column's own unit.</param>
+/// <param name="Horizon">How far a row's time is ahead of its origin, the last time that its features may read.</param>
+internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, int Horizon)
+{
+    public const double SecondsPerDay = 86_400, SecondsPerMonth = 365.25 * SecondsPerDay / 12;
+
+    // DateTime's range, in days since 1970.
+    private const double DayMin = -719_162, DayMax = 2_932_896;
+
+    /// <summary>The column that tells the series of one table apart; null if a table is one series.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The main season; 0 if there is none.</summary>
+    public int Season { get; init; }
+
+    /// <summary>The window whose mean is the level of a series.</summary>
+    public int Window { get; init; }
+
+    [JsonIgnore]
+    public bool IsValid => Step > 0 && double.IsFinite(Step) && Horizon >= 0 && Season >= 0 && Window > 0;
+
+    /// <summary>Returns the date of a cell, or null if it has none.</summary>
+    public static DateTime? ToDate(double days) =>
+        days is >= DayMin and <= DayMax ? DateTime.UnixEpoch.AddSeconds(Math.Round(days * SecondsPerDay)) : null;
+
+    /// <summary>Converts a cell of the time column to steps.</summary>
+    public double ToSteps(double cell) => Clock switch
+    {
+        SeriesClock.Seconds => Math.Round(cell * SecondsPerDay) / Step,
+        SeriesClock.Months => ToDate(cell) is { } date ? ((12.0 * date.Year) + date.Month) / MonthsPerStep : double.NaN,
+        _ => cell / Step,
+    };
+
+    /// <summary>Returns the cell of the time column that is some steps later.</summary>
+    public double Advance(double cell, int steps)
+    {
+        if (Clock != SeriesClock.Months)
+        {
+            return cell + (steps * Step / (Clock == SeriesClock.Seconds ? SecondsPerDay : 1));
+        }
+
+        DateTime date = ToDate(cell) ?? DateTime.UnixEpoch;
+        int months = steps * MonthsPerStep;
+        bool endsMonth = date.AddDays(1).Day == 1;
+        DateTime later = endsMonth ? date.AddDays(1).AddMonths(months).AddDays(-1) : date.AddMonths(months);
+        return (later - DateTime.UnixEpoch).TotalDays;
+    }
+
+    public string FormatTime(double cell)
+    {
+        if (Clock == SeriesClock.Plain || ToDate(cell) is not { } date)
+        {
+            return $"{cell:G15}";
+        }
+
+        bool hasWholeDays = Step >= SecondsPerDay && date.TimeOfDay == TimeSpan.Zero;
+        return date.ToString(hasWholeDays ? "yyyy-MM-dd" : "yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Returns a length in words, such as "7 days".</summary>
+    public string Describe(double steps) => Clock switch
+    {
+        SeriesClock.Seconds => Period.Describe(steps * Step),
+        SeriesClock.Months => Period.Count(steps * MonthsPerStep, "month"),
+        _ => $"{steps * Step:G6} in {Time}",
+    };
+
+    private int MonthsPerStep => Math.Max(1, (int)Math.Round(Step / SecondsPerMonth));
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<SeriesClock>))]
+internal enum SeriesClock
+{
+    /// <summary>The time is a number.</summary>
+    Plain,
+    Seconds,
+
+    /// <summary>A step is one or more calendar months, whose lengths differ.</summary>
+    Months,
+}

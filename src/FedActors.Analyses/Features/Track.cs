@@ -1,0 +1,82 @@
+namespace FedActors.Analyses.Features;
+
+/// <summary>The known values of one column in one series, in time order. No method reads beyond the time that it is given.</summary>
+internal sealed class Track
+{
+    // Times are quotients, so equal ones can differ in their last digits.
+    private const double Slack = 1e-6;
+
+    private readonly double[] _times, _values, _sums, _squares;
+
+    /// <param name="points">In any order. Values at the same time count as their mean, or as the lowest level.</param>
+    public Track(IEnumerable<(double Time, double Value)> points, bool hasLevels)
+    {
+        (double Time, double Value)[] sorted = [.. points.Where(point => double.IsFinite(point.Time + point.Value))];
+        Array.Sort(sorted);
+        List<double> times = [], values = [];
+        for (int first = 0, end = 0; first < sorted.Length; first = end)
+        {
+            double sum = 0;
+            for (; end < sorted.Length && sorted[end].Time == sorted[first].Time; end++)
+            {
+                sum += sorted[end].Value - sorted[first].Value;
+            }
+
+            times.Add(sorted[first].Time);
+            values.Add(sorted[first].Value + (hasLevels ? 0 : sum / (end - first)));
+        }
+
+        (_times, _values) = ([.. times], [.. values]);
+        (_sums, _squares) = (new double[_times.Length + 1], new double[_times.Length + 1]);
+        for (int at = 0; at < _times.Length; at++)
+        {
+            // Sums of differences from the first value keep their precision when the level is far from zero.
+            double difference = _values[at] - _values[0];
+            (_sums[at + 1], _squares[at + 1]) = (_sums[at] + difference, _squares[at] + (difference * difference));
+        }
+    }
+
+    /// <summary>Whether the values reach back to the start of the window that ends at this time, and some lie in it.</summary>
+    public bool Covers(double end, int window) => CountUntil(end - window + 1.5) > 0 && CountUntil(end) > CountUntil(end - window);
+
+    public double Latest(double end) => CountUntil(end) is > 0 and var count ? _values[count - 1] : double.NaN;
+
+    /// <summary>Returns the value within half a step of a time, or NaN.</summary>
+    public double Near(double time, double end) =>
+        CountUntil(Math.Min(end, time + 0.49)) is > 0 and var count && _times[count - 1] >= time - 0.5
+            ? _values[count - 1]
+            : double.NaN;
+
+    public double Mean(double end, int window)
+    {
+        (int first, int count) = (CountUntil(end - window), CountUntil(end));
+        return count > first ? _values[0] + ((_sums[count] - _sums[first]) / (count - first)) : double.NaN;
+    }
+
+    public double Spread(double end, int window)
+    {
+        (int first, int count) = (CountUntil(end - window), CountUntil(end));
+        double mean = (_sums[count] - _sums[first]) / (count - first);
+        double variance = ((_squares[count] - _squares[first]) / (count - first)) - (mean * mean);
+        return count - first > 1 ? Math.Sqrt(Math.Max(0, variance)) : double.NaN;
+    }
+
+    /// <summary>Returns the mean of the values at a time and at whole seasons before it.</summary>
+    public double SeasonalMean(double time, double end, int season, int seasons)
+    {
+        (double sum, int count) = (0, 0);
+        for (int back = 0; back < seasons; back++)
+        {
+            double value = Near(time - ((double)back * season), end);
+            (sum, count) = double.IsNaN(value) ? (sum, count) : (sum + value, count + 1);
+        }
+
+        return sum / count;
+    }
+
+    private int CountUntil(double end)
+    {
+        int found = Array.BinarySearch(_times, end + Slack);
+        return found >= 0 ? found + 1 : ~found;
+    }
+}

@@ -1,0 +1,47 @@
+namespace FedActors.Analyses.Features;
+
+/// <summary>The buckets of a text column that enough rows have. A rarer word is no feature.</summary>
+/// <param name="Buckets">In ascending order.</param>
+/// <param name="Rarity">Each bucket's inverse document frequency.</param>
+internal sealed record WordList(string Column, int[] Buckets, [property: JsonConverter(typeof(PackedFloats))] float[] Rarity)
+{
+    [JsonIgnore]
+    public bool IsValid => Buckets is not null && Rarity?.Length == Buckets.Length;
+
+    /// <summary>Keeps the most frequent buckets.</summary>
+    /// <param name="counts">The number of rows that have each bucket.</param>
+    public static WordList Choose(string column, long[] counts, long rows, int rowsMin, int bucketsMax)
+    {
+        int[] kept =
+        [
+            .. Enumerable.Range(0, counts.Length).Where(bucket => counts[bucket] >= rowsMin)
+                .OrderByDescending(bucket => counts[bucket]).Take(bucketsMax).Order(),
+        ];
+        return new WordList(column, kept, [.. kept.Select(bucket => (float)(1 + Math.Log((1.0 + rows) / (1 + counts[bucket]))))]);
+    }
+
+    /// <summary>Returns a text's TF-IDF values with a Euclidean norm of 1, by their index in <see cref="Buckets"/>.</summary>
+    public List<(int Index, double Value)> Weigh(string text)
+    {
+        int[] buckets = HashedWords.Hash(text);
+        List<(int Index, double Value)> terms = [];
+        double squares = 0;
+        for (int first = 0, end; first < buckets.Length; first = end)
+        {
+            end = first + 1;
+            while (end < buckets.Length && buckets[end] == buckets[first])
+            {
+                end++;
+            }
+
+            if (Array.BinarySearch(Buckets, buckets[first]) is >= 0 and var index)
+            {
+                double value = (1 + Math.Log(end - first)) * Rarity[index];
+                terms.Add((index, value));
+                squares += value * value;
+            }
+        }
+
+        return terms.ConvertAll(term => (term.Index, term.Value / Math.Sqrt(squares)));
+    }
+}
