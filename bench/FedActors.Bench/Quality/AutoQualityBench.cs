@@ -2,7 +2,9 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Quality;
 
-/// <summary>Scores <c>model.kind = auto</c> on fresh rows, beside the better of LightGBM and a linear pipeline on the pooled rows.</summary>
+/// <summary>
+/// Scores <c>model.kind = auto</c> on fresh rows, beside the better of LightGBM and a linear pipeline on the pooled rows.
+/// </summary>
 internal static class AutoQualityBench
 {
     private const string LogLoss = "log loss", Rmse = "RMSE";
@@ -62,7 +64,8 @@ internal static class AutoQualityBench
         Outcome[] sorted = [.. outcomes.OrderBy(each => each.Ratio)];
         double median = (sorted[(sorted.Length - 1) / 2].Ratio + sorted[sorted.Length / 2].Ratio) / 2;
         report.Ours($"{name}: median over the reference", median, "times", atMost: report.IsQuick ? null : 1);
-        report.Ours($"{name}: worst", sorted[^1].Ratio, "times", atMost: report.IsQuick ? null : 1.05, note: sorted[^1].Task.Name);
+        report.Ours(
+            $"{name}: worst", sorted[^1].Ratio, "times", atMost: report.IsQuick ? null : 1.05, note: sorted[^1].Task.Name);
     }
 
     private static Outcome Try(BenchReport report, QualityPeer peer, QualityTask task)
@@ -97,7 +100,8 @@ internal static class AutoQualityBench
             return null;
         }
 
-        double Time(string kind) => WarmCommands.Train(WriteRun(folder, task, kind, ""), Path.Combine(folder, "fresh.csv")).Seconds;
+        double Time(string kind) =>
+            WarmCommands.Train(WriteRun(folder, task, kind, ""), Path.Combine(folder, "fresh.csv")).Seconds;
         (double auto, double trees) = (Time("auto"), Time("trees"));
         report.Ours($"{task.Name}: time over trees", auto / trees, "times", note: $"{auto:0.0} s beside {trees:0.0} s");
         return auto / trees;

@@ -39,7 +39,8 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
         }
     }
 
-    public static float[] Read(long[] sums) => Array.ConvertAll(sums, sum => (float)((double)sum / SparseRows.One / SparseRows.One));
+    public static float[] Read(long[] sums) =>
+        Array.ConvertAll(sums, sum => (float)((double)sum / SparseRows.One / SparseRows.One));
 
     /// <summary>Returns a function that divides a gradient by the approximate curvature of a penalised loss.</summary>
     /// <param name="weight">The typical second derivative of a row's loss.</param>
@@ -50,23 +51,31 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
         const double Inflation = 1 + 1e-5;
 
         int squaresAt = SymmetricSystem.PackedLength(Dense);
-        double[] matrix = [.. Sums.Take(squaresAt).Select(sum => weight * sum)];
-        for (int term = 0; term < Dense; term++)
+        int[] used = [.. Enumerable.Range(0, Dense).Where(term => !unused[term])];
+        var matrix = new double[SymmetricSystem.PackedLength(used.Length)];
+        for (int row = 0; row < used.Length; row++)
         {
-            matrix[SymmetricSystem.At(term, term)] *= Inflation;
-            for (int band = 0; band < Penalty.Bands && band <= term; band++)
+            for (int column = 0; column <= row; column++)
             {
-                matrix[SymmetricSystem.At(term, term - band)] += strength * penalty.At(term, band);
+                int band = used[row] - used[column];
+                double product = weight * Sums[SymmetricSystem.At(used[row], used[column])] * (band == 0 ? Inflation : 1);
+                matrix[SymmetricSystem.At(row, column)] =
+                    product + (band < Penalty.Bands ? strength * penalty.At(used[row], band) : 0);
             }
         }
 
-        var system = new SymmetricSystem(matrix, Dense, dropped: unused.AsSpan(0, Dense));
+        var system = new SymmetricSystem(matrix, used.Length);
         return gradient =>
         {
             var solution = new double[gradient.Length];
             for (int start = 0; start < gradient.Length; start += unused.Length)
             {
-                system.Solve(gradient.AsSpan(start, Dense)).CopyTo(solution, start);
+                double[] leading = system.Solve(Array.ConvertAll(used, term => gradient[start + term]));
+                for (int at = 0; at < used.Length; at++)
+                {
+                    solution[start + used[at]] = leading[at];
+                }
+
                 for (int term = Dense; term < unused.Length; term++)
                 {
                     double curvature = (weight * Sums[squaresAt + term - Dense]) + (strength * penalty.At(term, 0));

@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Additive;
 
-/// <summary>The state of one L-BFGS fit. Losses and gradients omit the penalty, so the fit can continue under another one.</summary>
+/// <summary>
+/// The state of one L-BFGS fit. Losses and gradients omit the penalty, so the fit can continue under another one.
+/// </summary>
 /// <param name="Trial">The weights at which the sites evaluate next; null if the fit has converged.</param>
 internal sealed record Descent(float[]? Trial)
 {

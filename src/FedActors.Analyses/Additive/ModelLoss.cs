@@ -26,7 +26,9 @@ internal sealed class ModelLoss(PlannedLabel label, Link link)
         _ => "RMSE",
     };
 
-    /// <summary>Replaces the margins by a number, by the probability of the second of two classes, or by all probabilities.</summary>
+    /// <summary>
+    /// Replaces the margins by a number, by the probability of the second of two classes, or by all probabilities.
+    /// </summary>
     public void Predict(Span<double> margins)
     {
         if (margins.Length > 1)
@@ -59,7 +61,9 @@ internal sealed class ModelLoss(PlannedLabel label, Link link)
         _ => Math.Sqrt(measure) * _deviation,
     };
 
-    /// <summary>Returns the standardised training loss, and replaces the margins by its derivatives in standardised units.</summary>
+    /// <summary>
+    /// Returns the standardised training loss, and replaces the margins by its derivatives in standardised units.
+    /// </summary>
     public double Differentiate(Span<double> margins, double truth)
     {
         if (link == Link.Identity)

@@ -36,7 +36,8 @@ internal sealed class QuasiNewton(Penalty penalty, double strength, Func<double[
         double slope = Dot(step.Weights, GradientAt(best));
         double share = Math.Clamp(slope / (2 * (gain + slope)), 0.05, 0.5);
         bool isDone = fit.Rounds >= RoundsMax || !(-slope * share > Tolerance * Objective(best) / 10);
-        return fit with { Trial = isDone ? null : [.. best.Weights.Zip(step.Weights, (from, by) => (float)(from + (share * by)))] };
+        return fit with { Trial =
+            isDone ? null : [.. best.Weights.Zip(step.Weights, (from, by) => (float)(from + (share * by)))] };
     }
 
     private Descent Propose(Descent fit, double lastGain)

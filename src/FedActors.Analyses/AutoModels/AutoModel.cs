@@ -5,7 +5,8 @@ namespace FedActors.Analyses.AutoModels;
 /// <summary>The winner of a contest, with the plan that computes its features.</summary>
 internal sealed record AutoModel(FeaturePlan Plan, PlannedModel Model)
 {
-    public static AutoModel Read(JsonElement json) => json.Deserialize(AutoModelJson.Default.AutoModel) ?? throw new JsonException();
+    public static AutoModel Read(JsonElement json) =>
+        json.Deserialize(AutoModelJson.Default.AutoModel) ?? throw new JsonException();
 
     public JsonElement ToJson() => JsonSerializer.SerializeToElement(this, AutoModelJson.Default.AutoModel);
 }

@@ -6,7 +6,9 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.AutoModels;
 
-/// <summary>The winner of a contest as a safetensors file: the tensors of its trees and its weights, with the plan as a note.</summary>
+/// <summary>
+/// The winner of a contest as a safetensors file: the tensors of its trees and its weights, with the plan as a note.
+/// </summary>
 /// <param name="MissingWords">The strings that represent a missing value in the tables, in addition to the built-in ones.</param>
 internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IReadOnlyList<string> MissingWords) : IStudyModelFile
 {
@@ -62,7 +64,8 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
 
         if (notes.GetValueOrDefault(TreeModelFile.Note) != Version)
         {
-            throw new MalformedInputException(source, $"this release reads feature plans of format {Version} only. Upgrade FedActors.");
+            throw new MalformedInputException(
+                source, $"this release reads feature plans of format {Version} only. Upgrade FedActors.");
         }
 
         try
@@ -71,7 +74,8 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         }
         catch (Exception error) when (error is InvalidDataException or JsonException)
         {
-            throw new MalformedInputException(source, $"its model is damaged: {error.Message.TrimEnd('.')}. Export it again from its run.");
+            throw new MalformedInputException(
+                source, $"its model is damaged: {error.Message.TrimEnd('.')}. Export it again from its run.");
         }
     }
 
@@ -81,7 +85,8 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         var notes = new Dictionary<string, string>
         {
             [TreeModelFile.Note] = Version,
-            [TreeModelFile.PlanNote] = JsonSerializer.Serialize(new(Plan, Model.Link, MissingWords, Derived), AutoModelJson.Default.PlanNote),
+            [TreeModelFile.PlanNote] =
+                JsonSerializer.Serialize(new(Plan, Model.Link, MissingWords, Derived), AutoModelJson.Default.PlanNote),
         };
         if (IsPartial)
         {
@@ -110,7 +115,8 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
 
     private static AutoModelFile Read(IReadOnlyDictionary<string, string> notes, ModelVector tensors)
     {
-        if (JsonSerializer.Deserialize(notes[TreeModelFile.PlanNote], AutoModelJson.Default.PlanNote) is not { Plan: { } plan } note)
+        if (JsonSerializer.Deserialize(
+            notes[TreeModelFile.PlanNote], AutoModelJson.Default.PlanNote) is not { Plan: { } plan } note)
         {
             throw new InvalidDataException("the feature plan is missing");
         }
@@ -120,7 +126,8 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
             throw new InvalidDataException(flaw);
         }
 
-        Link link = plan.Label.Links.Contains(note.Link) ? note.Link : throw new InvalidDataException("the link does not suit the label");
+        Link link =
+            plan.Label.Links.Contains(note.Link) ? note.Link : throw new InvalidDataException("the link does not suit the label");
 
         TreeModel trees = TreeTensors.Read(tensors, plan.Label.Column, PlannedModel.ListTreeColumns(plan, link));
         float[] weights = tensors.Shape.Find(Weights) is { } tensor ? tensors[tensor].ToArray() : [];

@@ -49,12 +49,14 @@ internal sealed class AutoPredictor : IPredictor
 
     public IReadOnlyList<string> Notes => [.. _table.Profile.Surprises, .. Forecast is null ? _rows.Notes : DescribeForecast()];
 
-    public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _file.Plan.Label.Column.Levels) : null;
+    public ModelMetrics? Metrics =>
+        _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _file.Plan.Label.Column.Levels) : null;
 
     private SeriesPlan? Forecast => _file.Plan.Series is { Horizon: > 0 } series ? series : null;
 
     private string[] KnownInAdvance => [.. _file.Plan.Features
-        .Where(feature => feature.Kind == FeatureKind.Value).Select(feature => feature.Column).Concat(_file.Plan.Words.Select(words => words.Column))];
+        .Where(feature => feature.Kind == FeatureKind.Value).Select(feature => feature.Column)
+        .Concat(_file.Plan.Words.Select(words => words.Column))];
 
     public IEnumerable<Prediction> Run()
     {
@@ -91,13 +93,14 @@ internal sealed class AutoPredictor : IPredictor
         {
             SeriesPlan series = file.Plan.Series!;
             throw new MalformedInputException(table.Profile.Source, $"the model forecasts from recent values of \"{label}\", but "
-                + $"there is no such column. Give it at least the last {series.Describe(series.Horizon + series.Window - 1)} of each series.");
+                + $"there is no such column. Give it at least the last {series.Describe(series.Horizon + series.Window)} of each series.");
         }
 
         if (file.WrittenColumns.FirstOrDefault(name => table.PlaceOf(name) is null) is { } absent)
         {
             string role = absent == file.Plan.Series?.Key ? "tells series apart by" : "reads the text in";
-            throw new MalformedInputException(table.Profile.Source, $"the model {role} \"{absent}\", but there is no such column. "
+            throw new MalformedInputException(
+                table.Profile.Source, $"the model {role} \"{absent}\", but there is no such column. "
                 + "Add it, or map its name with data.csv.spellings.");
         }
     }
@@ -123,7 +126,8 @@ internal sealed class AutoPredictor : IPredictor
             return DataRequest.Names([series.Key ?? ""], column) ? inputs.SeriesOf(row) : "";
         }
 
-        return [.. Enumerable.Range(given, _futureRows).Select(row => new EncodedRow(0, Array.ConvertAll(Kept, column => Cell(column, row)), null, null))];
+        return [.. Enumerable.Range(given, _futureRows)
+            .Select(row => new EncodedRow(0, Array.ConvertAll(Kept, column => Cell(column, row)), null, null))];
     }
 
     private IEnumerable<string> DescribeForecast()

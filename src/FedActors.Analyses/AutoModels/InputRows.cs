@@ -61,7 +61,8 @@ internal sealed class InputRows
         int[] lastRows =
         [
             .. Enumerable.Range(0, given).Where(row => double.IsFinite(TimeOf(row))).GroupBy(row => keys[row])
-                .Select(rows => rows.MaxBy(row => (TimeOf(row), double.IsNaN(_labels[row])))).Where(row => !double.IsNaN(_labels[row])),
+                .Select(rows => rows.MaxBy(row => (TimeOf(row), double.IsNaN(_labels[row]))))
+                .Where(row => !double.IsNaN(_labels[row])),
         ];
         foreach (int last in lastRows)
         {
@@ -92,7 +93,8 @@ internal sealed class InputRows
         int outputs = _plan.Label.Outputs;
         for (int row = 0; row < Count; row++)
         {
-            double[] scores = _plan.Label.Classes == 2 ? [1 - values[row], values[row]] : values[(row * outputs)..((row + 1) * outputs)];
+            double[] scores =
+                _plan.Label.Classes == 2 ? [1 - values[row], values[row]] : values[(row * outputs)..((row + 1) * outputs)];
             yield return (_problems[row] ?? FindLack(planned.History, row)) is { } problem ? ([], problem) : (scores, null);
         }
     }

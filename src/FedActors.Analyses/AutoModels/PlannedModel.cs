@@ -10,7 +10,8 @@ namespace FedActors.Analyses.AutoModels;
 /// <param name="Weights">The linear model's weights in units of the margin, output by output; empty if it has none.</param>
 /// <param name="Trees">Tree <c>t</c> contributes to margin <c>t % Outputs</c>.</param>
 internal sealed record PlannedModel(
-    Link Link, float[] BaseMargins, float[] Weights, [property: JsonConverter(typeof(TreeCodec.Converter))] IReadOnlyList<Tree> Trees)
+    Link Link, float[] BaseMargins, float[] Weights,
+    [property: JsonConverter(typeof(TreeCodec.Converter))] IReadOnlyList<Tree> Trees)
 {
     /// <summary>Returns the model whose margins are the means of two models' margins. At most one has a linear part.</summary>
     public static PlannedModel Average(PlannedModel trees, PlannedModel other) => other with
@@ -27,7 +28,8 @@ internal sealed record PlannedModel(
     [
         .. from at in plan.SelectForTrees(link)
            let levels = plan.Features[at].Levels
-           select new StudyColumn(PlannedRows.NameOf(at), levels > 0 ? [.. Enumerable.Range(0, levels).Select(level => $"{level}")] : null),
+           select new StudyColumn(
+               PlannedRows.NameOf(at), levels > 0 ? [.. Enumerable.Range(0, levels).Select(level => $"{level}")] : null),
     ];
 
     private static TreeNode Halve(TreeNode node) => node.IsLeaf ? node with { Value = node.Value / 2 } : node;

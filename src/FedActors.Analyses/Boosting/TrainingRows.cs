@@ -35,7 +35,7 @@ internal sealed class TrainingRows
     private TrainingRows(TreeProblem problem, ISiteData data, TrainingRows all, int fold)
     {
         (Training, SamplingKeys) = (all.Training, all.SamplingKeys);
-        if (fold > 0 && data.Times is not null)
+        if (fold > 0 && data.Times is not null && !problem.Options.SplitsByTimeAlone)
         {
             return;
         }
@@ -73,7 +73,7 @@ internal sealed class TrainingRows
 
     /// <summary>
     /// Divides the training rows again, for a trial model. A site that may not score the fold holds out no rows. A time split
-    /// has only one fold.
+    /// has only one fold, except that a forecast also holds out earlier blocks.
     /// </summary>
     public static TrainingRows ForTrial(TreeProblem problem, ISiteData data, int fold)
     {
@@ -100,8 +100,11 @@ internal sealed class TrainingRows
         if (data.Times is { } times)
         {
             People together = problem.Options.SplitsByTimeAlone ? People.OnePerRow(data.Rows) : data.People;
-            (int[] earlier, int[] latest) = new TimeSplit(times, together).Divide(rows, share);
-            return ([.. earlier.Order()], [.. latest.Order()]);
+            var split = new TimeSplit(times, together);
+            double skipped = (double)fold / TrialFolds;
+            int[] held =
+                [.. split.Divide(rows, Math.Min(0.9, skipped + share)).Latest.Except(split.Divide(rows, skipped).Latest).Order()];
+            return ([.. rows.Except(held).Order()], held);
         }
 
         bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), share, seed, fold);

@@ -21,7 +21,8 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
     /// The valid values of <c>analysis.kind</c>. Models are not included, because they are selected with
     /// <c>model.kind</c>.
     /// </summary>
-    public IReadOnlyList<string> Kinds => [.. methods.Select(method => method.Kind).Where(kind => kind is not (StudyPlan.TreesKind or StudyPlan.AutoKind))];
+    public IReadOnlyList<string> Kinds =>
+        [.. methods.Select(method => method.Kind).Where(kind => kind is not (StudyPlan.TreesKind or StudyPlan.AutoKind))];
 
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);
 

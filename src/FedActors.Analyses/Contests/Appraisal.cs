@@ -42,7 +42,8 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
     {
         (long[] sizes, double[] baselines) = (total.Integers(Sizes), total.Values(Baselines));
         long rows = Math.Max(1, sizes[0]);
-        return new Appraisal(sizes[0], [.. total.Values(Shuffled).Select(rise => rise / rows)], baselines[0] / rows, baselines[1] / rows)
+        return new Appraisal(
+            sizes[0], [.. total.Values(Shuffled).Select(rise => rise / rows)], baselines[0] / rows, baselines[1] / rows)
         {
             HasBaselines = plan.Series is not null && sizes[1] == 0,
         };
@@ -52,10 +53,11 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
     {
         FeaturePlan plan = rows.Basis.Plan;
         int size = Math.Max(
-            rows.Data.People.RowsMin(rows.Data.CellMin), Math.Clamp(WorkMax / rows.Basis.DenseWidth / (1 + rises.Length), SampleMin, SampleMax));
+            rows.Data.People.RowsMin(rows.Data.CellMin),
+            Math.Clamp(WorkMax / rows.Basis.DenseWidth / (1 + rises.Length), SampleMin, SampleMax));
 
         // The keys follow from the rows' contents, so the sample and its order are random but repeatable.
-        ulong[] keys = rows.Divide(ContestRows.NoFold).SamplingKeys!;
+        ulong[] keys = rows.HashContents();
         int[] sample = [.. test.OrderBy(row => keys[row]).Take(size)];
         PlannedRows own = rows.Planned.Subset(sample), other = rows.Planned.Subset([.. sample[1..], sample[0]]);
         double[] labels = rows.SelectLabels(sample);
@@ -81,7 +83,8 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
         }
 
         double trainedUntil = rows.Training.Select(row => history.Times[rows.Sources[row]]).DefaultIfEmpty(double.NaN).Max();
-        double Miss(double guess, double truth) => plan.Label.Classes > 0 ? Math.Min(1, Math.Abs(guess - truth)) : Math.Pow(guess - truth, 2);
+        double Miss(double guess, double truth) =>
+            plan.Label.Classes > 0 ? Math.Min(1, Math.Abs(guess - truth)) : Math.Pow(guess - truth, 2);
         OrderlessSum lastValue = default, lastSeason = default;
         double unit = Math.Pow(plan.Label.Deviation > 0 ? plan.Label.Deviation : 1, 2);
         foreach (int row in test)

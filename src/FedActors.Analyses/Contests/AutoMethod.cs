@@ -14,8 +14,10 @@ internal sealed class AutoMethod : IAnalysisMethod
     {
         var options = AutoOptions.Read(settings);
         string label = options.Label is "" ? "the data set's label" : options.Label;
-        string families = string.Join(" and ", options.Candidates.Select(each => each == AutoOptions.Linear ? "linear models" : "boosted trees"));
-        string task = options.Horizon is null ? $"predict {label} from the other columns" : $"forecast {label} {options.Horizon} ahead";
+        string families = string.Join(
+            " and ", options.Candidates.Select(each => each == AutoOptions.Linear ? "linear models" : "boosted trees"));
+        string task =
+            options.Horizon is null ? $"predict {label} from the other columns" : $"forecast {label} {options.Horizon} ahead";
         var needs = new AnalysisNeeds($"{families} that compete to {task}", [])
         {
             OptionalColumns = (options.Horizon ?? options.Series) is null ? [] : [options.TimeColumn!, .. options.Known],

@@ -39,7 +39,9 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
             TimeColumn = Optional("time-column"),
             TestShare = settings.Number("test-share", 0),
         };
-        return options.FindFlaw() is var (setting, problem) ? throw new AnalysisException(problem) { Setting = setting } : options;
+        return options.FindFlaw() is var (setting, problem)
+            ? throw new AnalysisException(problem) { Setting = setting }
+            : options;
     }
 
     private (string Setting, string Problem)? FindFlaw()

@@ -63,7 +63,8 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
         return
         [
             .. Appraisal.ListColumns(_plan).Zip(appraisal.Rises, (column, rise) => new FeatureImportance(
-                    column == _plan.Label.Column.Name ? $"earlier {column}" : column, total > 0 ? Math.Max(0, rise) / total : 0, rise,
+                    column == _plan.Label.Column.Name ? $"earlier {column}" : column, total > 0 ? Math.Max(0, rise) / total : 0,
+                    rise,
                     splits.GetValueOrDefault(column)))
                 .OrderByDescending(column => column.Gain),
         ];

@@ -15,7 +15,8 @@ internal sealed class AutoTraining(ContestProblem problem)
     : IComputation<AutoTrainingState, AutoTrainingQuery>, IReportsProgress<AutoTrainingState>, IFinishesEarly<AutoTrainingState>,
         IImmutableMessages
 {
-    private readonly Contest _contest = new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
+    private readonly Contest _contest =
+        new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Raw.Classes);
 
     public AutoTrainingState Start() => new(_contest.Start(), null, null);
@@ -87,7 +88,8 @@ internal sealed class AutoTraining(ContestProblem problem)
         HeldOutScoring scoring = CreateScoring();
         return new AutoResult(problem, state.Contest, LoadWinner(state.Contest))
         {
-            Summary = state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows,
+            Summary =
+                state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows,
             Test = state.Scores is { } done && scoring.HasScores(done) ? scoring.Finish(done).Validation![0] : null,
             Appraisal = state.Appraisal,
         }.Build();
@@ -113,7 +115,9 @@ internal sealed class AutoTraining(ContestProblem problem)
         return new AutoResult(problem, contest, model).Build();
     }
 
-    /// <summary>The appraisal covers the sites that score on their own. If other sites differ, a subtraction would expose them.</summary>
+    /// <summary>
+    /// The appraisal covers the sites that score on their own. If other sites differ, a subtraction would expose them.
+    /// </summary>
     private bool MayAppraise(AutoTrainingState state) =>
         CreateScoring().Summarise(state.Scores!, problem.Raw.Label.Levels).Rows >= state.Contest.Labels!.TestRows
         && state.Contest.Labels.TestRows > 0;
@@ -128,5 +132,6 @@ internal sealed class AutoTraining(ContestProblem problem)
     }
 
     /// <param name="predicted">Null at the seed node.</param>
-    private HeldOutScoring CreateScoring(HeldOut? predicted = null) => new(_target, problem.Study, _ => predicted!) { PoolsSmallSites = true };
+    private HeldOutScoring CreateScoring(HeldOut? predicted = null) =>
+        new(_target, problem.Study, _ => predicted!) { PoolsSmallSites = true };
 }

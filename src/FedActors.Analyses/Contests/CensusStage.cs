@@ -9,6 +9,9 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
     private const string Folds = "validation rows", Moments = "moments";
     private const int RowsMin = 20, ValidationRowsWanted = 2000;
 
+    // Neighbouring rows of a series have similar errors, so one period is too little to choose a forecast.
+    private const int ForecastFolds = 3, ForecastRowsWanted = 20_000;
+
     // Bound the buckets of all text columns, and the weights of all folds, because the seed node's state holds many copies.
     private const int BucketsMax = 30_000, WordWeightsMax = 100_000, FoldWeightsMax = 30_000;
 
@@ -64,7 +67,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
         plan = plan with
         {
             Label = plan.Label with { Mean = moments[^1].Mean, Deviation = moments[^1].Deviation },
-            Features = [.. plan.Features.Zip(moments, (feature, own) => feature with { Mean = own.Mean, Deviation = own.Deviation })],
+            Features =
+                [.. plan.Features.Zip(moments, (feature, own) => feature with { Mean = own.Mean, Deviation = own.Deviation })],
             Words = [.. ListTexts(plan).Select(
                 column => WordList.Choose(column, total.Integers(NameWords(column)), labels.Rows, rowsMin, bucketsMax))],
         };
@@ -139,13 +143,19 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
     private Trial[] ChooseFolds(ContestState state, long[] counts)
     {
         int foldsMax = Math.Max(1, FoldWeightsMax / problem.BasisOf(state).Width / problem.Raw.Outputs);
+        int rowsWanted = ValidationRowsWanted;
+        if (problem.Options.Horizon is not null)
+        {
+            (rowsWanted, foldsMax) = (ForecastRowsWanted, Math.Min(foldsMax, ForecastFolds));
+        }
+
         List<Trial> folds = [];
         foreach ((int fold, long[] sizes) in counts.Chunk(3).Index())
         {
             (long rows, long people, long sites) = (sizes[0], sizes[1], sizes[2]);
             bool isExposed = people < problem.Study.CellMin
                 || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < SecAggSetting.CohortMin);
-            bool isNeeded = folds.Sum(each => each.Rows) < ValidationRowsWanted && folds.Count < foldsMax;
+            bool isNeeded = folds.Sum(each => each.Rows) < rowsWanted && folds.Count < foldsMax;
             if (!isExposed && isNeeded && state.Labels!.Rows - rows >= Math.Max(RowsMin, problem.Raw.LeafRowsMin))
             {
                 folds.Add(new Trial(fold, rows, (int)sites));

@@ -46,8 +46,10 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage
 
     public ContestState Update(ContestState state, SumReader total)
     {
-        IEnumerable<double> losses = total.Values(Losses).Chunk(state.Folds!.Length).Select(sums => sums.Sum() / state.ValidationRows);
-        Candidate[] all = [.. state.Candidates ?? [], .. ListCandidates(state).Zip(losses, (each, loss) => each with { Loss = loss })];
+        IEnumerable<double> losses =
+            total.Values(Losses).Chunk(state.Folds!.Length).Select(sums => sums.Sum() / state.ValidationRows);
+        Candidate[] all =
+            [.. state.Candidates ?? [], .. ListCandidates(state).Zip(losses, (each, loss) => each with { Loss = loss })];
 
         // Of the linear candidates, only the best has been fitted to all training rows.
         Candidate[] eligible = Array.FindAll(all, each => each == state.Winner || each.Kind >= CandidateKind.Trees);
@@ -63,7 +65,9 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage
         foreach (TreeEntry entry in state.Trees!)
         {
             Candidate grown = linear with { Trees = entry.Count, End = entry.End };
-            yield return entry.IsStacked ? grown with { Kind = CandidateKind.LinearAndTrees } : grown with { Kind = CandidateKind.Trees, Penalty = null };
+            yield return entry.IsStacked
+                ? grown with { Kind = CandidateKind.LinearAndTrees }
+                : grown with { Kind = CandidateKind.Trees, Penalty = null };
         }
 
         if (state.Trees.Length > 1)

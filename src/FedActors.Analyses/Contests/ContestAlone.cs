@@ -22,17 +22,21 @@ internal static class ContestAlone
                     throw new AnalysisException("the table is too large for the bound on work");
                 }
 
-                ISiteData own = new UncheckedRows(data, staysAtSite: true).Subset([.. Enumerable.Range(0, data.Rows).Except(test)]);
+                ISiteData own =
+                    new UncheckedRows(data, staysAtSite: true).Subset([.. Enumerable.Range(0, data.Rows).Except(test)]);
                 (FeaturePlan plan, PlannedModel model) = Train(problem, own, cancellation);
-                return new(new PlannedScorer(plan, model).Predict(PlannedRows.Compute(plan, data).Subset(test)), federated.Outcomes);
+                return new(
+                    new PlannedScorer(plan, model).Predict(PlannedRows.Compute(plan, data).Subset(test)), federated.Outcomes);
             }
 
             return TestComparison.Of(
-                federated.Target, rows.SelectLabels(rows.Training), federated.Outcomes, Array.ConvertAll(test, row => groups[row]),
+                federated.Target, rows.SelectLabels(rows.Training), federated.Outcomes,
+                Array.ConvertAll(test, row => groups[row]),
                 _ => (new Predicted(federated.Values, federated.Outcomes), PredictAlone()));
         };
 
-    private static (FeaturePlan Plan, PlannedModel Model) Train(ContestProblem run, ISiteData rows, CancellationToken cancellation)
+    private static (FeaturePlan Plan, PlannedModel Model) Train(
+        ContestProblem run, ISiteData rows, CancellationToken cancellation)
     {
         Study study = run.Study with { CellMin = 1, RowsPerPerson = 0, IsMasked = false, Pages = null, Observe = null };
         var problem = new ContestProblem(run.Options with { TestShare = 0, FoldsMax = 1 }, study);

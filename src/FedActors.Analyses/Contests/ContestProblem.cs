@@ -25,12 +25,13 @@ internal sealed class ContestProblem
 
         var split = new TreeOptions(options.Label, options.IsRegression)
         {
-            TestShare = options.TestShare, RowShare = TreeRecipe.RowShare, SplitsByTimeAlone = options.Horizon is not null,
+            TestShare = options.TestShare,  SplitsByTimeAlone = options.Horizon is not null,
         };
         Raw = new TreeProblem(split, study);
         if (Raw.Features.Count(column => column.IsText) > TextColumnsMax)
         {
-            throw new AnalysisException($"a model can read {TextColumnsMax} columns of free text. List the others in data.ignored.");
+            throw new AnalysisException(
+                $"a model can read {TextColumnsMax} columns of free text. List the others in data.ignored.");
         }
 
         Time = options.TimeColumn is { } time && study.Find(time) is { Levels: null, IsText: false } found ? found : null;
@@ -59,7 +60,8 @@ internal sealed class ContestProblem
 
     public AdditiveBasis BasisOf(ContestState state) => Read(Pages.Get(state.Plan!));
 
-    public AdditiveBasis BasisOf(ContestQuery query) => Read(query.Plan ?? throw new DisclosureException("the query lacks its plan"));
+    public AdditiveBasis BasisOf(ContestQuery query) =>
+        Read(query.Plan ?? throw new DisclosureException("the query lacks its plan"));
 
     public FeaturePlan PlanOf(ContestState state) => BasisOf(state).Plan;
 

@@ -55,6 +55,9 @@ internal sealed class ContestRows
     /// <summary>Returns the validation rows that the site may score. They are never test rows.</summary>
     public int[] SelectValidation(int fold) => fold == NoFold ? [] : Divide(fold).Scored;
 
+    /// <summary>Returns a hash of each row's cells.</summary>
+    public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), RowFingerprints.Mix);
+
     public double[] SelectLabels(int[] rows) => Array.ConvertAll(rows, row => Labels[row]);
 
     /// <summary>Keeps the rows with enough history, and one row for each time of a series, whatever the table's order.</summary>

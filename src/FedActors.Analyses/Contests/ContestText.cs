@@ -20,7 +20,8 @@ internal static class ContestText
     public static ResultTable Tabulate(ContestResult contest) => new(
         $"Candidates on {contest.ValidationRows} validation rows",
         ["Candidate", contest.Measure, "Trees", ""],
-        [.. contest.Candidates.Select(each => new[] { Name(each), Format(each.Loss!.Value), $"{each.Trees}", Remark(contest, each) })])
+        [.. contest.Candidates.Select(
+            each => new[] { Name(each), Format(each.Loss!.Value), $"{each.Trees}", Remark(contest, each) })])
     {
         Note = "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
     };

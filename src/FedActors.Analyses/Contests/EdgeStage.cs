@@ -1,10 +1,13 @@
 using FedActors.Analyses.Additive;
 using FedActors.Analyses.Binning;
 using FedActors.Analyses.Features;
+using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Contests;
 
-/// <summary>Finds the pooled quantiles of each number. They are the trees' bin edges, and some of them the splines' knots.</summary>
+/// <summary>
+/// Finds the pooled quantiles of each number. They are the trees' bin edges, and some of them the splines' knots.
+/// </summary>
 internal sealed class EdgeStage(ContestProblem problem) : IContestStage
 {
     private const string Counts = "bin counts";
@@ -47,7 +50,7 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage
         ReadOnlySpan<long> counts = total.Span(Counts);
         foreach (EdgeQuery query in SelectQueries(state))
         {
-            searches[query.Feature] = searches[query.Feature].Update(counts[..query.Length], TreeRecipe.ChooseBins(rows), rows);
+            searches[query.Feature] = searches[query.Feature].Update(counts[..query.Length], TreeOptions.BinsMax, rows);
             counts = counts[query.Length..];
         }
 
@@ -76,7 +79,9 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage
     {
         float[] bounds = Array.FindAll(search?.LowerBounds() ?? [], float.IsFinite);
         int count = Math.Min(countMax, bounds.Length);
-        return count < 3 ? null : [.. Enumerable.Range(0, count).Select(knot => bounds[knot * (bounds.Length - 1) / (count - 1)])];
+        return count < 3
+            ? null
+            : [.. Enumerable.Range(0, count).Select(knot => bounds[knot * (bounds.Length - 1) / (count - 1)])];
     }
 
     private ContestState End(ContestState state, EdgeSearch[] searches)
@@ -84,10 +89,12 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage
         FeaturePlan plan = problem.PlanOf(state);
         Dictionary<int, EdgeSearch> found = searches.ToDictionary(search => search.Feature);
         int knots = Math.Min(AdditiveBasis.LimitKnots(searches.Length), (int)Math.Clamp(Math.Cbrt(state.Labels!.Rows), 5, 25));
-        float[][] edges = [.. plan.Features.Select((_, at) => found.GetValueOrDefault(at)?.Edges() ?? [])];
+        float[][] edges = [.. plan.Features.Select(
+            (_, at) => TreeRecipe.ThinEdges(found.GetValueOrDefault(at)?.Edges() ?? [], state.Labels.Rows))];
         plan = plan with
         {
-            Features = [.. plan.Features.Select((feature, at) => feature with { Knots = ChooseKnots(found.GetValueOrDefault(at), knots) })],
+            Features = [.. plan.Features.Select(
+                (feature, at) => feature with { Knots = ChooseKnots(found.GetValueOrDefault(at), knots) })],
         };
         return state.EndStage() with
         {

@@ -39,7 +39,8 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
 
     /// <summary>Returns the mean of the values at the row's own point of the latest seasons that are known.</summary>
     private static PlannedFeature Repeat(string column, SeriesPlan series, int season, int seasons) =>
-        new(FeatureKind.SeasonalMean, column) { Lag = (season - (series.Horizon % season)) % season, Season = season, Length = seasons };
+        new(FeatureKind.SeasonalMean, column) { Lag = (season - (series.Horizon % season)) % season, Season = season,
+            Length = seasons };
 
     private static int ChooseMiddleWindow(SeriesPlan series) => SeriesPlanner.ListSeasons(series.Clock, series.Step)
         .Where(season => season < series.Window).DefaultIfEmpty(Math.Max(ShortWindow, series.Window / 2)).First();
@@ -99,7 +100,8 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         [
             .. from link in label.Links
                from feature in relative
-               select feature with { Reference = link == Link.Log ? FeatureReference.LevelRatio : FeatureReference.LevelDifference },
+               select feature with { Reference =
+                   link == Link.Log ? FeatureReference.LevelRatio : FeatureReference.LevelDifference },
             new(FeatureKind.Mean, column) { Length = series.Window },
             new(FeatureKind.Spread, column) { Length = middle },
         ];
@@ -116,7 +118,9 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         }
 
         IEnumerable<PlannedFeature> parts =
-            dates.TryGetValue(column.Name, out DateSpread? spread) ? CalendarParts.Plan(column.Name, spread.Days, spread.HasTimes) : [];
+            dates.TryGetValue(column.Name, out DateSpread? spread)
+                ? CalendarParts.Plan(column.Name, spread.Days, spread.HasTimes)
+                : [];
 
         // A forecast follows a trend through the series' level.
         return forecasts && isTime ? parts : parts.Prepend(Read(FeatureKind.Value, column));

@@ -9,7 +9,7 @@ namespace FedActors.Analyses.Contests;
 /// </summary>
 internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IContestStage
 {
-    private const double StrengthMax = 128, StrengthMin = 0.01, StrengthStep = 4;
+    private const double StrengthMax = 512, StrengthMin = 0.01, StrengthStep = 4;
 
     // The penalty if there are no validation rows.
     private const double StrengthUsual = 8;
@@ -40,7 +40,8 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
 
         bool[] forms = basis.Splines.Any() ? [false, true] : [false];
         Descent[] fits = [.. state.Folds!.Select(_ => new Descent(zeros))];
-        return state with { Paths = [.. forms.SelectMany(_ => label.Links, (splines, link) => new PenaltyPath(link, splines, StrengthMax, fits))] };
+        return state with { Paths =
+            [.. forms.SelectMany(_ => label.Links, (splines, link) => new PenaltyPath(link, splines, StrengthMax, fits))] };
     }
 
     public string Describe(ContestState state) => "fitting the linear models";
@@ -53,12 +54,14 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
                from fit in path.Fits.Index()
                where fit.Item.Trial is not null
                select new FoldModel(
-                   isRefit ? ContestRows.NoFold : state.Folds![fit.Index].Fold, problem.CreateLinear(state, path.Link, fit.Item.Trial!)),
+                   isRefit ? ContestRows.NoFold : state.Folds![fit.Index].Fold,
+                   problem.CreateLinear(state, path.Link, fit.Item.Trial!)),
         ],
     };
 
     public SumLayout Layout(ContestQuery query) => query.Models!.Index()
-        .Aggregate(new SumLayout { HasHistograms = true }, (all, fit) => all.Part($"{fit.Index}", LinearSums.Layout(fit.Item.Model)));
+        .Aggregate(
+        new SumLayout { HasHistograms = true }, (all, fit) => all.Part($"{fit.Index}", LinearSums.Layout(fit.Item.Model)));
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum) =>
         LinearSums.Answer(query.Models!, problem.RowsOf(query, data), sum);
@@ -84,7 +87,8 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
     }
 
     private static Candidate Name(Link link, bool hasSplines, double strength, double? loss) =>
-        new(hasSplines ? CandidateKind.Splines : CandidateKind.Linear, loss) { IsMultiplicative = link == Link.Log, Penalty = strength };
+        new(hasSplines ? CandidateKind.Splines : CandidateKind.Linear, loss) { IsMultiplicative = link == Link.Log,
+            Penalty = strength };
 
     private string Store(float[] weights) => problem.Pages.Put(PackedFloats.Pack(weights));
 
@@ -94,7 +98,8 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
         PenaltyPath best = paths[ComparisonStage.Choose(candidates)];
         return state with
         {
-            Candidates = candidates, Winner = best.Best, Link = best.Link, FoldWeights = Array.ConvertAll(best.BestWeights!, Store),
+            Candidates = candidates, Winner = best.Best, Link = best.Link,
+            FoldWeights = Array.ConvertAll(best.BestWeights!, Store),
         };
     }
 

@@ -40,7 +40,8 @@ internal static class LinearSums
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static double AddGradient(PlannedModel model, ContestRows rows, SparseRows design, int[] training, Span<long> gradient)
+    private static double AddGradient(
+        PlannedModel model, ContestRows rows, SparseRows design, int[] training, Span<long> gradient)
     {
         var loss = new ModelLoss(rows.Basis.Plan.Label, model.Link);
         double[] margins = new double[model.BaseMargins.Length];

@@ -7,7 +7,8 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage
 {
     private const string Sums = "cross products";
 
-    public ContestState Begin(ContestState state) => problem.Options.Candidates.Contains(AutoOptions.Linear) ? state : state.EndStage();
+    public ContestState Begin(ContestState state) =>
+        problem.Options.Candidates.Contains(AutoOptions.Linear) ? state : state.EndStage();
 
     public string Describe(ContestState state) => "fitting the linear models";
 

@@ -31,7 +31,8 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
         double steps = (survey.Period / step) - horizon;
         int season = ListSeasons(clock, step).LastOrDefault(length => steps >= SeasonsMin * length && IsMain(length, step));
         int window = season >= WindowMin ? season : (int)Math.Clamp(steps / 4, WindowMin, WindowUsual);
-        string? key = survey.HasSeveral || problem.Options.Series is not null ? problem.Options.Series ?? problem.Study.GroupName : null;
+        string? key =
+            survey.HasSeveral || problem.Options.Series is not null ? problem.Options.Series ?? problem.Study.GroupName : null;
         return new SeriesPlan(time.Name, clock, step, horizon) { Key = key, Season = season, Window = window };
     }
 
@@ -88,7 +89,8 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
         Period horizon = Period.Parse(problem.Options.Horizon!)!;
         if (time.IsDate != horizon.UnitSeconds is not null)
         {
-            string needed = time.IsDate ? "dates, so the horizon needs a unit, as in 7d" : "numbers, so the horizon must be a bare number";
+            string needed =
+                time.IsDate ? "dates, so the horizon needs a unit, as in 7d" : "numbers, so the horizon must be a bare number";
             throw new AnalysisException($"\"{time.Name}\" holds {needed}.") { Setting = "horizon" };
         }
 

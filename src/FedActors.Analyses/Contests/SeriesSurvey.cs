@@ -2,7 +2,9 @@ using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.Contests;
 
-/// <summary>How the times of the sites' series are spaced. Lengths are in seconds for dates, and are means over the sites.</summary>
+/// <summary>
+/// How the times of the sites' series are spaced. Lengths are in seconds for dates, and are means over the sites.
+/// </summary>
 /// <param name="Step">The median distance between a series' times; 0 if no series has two.</param>
 /// <param name="StepSpread">The standard deviation of that distance among the sites.</param>
 /// <param name="Period">The length of a typical series.</param>
@@ -28,7 +30,8 @@ internal sealed record SeriesSurvey(double Step, double StepSpread, double Perio
     public static double MeasurePeriod(double[] values)
     {
         double mean = values.Average(), period = Math.Sqrt(12 * values.Average(value => (value - mean) * (value - mean)));
-        return Math.Round(period * 16 / Math.ScaleB(1, Math.ILogB(period + 1e-9))) * Math.ScaleB(1, Math.ILogB(period + 1e-9)) / 16;
+        return Math.Round(period * 16 / Math.ScaleB(1, Math.ILogB(period + 1e-9))) * Math.ScaleB(
+            1, Math.ILogB(period + 1e-9)) / 16;
     }
 
     
@@ -36,14 +39,18 @@ internal sealed record SeriesSurvey(double Step, double StepSpread, double Perio
     public static void Write(ISiteData data, StudyColumn time, string label, Span<double> sums)
     {
         double[] keys = data.ArrayOf(Study.SeriesColumn), labels = data.ArrayOf(label);
-        double[] times = Array.ConvertAll(data.ArrayOf(time.Name), cell => time.IsDate ? Math.Round(cell * SeriesPlan.SecondsPerDay) : cell);
+        double[] times =
+            Array.ConvertAll(data.ArrayOf(time.Name), cell => time.IsDate ? Math.Round(cell * SeriesPlan.SecondsPerDay) : cell);
         int[] timed = [.. Enumerable.Range(0, data.Rows).Where(row => double.IsFinite(times[row]))];
-        double[][] series = [.. timed.GroupBy(row => keys[row], row => times[row]).Select(each => each.Distinct().Order().ToArray())];
+        double[][] series =
+            [.. timed.GroupBy(row => keys[row], row => times[row]).Select(each => each.Distinct().Order().ToArray())];
         double[] steps = [.. series.SelectMany(each => each.Zip(each.Skip(1), (before, after) => after - before)).Order()];
         if (steps.Length >= data.CellMin)
         {
             // Decimal steps such as 0.1 differ in their last digits.
-            double step = time.IsDate ? steps[steps.Length / 2] : double.Parse($"{steps[steps.Length / 2]:G6}", CultureInfo.InvariantCulture);
+            double step = time.IsDate
+                ? steps[steps.Length / 2]
+                : double.Parse($"{steps[steps.Length / 2]:G6}", CultureInfo.InvariantCulture);
             double period = series.Sum(each => each.Length * MeasurePeriod(each)) / series.Sum(each => each.Length);
             (sums[0], sums[1], sums[2], sums[3]) = (1, step, step * step, period);
         }

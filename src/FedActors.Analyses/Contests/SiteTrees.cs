@@ -22,7 +22,8 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         if (growth.Start is { } start && !_boosters.ContainsKey(key))
         {
             // The folds' trees are not needed once the final ones grow.
-            foreach (var done in _boosters.Keys.Where(each => growth.Fold == ContestRows.NoFold && each.Fold != growth.Fold).ToArray())
+            foreach (var done in _boosters.Keys.Where(each => growth.Fold == ContestRows.NoFold && each.Fold != growth.Fold)
+                .ToArray())
             {
                 _boosters.Remove(done);
             }

@@ -12,7 +12,8 @@ internal sealed record SiteSurvey(long HidingSites, long SitesAgainstTrees, bool
 /// <summary>Asks for the sites' permissions, and for the coarse facts that decide which features are planned.</summary>
 internal sealed class SurveyStage(ContestProblem problem) : IContestStage
 {
-    private const string Counts = "counts", LabelSum = "label sum", Periods = "periods", HasTimes = "has times", Series = "series";
+    private const string Counts = "counts", LabelSum = "label sum", Periods = "periods", HasTimes = "has times",
+    Series = "series";
 
     // A whole label counts as a count if at least this share of its values is zero.
     private const double ZerosMin = 0.05;

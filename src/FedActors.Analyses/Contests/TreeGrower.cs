@@ -16,17 +16,21 @@ internal sealed class TreeGrower(ContestProblem problem, bool isRefit)
     {
         TreeProblem trees = TreeRecipe.Create(problem.Study, problem.PlanOf(state), state.Link, state.Labels!.Rows, isStacked);
         float[][] edges = problem.Load(state.Edges!, ContestJson.Default.SingleArrayArray);
-        BoostSetup setup = state.Labels.SetupWith(trees, [.. problem.PlanOf(state).SelectForTrees(state.Link).Select(at => edges[at])]);
-        setup = setup with { BaseMargins = problem.CreateLinear(state, state.Link, []).BaseMargins, IsPoisson = state.Link == Link.Log };
+        BoostSetup setup =
+            state.Labels.SetupWith(trees, [.. problem.PlanOf(state).SelectForTrees(state.Link).Select(at => edges[at])]);
+        setup = setup with { BaseMargins = problem.CreateLinear(state, state.Link, []).BaseMargins,
+            IsPoisson = state.Link == Link.Log };
         var first = SeedBooster.Start(problem.Store(setup, BoostJson.Default.BoostSetup), trees.Outputs);
         Trial[] trials = isRefit ? [new Trial(ContestRows.NoFold, Rows: 0, Sites: 0)] : state.Folds!;
         return new TreeEntry(isStacked, Array.ConvertAll(trials, trial => trial with { Training = first }), count);
     }
 
-    public SeedBooster FindBooster(ContestState state, TreeEntry entry, Trial trial) => _boosters.GetOrAdd((entry.IsStacked, trial.Fold), _ =>
+    public SeedBooster FindBooster(ContestState state, TreeEntry entry, Trial trial) =>
+        _boosters.GetOrAdd((entry.IsStacked, trial.Fold), _ =>
     {
         int count = isRefit ? entry.Count : TreeRecipe.CountMax;
-        TreeProblem trees = TreeRecipe.Create(problem.Study, problem.PlanOf(state), state.Link, state.Labels!.Rows, entry.IsStacked, count);
+        TreeProblem trees =
+            TreeRecipe.Create(problem.Study, problem.PlanOf(state), state.Link, state.Labels!.Rows, entry.IsStacked, count);
         BoostSetup setup = problem.Load(trial.Training!.Setup, BoostJson.Default.BoostSetup);
         return new SeedBooster(trees, new TestMetrics(trees), problem.Pages, setup, earlier: [], hasTestRows: !isRefit)
         {
@@ -46,7 +50,8 @@ internal sealed class TreeGrower(ContestProblem problem, bool isRefit)
     {
         if (kind == CandidateKind.Average)
         {
-            return PlannedModel.Average(Assemble(state, CandidateKind.Trees, fold), Assemble(state, CandidateKind.LinearAndTrees, fold));
+            return PlannedModel.Average(
+                Assemble(state, CandidateKind.Trees, fold), Assemble(state, CandidateKind.LinearAndTrees, fold));
         }
 
         PlannedModel start = FindStart(state, isStacked: kind != CandidateKind.Trees, fold);

@@ -7,17 +7,21 @@ namespace FedActors.Analyses.Contests;
 /// <summary>The settings of a contest's trees, which follow from the number of rows.</summary>
 internal static class TreeRecipe
 {
-    public const double RowShare = 0.8;
+    
     public const int CountMax = 1000;
 
     private const string Label = "(label)";
 
-    public static int ChooseBins(long rows) => rows switch
+    /// <summary>
+    /// Keeps fewer of a column's edges for a small table. A column that is mostly zero has few, and keeps them all.
+    /// </summary>
+    public static float[] ThinEdges(float[] edges, long rows)
     {
-        < 5000 => 64,
-        < 20_000 => 128,
-        _ => TreeOptions.BinsMax,
-    };
+        int count = (int)Math.Clamp(rows / 60, 48, edges.Length + 48);
+        return count >= edges.Length
+            ? edges
+            : [.. Enumerable.Range(0, count).Select(at => edges[((2 * at) + 1) * edges.Length / (2 * count)])];
+    }
 
     /// <summary>Returns why the contest cannot have trees, as a clause; null if it can.</summary>
     public static string? FindObstacle(ContestState state, FeaturePlan plan)
@@ -53,11 +57,11 @@ internal static class TreeRecipe
         {
             Count = count,
             Depth = isStacked ? Math.Max(2, depth - 2) : depth,
-            L2 = (isStacked ? 5 : 2) * unit,
+            L2 = (isStacked ? 5 : 1) * unit,
             MinChildWeight = 0.001 * unit,
             MinRows = (int)Math.Clamp(rows / 200, 3, 10),
-            RowShare = RowShare,
-            ColumnShare = features.Length > 5 ? Math.Clamp(4 / Math.Sqrt(features.Length), 0.3, 0.8) : 1,
+            
+            ColumnShare = features.Length > 5 ? Math.Clamp(2.5 / Math.Sqrt(features.Length), 0.3, 0.85) : 1,
             IsPoisson = link == Link.Log,
             HasOffsets = isStacked || plan.HasLevel,
         };

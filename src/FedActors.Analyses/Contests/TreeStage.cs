@@ -27,7 +27,9 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
     public string Describe(ContestState state)
     {
         int iteration = 1 + state.Trees!.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration));
-        return isRefit ? $"final model: tree {iteration} of {state.Trees!.Max(entry => entry.Count)}" : $"candidates: tree {iteration}";
+        return isRefit
+            ? $"final model: tree {iteration} of {state.Trees!.Max(entry => entry.Count)}"
+            : $"candidates: tree {iteration}";
     }
 
     public ContestQuery Ask(ContestState state)
@@ -72,12 +74,14 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
         {
             int at = asked++;
             SeedBooster booster = _grower.FindBooster(state, entry, trial);
-            return trial with { Training = booster.Advance(trial.Training!, total.Span(NameBehind(at))[0], total.Span(NameSums(at))) };
+            return trial with { Training =
+                booster.Advance(trial.Training!, total.Span(NameBehind(at))[0], total.Span(NameSums(at))) };
         }
 
         TreeEntry[] entries = Array.ConvertAll(state.Trees!, entry =>
         {
-            TreeEntry next = entry with { Trials = Array.ConvertAll(entry.Trials, trial => IsDue(entry, trial) ? Advance(entry, trial) : trial) };
+            TreeEntry next = entry with { Trials =
+                Array.ConvertAll(entry.Trials, trial => IsDue(entry, trial) ? Advance(entry, trial) : trial) };
             return !isRefit && CountScores(next) > CountScores(entry) ? Judge(state, next) : next;
         });
         state = state with { Trees = entries };
@@ -129,7 +133,8 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
             var kind => kind == CandidateKind.Average,
         };
         TreeEntry[] entries =
-            [.. (state.Trees ?? []).Where(IsNeeded).Select(entry => _grower.Start(state, entry.IsStacked, (int)(RefitGrowth * entry.Count)))];
+            [.. (state.Trees ?? []).Where(IsNeeded)
+                .Select(entry => _grower.Start(state, entry.IsStacked, (int)(RefitGrowth * entry.Count)))];
         return entries is [] ? End(state with { Trees = null }) : state with { Trees = entries };
     }
 
@@ -146,7 +151,8 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
         entry = entry with { Count = Array.IndexOf(losses, lowest), Loss = lowest };
         if (!entry.IsStacked && grown > 0)
         {
-            problem.Study.Observe?.Invoke(new(grown, TreeRecipe.CountMax, new Dictionary<string, double>()) { ValidationLosses = losses });
+            problem.Study.Observe?.Invoke(
+                new(grown, TreeRecipe.CountMax, new Dictionary<string, double>()) { ValidationLosses = losses });
         }
 
         if (grown < Patience)

@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Features;
 
-/// <summary>How a table becomes the features of a model. It is data, so the sites and the model file hold the same plan.</summary>
+/// <summary>
+/// How a table becomes the features of a model. It is data, so the sites and the model file hold the same plan.
+/// </summary>
 /// <param name="Inputs">The table's columns that the plan reads, without the label.</param>
 /// <param name="Series">Null if the rows have no order in time.</param>
 internal sealed record FeaturePlan(
@@ -57,6 +59,7 @@ internal sealed record FeaturePlan(
         bool isBounded = feature.Levels is >= 0 and <= short.MaxValue
             && (feature.Kind != FeatureKind.SeasonalMean || feature.Length <= SeasonsMax);
         float[] knots = feature.Knots ?? [];
-        return (readsLabel || readsInput) && looksBack && isBounded && knots.Zip(knots.Skip(1)).All(pair => pair.First < pair.Second);
+        return (readsLabel || readsInput) && looksBack && isBounded
+            && knots.Zip(knots.Skip(1)).All(pair => pair.First < pair.Second);
     }
 }

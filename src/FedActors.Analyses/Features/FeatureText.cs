@@ -10,12 +10,13 @@ internal static class FeatureText
         {
             string each = series.Key is null ? "" : $" for each {series.Key}";
             yield return $"It forecasts {label}{each} up to {series.Describe(series.Horizon)} ahead, in steps of "
-                + $"{series.Describe(1)}, from at least {series.Describe(series.Horizon + series.Window - 1)} of recent rows.";
+                + $"{series.Describe(1)}, from at least {series.Describe(series.Horizon + series.Window)} of recent rows.";
         }
 
         string?[] parts =
         [
-            Name("the calendar parts of", plan.Features.Where(each => each.Kind != FeatureKind.Value && !each.ReadsPast).Select(each => each.Column)),
+            Name("the calendar parts of",
+                plan.Features.Where(each => each.Kind != FeatureKind.Value && !each.ReadsPast).Select(each => each.Column)),
             Name("earlier values of", plan.Features.Where(each => each.ReadsPast).Select(each => each.Column)),
             Name("the words of", plan.Words.Select(words => words.Column)),
         ];

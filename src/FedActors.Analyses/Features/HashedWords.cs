@@ -2,7 +2,9 @@ using System.Text;
 
 namespace FedActors.Analyses.Features;
 
-/// <summary>Turns a text into buckets of words, word stems and pairs of words. Sites need no common vocabulary for that.</summary>
+/// <summary>
+/// Turns a text into buckets of words, word stems and pairs of words. Sites need no common vocabulary for that.
+/// </summary>
 internal static class HashedWords
 {
     public const int Buckets = 1 << 18;

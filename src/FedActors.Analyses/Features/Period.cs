@@ -19,7 +19,8 @@ internal sealed record Period(double Amount, double? UnitSeconds)
     {
         string unit = string.Concat(text.SkipWhile(letter => !char.IsLetter(letter))).Trim().ToLowerInvariant();
         string number = string.Concat(text.TakeWhile(letter => !char.IsLetter(letter))).Trim();
-        if (!double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double amount) || amount <= 0)
+        if (!double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double amount)
+            || amount <= 0)
         {
             return null;
         }

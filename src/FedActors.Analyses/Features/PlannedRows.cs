@@ -21,12 +21,15 @@ internal sealed record PlannedRows(
             }
 
             double[] cells = rows.ArrayOf(feature.Column);
-            return feature.Kind == FeatureKind.Value ? cells : Array.ConvertAll(cells, cell => CalendarParts.Compute(feature.Kind, cell));
+            return feature.Kind == FeatureKind.Value
+                ? cells
+                : Array.ConvertAll(cells, cell => CalendarParts.Compute(feature.Kind, cell));
         }
 
         Dictionary<string, string[]> texts = plan.Inputs.Where(column => column.IsText)
             .ToDictionary(column => column.Name, column => rows.TextsOf(column.Name) ?? [.. Enumerable.Repeat("", rows.Rows)]);
-        Dictionary<Link, double[]> levels = plan.HasLevel ? plan.Label.Links.ToDictionary(link => link, history!.ComputeLevels) : [];
+        Dictionary<Link, double[]> levels =
+            plan.HasLevel ? plan.Label.Links.ToDictionary(link => link, history!.ComputeLevels) : [];
         return new PlannedRows(rows.Rows, [.. plan.Features.Select(ComputeOne)], texts, levels) { History = history };
     }
 
@@ -42,5 +45,6 @@ internal sealed record PlannedRows(
     }
 
     /// <summary>Returns the features under the names that trees use.</summary>
-    public Dictionary<string, double[]> NameFeatures() => Features.Index().ToDictionary(each => NameOf(each.Index), each => each.Item);
+    public Dictionary<string, double[]> NameFeatures() =>
+        Features.Index().ToDictionary(each => NameOf(each.Index), each => each.Item);
 }

@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Features;
 
-/// <summary>The known values of one column in one series, in time order. No method reads beyond the time that it is given.</summary>
+/// <summary>
+/// The known values of one column in one series, in time order. No method reads beyond the time that it is given.
+/// </summary>
 internal sealed class Track
 {
     // Times are quotients, so equal ones can differ in their last digits.
@@ -37,7 +39,8 @@ internal sealed class Track
     }
 
     /// <summary>Whether the values reach back to the start of the window that ends at this time, and some lie in it.</summary>
-    public bool Covers(double end, int window) => CountUntil(end - window + 1.5) > 0 && CountUntil(end) > CountUntil(end - window);
+    public bool Covers(double end, int window) =>
+        CountUntil(end - window + 1.5) > 0 && CountUntil(end) > CountUntil(end - window);
 
     public double Latest(double end) => CountUntil(end) is > 0 and var count ? _values[count - 1] : double.NaN;
 

@@ -69,7 +69,8 @@ internal sealed class SavedModel
         AutoModelFile? auto = Read(AutoModelFile.Read);
         if (auto is not null && _givenCard is not null)
         {
-            throw new UsageException("--schema does not apply to this model, because its file lists the columns. Remove the option.");
+            throw new UsageException(
+                "--schema does not apply to this model, because its file lists the columns. Remove the option.");
         }
 
         return auto;

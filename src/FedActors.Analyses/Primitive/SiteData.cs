@@ -40,7 +40,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
     {
         Study.GroupColumn => [.. Enumerable.Range(0, rows).Select(row => (double)row)],
         Study.SeriesColumn => new double[rows],
-        _ => throw new DisclosureException($"the query reads the column \"{column}\", which is not listed in the run's description"),
+        _ => throw new DisclosureException(
+            $"the query reads the column \"{column}\", which is not listed in the run's description"),
     };
 
     public string[]? TextsOf(string column) => Texts?.GetValueOrDefault(column);

@@ -16,7 +16,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// </summary>
     internal const string GroupColumn = "(group)";
 
-    /// <summary>The name of the column that numbers each row's series. Without a key, all rows of a site are one series.</summary>
+    /// <summary>
+    /// The name of the column that numbers each row's series. Without a key, all rows of a site are one series.
+    /// </summary>
     internal const string SeriesColumn = "(series)";
 
     /// <summary>The disclosure threshold for totals, which is the highest threshold of any site.</summary>

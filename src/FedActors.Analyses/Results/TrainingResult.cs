@@ -46,5 +46,7 @@ internal sealed record PartialTrees(int Trees, int TreesMax)
 }
 
 /// <param name="Share">The feature's fraction of the total gain of all features.</param>
-/// <param name="Gain">The total loss reduction of the splits on the feature, or after a contest, the rise of the loss without it.</param>
+/// <param name="Gain">
+/// The total loss reduction of the splits on the feature, or after a contest, the rise of the loss without it.
+/// </param>
 internal sealed record FeatureImportance(string Feature, double Share, double Gain, int Splits);

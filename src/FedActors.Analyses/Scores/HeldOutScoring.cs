@@ -105,7 +105,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     {
         if (state.Sites is not null && !CountsSmallSites(state))
         {
-            return state with { Pooled = Pooled().Update(state.Pooled, total), Units = CountsUnits ? UnitTotals.Read(total) : null };
+            return state with { Pooled = Pooled().Update(state.Pooled, total),
+                Units = CountsUnits ? UnitTotals.Read(total) : null };
         }
 
         long[] sites = total.Integers("sites");
@@ -174,7 +175,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     }
 
     /// <summary>Removes intervals that assume independent rows.</summary>
-    private static HeldOutScores WithoutIntervals(HeldOutScores scores) => Widen(scores, new UnitTotals(null, Units: 1, DesignEffect: 1));
+    private static HeldOutScores WithoutIntervals(HeldOutScores scores) =>
+        Widen(scores, new UnitTotals(null, Units: 1, DesignEffect: 1));
 
     private static HeldOutScores Widen(HeldOutScores scores, UnitTotals units)
     {

@@ -55,7 +55,8 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
     /// <summary>Returns null if there are no rows, or if they are independent after all.</summary>
     public static UnitTotals? Read(SumReader total)
     {
-        (double[] sums, double[][] blocks) = (total.Values(Sums), [.. total.Values(Blocks).Chunk(BlockLength).Where(block => block[0] > 0)]);
+        (double[] sums, double[][] blocks) =
+            (total.Values(Sums), [.. total.Values(Blocks).Chunk(BlockLength).Where(block => block[0] > 0)]);
         (double rows, double groups) = (sums[(int)Size.Rows], sums[(int)Size.Groups]);
         double[][] losses = [.. sums.Skip((int)Size.Length).Chunk((int)Sum.Length)];
         List<UnitTotals> found = [];
@@ -70,7 +71,8 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         {
             double squares = blocks.Sum(block => block[0] * block[0]);
             double effect = losses.Select((own, loss) => Compare(
-                own, rows, blocks.Sum(block => Math.Pow(block[1 + loss], 2)), blocks.Sum(block => block[0] * block[1 + loss]), squares)).Max();
+                own, rows, blocks.Sum(block => Math.Pow(block[1 + loss], 2)), blocks.Sum(block => block[0] * block[1 + loss]),
+                squares)).Max();
             found.Add(new UnitTotals(groups < rows ? (long)groups : null, rows * rows / squares, effect));
         }
 
@@ -86,9 +88,13 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         }
 
         SummaryScore[] scores = [.. summary.Scores.Select(score => Widen(score, rows))];
-        string basis = Groups is { } groups ? $"the test rows belong to {groups} group{(groups == 1 ? "" : "s")}" : "neighbouring times have similar errors";
-        summary = summary with { Scores = scores, Groups = Groups, AgainstConstant = Reconsider(summary.AgainstConstant, scores, rows) };
-        summary = summary.WithNote(double.IsFinite(Widening) ? $"The intervals are wider than for independent rows, because {basis}." : null);
+        string basis = Groups is { } groups
+            ? $"the test rows belong to {groups} group{(groups == 1 ? "" : "s")}"
+            : "neighbouring times have similar errors";
+        summary = summary with { Scores = scores, Groups = Groups,
+            AgainstConstant = Reconsider(summary.AgainstConstant, scores, rows) };
+        summary = summary.WithNote(
+            double.IsFinite(Widening) ? $"The intervals are wider than for independent rows, because {basis}." : null);
         return ModelSummary.AddFindings(summary, [.. Finding.FewGroups.Find(Groups)]);
     }
 
@@ -105,7 +111,9 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         if (!isShare)
         {
             double factor = Math.Pow(upper / estimate, Widening);
-            return double.IsFinite(factor * estimate) ? new Interval(estimate, estimate / factor, estimate * factor) : new Interval(estimate);
+            return double.IsFinite(factor * estimate)
+                ? new Interval(estimate, estimate / factor, estimate * factor)
+                : new Interval(estimate);
         }
 
         // The number of independent trials whose Wilson interval has this width.
@@ -133,7 +141,8 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         bool hasEnough = order.Length >= BlockCount * rows.CellMin;
         for (int block = 0; block < BlockCount; block++)
         {
-            (int first, int end) = ((int)((long)block * order.Length / BlockCount), (int)((block + 1L) * order.Length / BlockCount));
+            (int first, int end) =
+                ((int)((long)block * order.Length / BlockCount), (int)((block + 1L) * order.Length / BlockCount));
             int[] members = hasEnough ? order[first..end] : order;
             blocks[block * BlockLength] = end - first;
             for (int loss = 0; loss < 2 && end > first; loss++)

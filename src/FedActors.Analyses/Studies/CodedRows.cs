@@ -17,7 +17,9 @@ internal sealed class CodedRows
             int own = table.Columns.ToList().FindIndex(each => Wording.Key(each.Name) == Wording.Key(column.Name));
             if (own >= 0 && table.Columns[own].Texts is { } cells)
             {
-                texts[column.Name] = column.IsText ? cells : throw new DisclosureException($"the query reads the text \"{column.Name}\" as numbers");
+                texts[column.Name] = column.IsText
+                    ? cells
+                    : throw new DisclosureException($"the query reads the text \"{column.Name}\" as numbers");
             }
 
             coded[i] = own >= 0 ? Code(table.Columns[own], column, table.CompleteRows, out IsUnlisted[i])

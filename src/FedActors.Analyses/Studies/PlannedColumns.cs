@@ -3,7 +3,8 @@ namespace FedActors.Analyses.Studies;
 /// <summary>Reads what only a feature plan needs of a site's table: its free text, and the series of each row.</summary>
 internal static class PlannedColumns
 {
-    public const string NoPermission = "it is free text. To use its words, the site must add free-text to node.policy.permissions";
+    public const string NoPermission =
+        "it is free text. To use its words, the site must add free-text to node.policy.permissions";
 
     /// <summary>Takes the columns of free text out of those that are skipped, if the site permits that.</summary>
     public static (ValueColumn[] Texts, IReadOnlyList<(string Name, string Reason)> Skipped) ReadTexts(
@@ -35,9 +36,11 @@ internal static class PlannedColumns
             return FreeText.NumberKeys(FreeText.ReadCells(rows.Table, column));
         }
 
-        IEnumerable<string> offered = rows.Offered.Profile.Columns.Select(each => each.Name).Where(name => !DataRequest.Names(excluded, name));
+        IEnumerable<string> offered =
+            rows.Offered.Profile.Columns.Select(each => each.Name).Where(name => !DataRequest.Names(excluded, name));
         string near = Wording.Nearest(column, offered) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
         string problem = $"model.series names \"{column}\", but {DataRequestException.NoSuchColumn}.{near}";
-        throw new DataRequestException(rows.Table.Profile.Source, problem, problem) { Column = column, Problem = DataProblem.NoColumn };
+        throw new DataRequestException(
+            rows.Table.Profile.Source, problem, problem) { Column = column, Problem = DataProblem.NoColumn };
     }
 }

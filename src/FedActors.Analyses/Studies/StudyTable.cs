@@ -109,7 +109,9 @@ internal sealed class StudyTable
             new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {
             Options = table.Options, Skipped = skipped, TestShare = rows.Data.TestShare,
-            Series = needs.PlansFeatures && rows.TimeColumn is not null ? PlannedColumns.ReadSeries(rows, needs.SeriesColumn, groups) : null,
+            Series = needs.PlansFeatures && rows.TimeColumn is not null
+                ? PlannedColumns.ReadSeries(rows, needs.SeriesColumn, groups)
+                : null,
             Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn,
             RowsPerPerson = plan.CountsPeople ? 1 : rows.RowsPerPerson,
         };

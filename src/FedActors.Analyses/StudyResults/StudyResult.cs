@@ -19,7 +19,8 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
     /// </summary>
     public StudyResult WithoutTrees() => this with
     {
-        Analyses = [.. Analyses.Select(each => each.Kind is StudyPlan.TreesKind or StudyPlan.AutoKind ? each with { Model = null } : each)],
+        Analyses = [.. Analyses.Select(
+            each => each.Kind is StudyPlan.TreesKind or StudyPlan.AutoKind ? each with { Model = null } : each)],
     };
 }
 

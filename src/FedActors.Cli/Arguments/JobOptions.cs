@@ -43,7 +43,8 @@ internal static class JobOptions
     public static Option<bool> Masks { get; } = Options.Flag("--masks",
         "Use secure aggregation, so that the seed node sees only the sum of the sites' updates. It needs three sites.");
 
-    public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Class, Regression, Horizon, Analysis, Formula, Family, RunFile];
+    public static IReadOnlyList<Option> Chosen { get; } =
+        [Label, Model, Class, Regression, Horizon, Analysis, Formula, Family, RunFile];
 
     /// <summary>Returns the first of <see cref="Chosen"/> that the user has given, or null.</summary>
     public static Option? FindFirstGiven(ParseResult parsed) =>

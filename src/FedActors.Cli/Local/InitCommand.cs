@@ -74,7 +74,8 @@ internal static class InitCommand
             (long?[] rows, Schema? schema) = Check(plan, parsed.GetValue(InitClasses.Distinct));
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
-            return Print(Summary(federation, plan, rows, schema, suggestsAuto: job is { Label: not null, Model: null, Horizon: null }));
+            return Print(
+                Summary(federation, plan, rows, schema, suggestsAuto: job is { Label: not null, Model: null, Horizon: null }));
         }));
     }
 
@@ -104,7 +105,8 @@ internal static class InitCommand
         }
     }
 
-    private static IEnumerable<string> Summary(LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema, bool suggestsAuto)
+    private static IEnumerable<string> Summary(
+        LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema, bool suggestsAuto)
     {
         yield return $"Created a federation of {Figures.Count(plan.Sites.Count, "site")} in {federation.Root}.";
         int width = plan.Sites.Max(site => site.Name.Length);

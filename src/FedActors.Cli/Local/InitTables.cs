@@ -124,7 +124,8 @@ internal static class InitTables
         }
     }
 
-    private static UsageException RefuseTable(Table table, IReadOnlyList<(string Name, string Reason)> skipped, bool plansFeatures)
+    private static UsageException RefuseTable(
+        Table table, IReadOnlyList<(string Name, string Reason)> skipped, bool plansFeatures)
     {
         bool hasText = FreeText.Read(table, skipped.Select(column => table.Profile.Find(column.Name)!)).Any();
         string reasons = string.Concat(skipped.Select(column => $" Column \"{column.Name}\" is skipped: {column.Reason}."));

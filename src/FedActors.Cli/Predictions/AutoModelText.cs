@@ -49,7 +49,8 @@ internal static class AutoModelText
         }
 
         return string.Join(", ", plan.Features.Where(feature => feature.Column == column.Name && plan.Suits(feature, link))
-            .CountBy(feature => SettingType.Kebab(feature.Kind)).Select(kind => kind.Value > 1 ? $"{kind.Value} {kind.Key}" : kind.Key));
+            .CountBy(feature => SettingType.Kebab(feature.Kind))
+            .Select(kind => kind.Value > 1 ? $"{kind.Value} {kind.Key}" : kind.Key));
     }
 
     private static void Line(string text) => Console.Out.WriteLine(Screen.Printable(text));

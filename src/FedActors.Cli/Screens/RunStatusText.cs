@@ -30,7 +30,8 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         string rounds = Figures.Count(run.Committed, "round");
         if (run.TreesMax is { } count)
         {
-            return string.Join(", ", [$"{run.Trees} of {count} trees in {rounds}", .. DescribeTreeScores()]);
+            return string.Join(
+                ", ", [count == 0 ? rounds : $"{run.Trees} of {count} trees in {rounds}", .. DescribeTreeScores()]);
         }
 
         string cohort = run.Sites is { } names ? $" with {string.Join(", ", names)}" : "";

@@ -66,7 +66,8 @@ public sealed record Job
     /// <param name="time">The column of dates and times.</param>
     /// <param name="horizon">How far ahead the model forecasts.</param>
     public static Job Forecast(string label, string time, TimeSpan horizon) => Regress(label, ModelType.Auto)
-        .With("data.time-column", RequireText(time)).With("model.horizon", FormattableString.Invariant($"{horizon.TotalSeconds}s"));
+        .With("data.time-column", RequireText(time))
+        .With("model.horizon", FormattableString.Invariant($"{horizon.TotalSeconds}s"));
 
     /// <summary>Learns to classify the sites' images, which are in one subfolder for each class.</summary>
     public static Job ClassifyImages(ModelType model = ModelType.Cnn) =>

@@ -28,7 +28,8 @@ internal static class StudyStep
             CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
             Keep = result => node.Site.Keep(part.Run, result, node.Log), Defer = compares ? Defer : null,
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
-            AllowsTrees = StudyPolicy.AllowsTrees(rules), Admit = guard.Admit, Screen = guard.Screen, CountsOverAllSites = guard.CountsOverAllSites,
+            AllowsTrees = StudyPolicy.AllowsTrees(rules), Admit = guard.Admit, Screen = guard.Screen,
+            CountsOverAllSites = guard.CountsOverAllSites,
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
             Answered = (layout, answer) =>
             {

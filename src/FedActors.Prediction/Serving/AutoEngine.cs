@@ -30,7 +30,8 @@ internal sealed class AutoEngine(string name, AutoModelFile file) : ModelEngine(
     }
 
     /// <summary>Has the buffers of one thread.</summary>
-    private sealed class Worker<TRow>(AutoModelFile file, PlannedScorer scorer, ObjectEncoder<TRow> encoder, RowBinding<TRow> written)
+    private sealed class Worker<TRow>(
+        AutoModelFile file, PlannedScorer scorer, ObjectEncoder<TRow> encoder, RowBinding<TRow> written)
         : IRowScorer<TRow>
     {
         private const int BlockRows = 1024;
@@ -52,7 +53,8 @@ internal sealed class AutoEngine(string name, AutoModelFile file) : ModelEngine(
 
                 foreach ((double[] scores, string? problem) in _inputs.Predict(scorer))
                 {
-                    answers[next++] = problem is null ? new Prediction(scores, file.Plan.Label.Column.Levels ?? []) : new Prediction(problem);
+                    answers[next++] =
+                        problem is null ? new Prediction(scores, file.Plan.Label.Column.Levels ?? []) : new Prediction(problem);
                 }
 
                 _inputs.Clear();

@@ -28,7 +28,8 @@ internal sealed class ObjectTable<TRow>
 
         _schema = schema;
         _binding = RowBinding<TRow>.ForColumns(
-            model, [.. schema.Columns.Select(column => column.Name).Concat(further).SelectMany(ListInputs).DistinctBy(Wording.Key)]);
+            model, [.. schema.Columns.Select(column => column.Name).Concat(further).SelectMany(ListInputs)
+                .DistinctBy(Wording.Key)]);
     }
 
     public static IReadOnlyList<string> KeptColumns { get; } = [IndexColumn];

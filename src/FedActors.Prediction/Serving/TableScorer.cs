@@ -3,7 +3,8 @@ namespace FedActors.Serving;
 /// <summary>Scores objects with a predictor of tables.</summary>
 /// <param name="open">Creates the predictor for a table and the columns to keep.</param>
 /// <param name="further">Columns that the model reads beside the schema's features.</param>
-internal sealed class TableScorer<TRow>(string model, Schema schema, Func<Table, IReadOnlyList<string>, IPredictor> open, params string[] further)
+internal sealed class TableScorer<TRow>(
+    string model, Schema schema, Func<Table, IReadOnlyList<string>, IPredictor> open, params string[] further)
     : IRowScorer<TRow>
 {
     private readonly ObjectTable<TRow> _tables = new(model, schema, further);

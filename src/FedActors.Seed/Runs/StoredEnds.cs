@@ -6,6 +6,14 @@ internal static class StoredEnds
     public const string ComputedDetail = "its analyses are complete";
     public const string GrownDetail = "all trees have been trained";
 
+    /// <summary>Returns the detail of a study that has finished.</summary>
+    public static string DescribeEnd(StudyPlan plan) => plan switch
+    {
+        { TrainsTrees: true } => GrownDetail,
+        { TrainsModel: true } => "the best candidate has been trained",
+        _ => ComputedDetail,
+    };
+
     /// <summary>
     /// Returns the summary of a finished boosted-tree run, or null for any other run or if the store is unavailable.
     /// </summary>

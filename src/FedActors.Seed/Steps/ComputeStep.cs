@@ -33,7 +33,7 @@ internal sealed class ComputeStep : IRunStep
                 Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
             });
             RunEnd end = await host.Result.WaitAsync(cancellation);
-            string done = run.Record.Kind == RunKind.Trees ? StoredEnds.GrownDetail : StoredEnds.ComputedDetail;
+            string done = StoredEnds.DescribeEnd(run.Options.Study!);
             return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;
         }, cancellation);
     }

@@ -104,7 +104,8 @@ internal sealed class StudyMerge
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
             Findings = units is [] ? null : units,
             ChecksOutcomes = !_plan.TrainsModel && _sites.Length > 1 && _sites.All(each => each.Table.ChecksOutcomes),
-            CountsUnits = _sites.All(each => each.Table.HasDependentRows is not null) && _sites.Any(each => each.Table.HasDependentRows == true),
+            CountsUnits = _sites.All(each => each.Table.HasDependentRows is not null)
+                && _sites.Any(each => each.Table.HasDependentRows == true),
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
             LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
         };
@@ -176,7 +177,8 @@ internal sealed class StudyMerge
         bool isStated = StudyNeeds.For(_plan.Levels, name) is not null || StudyNeeds.For(_plan.References, name) is not null || StudyNeeds.IsSite(name);
         bool isBlank = found.All(each => each.Column is { IsEmpty: true, HasOther: false }) && !isStated && !DataRequest.Names(_needs.Categorical, name);
         var column = new StudyColumn(name) { IsAuxiliary = _plan.Validation?.FoldColumn is { } fold && DataRequest.Names([fold], name) };
-        return !merged.HasCategories || isBlank ? column with { Unit = merged.Unit, IsDate = merged.Kind == ColumnKind.Date, IsText = found.Any(each => each.Column.IsText) } : column with
+        return !merged.HasCategories || isBlank ? column with { Unit = merged.Unit, IsDate = merged.Kind == ColumnKind.Date,
+            IsText = found.Any(each => each.Column.IsText) } : column with
         {
             Levels = StudyLevels.Of(_plan, name, merged, found, _notes),
             HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),

@@ -91,7 +91,8 @@ internal static class StudyReader
             Kind, $"this setting is required; choose one of {string.Join(", ", methods.Kinds)}.");
         if (kind is StudyPlan.TreesKind or StudyPlan.AutoKind)
         {
-            throw section.Error(Kind, $"{kind} {(kind == StudyPlan.TreesKind ? "are" : "is")} a model, not an analysis. Set model.kind = {kind} "
+            throw section.Error(
+                Kind, $"{kind} {(kind == StudyPlan.TreesKind ? "are" : "is")} a model, not an analysis. Set model.kind = {kind} "
                 + "and data.label instead.");
         }
 

@@ -63,7 +63,8 @@ internal static class TreeSettings
             .In(TheRun & Model(ModelKind.Trees));
 
     /// <summary>Whether the run grows trees, alone or as candidates of a contest.</summary>
-    public static bool AreIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) is ModelKind.Trees or ModelKind.Auto;
+    public static bool AreIn(ConfigSection root) =>
+        root.Choice("model.kind", ModelKind.Softmax) is ModelKind.Trees or ModelKind.Auto;
 
     /// <summary>
     /// Returns the tree settings in the form that the analysis method reads, including settings that have their default values.

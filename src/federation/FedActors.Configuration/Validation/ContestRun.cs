@@ -2,7 +2,9 @@ using FedActors.Analyses.Contests;
 
 namespace FedActors.Configuration.Validation;
 
-/// <summary>The configuration rules for a run with <c>model.kind = auto</c>, which is executed as a study with one analysis.</summary>
+/// <summary>
+/// The configuration rules for a run with <c>model.kind = auto</c>, which is executed as a study with one analysis.
+/// </summary>
 internal static class ContestRun
 {
     private static readonly string[] Used =
@@ -38,7 +40,8 @@ internal static class ContestRun
     }
 
     /// <summary>Given a setting that analyses ignore, explains why a contest ignores it too, or returns null.</summary>
-    public static string? WhyIgnored(string path) => Used.Any(name => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal))
+    public static string? WhyIgnored(string path) =>
+        Used.Any(name => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal))
         ? null
         : "has no effect with model.kind = auto, which chooses its own settings from exact sums over all sites. To set it, "
             + "state another kind of model.";
@@ -56,6 +59,7 @@ internal static class ContestRun
         ];
         var values = new SortedDictionary<string, IReadOnlyList<string>>(
             settings.Where(each => each.Values.Count > 0).ToDictionary(), StringComparer.Ordinal);
-        return new StudyPlan([new AnalysisSpec(StudyPlan.AutoKind, StudyPlan.AutoKind, values)]) { Levels = TreeRun.LevelsOf(options) };
+        return new StudyPlan(
+            [new AnalysisSpec(StudyPlan.AutoKind, StudyPlan.AutoKind, values)]) { Levels = TreeRun.LevelsOf(options) };
     }
 }

@@ -28,7 +28,7 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
 
     /// <summary>Returns the report of the last boosting iteration that is included in the final model.</summary>
     public IterationReport Final(int iterationsMax) =>
-        new(Training.Kept, Training.Choice?.Trees ?? iterationsMax,
+        new(Training.Kept, Training.Contest is null ? Training.Choice?.Trees ?? iterationsMax : Training.Kept,
             Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? [])
         {
             ValidationLosses = Training.Choice?.Losses,
@@ -50,7 +50,7 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
             ("loss", (error * error) ?? summary.Find(SummaryMetric.LogLoss)?.Estimate),
             ("accuracy", summary.Find(SummaryMetric.Accuracy)?.Estimate),
         ];
-        return summary.Rows == Training.TestRows ? report : report with
+        return summary.Rows == Training.TestRows && Training.Contest is null ? report : report with
         {
             Metrics = pooled.Where(each => each.Value is not null).ToDictionary(each => each.Name, each => each.Value!.Value),
         };

@@ -25,7 +25,8 @@ internal sealed record SummaryText(
             : $" Only {rare.Rows} of them are \"{rare.Class}\", so accuracy says little.";
         bool isBeaten = summary.Findings?.Any(finding => finding is Finding.BaselineUnbeaten) == true;
         bool isClear = summary.AgainstConstant == ConstantComparison.Better && !isBeaten;
-        string verdict = string.Concat((summary.Baselines ?? []).Select(Meaning)) + (isClear ? " Overall, it clearly beats guessing." : "");
+        string verdict =
+            string.Concat((summary.Baselines ?? []).Select(Meaning)) + (isClear ? " Overall, it clearly beats guessing." : "");
         bool hasCutOffs = summary.RareEvent is { CutOffs.Count: > 0 };
         string?[] notes =
         [
@@ -62,7 +63,9 @@ internal sealed record SummaryText(
     };
 
     private static string Meaning(Baseline baseline) => $" Repeating the last {baseline.Season ?? "known value"} is "
-        + (baseline.Metric == SummaryMetric.Rmse ? $"off by {ScoreIntervals.Text(baseline.Score)}." : $"right for {Figures.Percent(baseline.Score)}.");
+        + (baseline.Metric == SummaryMetric.Rmse
+        ? $"off by {ScoreIntervals.Text(baseline.Score)}."
+        : $"right for {Figures.Percent(baseline.Score)}.");
 
     private static string Meaning(SummaryScore score)
     {

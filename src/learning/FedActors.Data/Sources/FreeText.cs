@@ -13,11 +13,14 @@ internal static class FreeText
 
     private static readonly string[] PersonalHeadings =
     [
-        "name", "address", "adresse", "anschrift", "street", "strasse", "straße", "email", "e-mail", "author", "contact", "nombre",
+        "name", "address", "adresse", "anschrift", "street", "strasse", "straße", "email", "e-mail", "author", "contact",
+        "nombre",
         "dirección", "名前", "氏名", "姓名", "住所", "地址",
     ];
 
-    /// <summary>Reads the columns that hold sentences, among those that are skipped because their values are too diverse.</summary>
+    /// <summary>
+    /// Reads the columns that hold sentences, among those that are skipped because their values are too diverse.
+    /// </summary>
     /// <returns>Columns whose values are hashes of the cells.</returns>
     public static IEnumerable<ValueColumn> Read(Table table, IEnumerable<ColumnProfile> skipped) =>
         from column in skipped
@@ -38,7 +41,8 @@ internal static class FreeText
     {
         Dictionary<string, int> byCell = [], byKey = [];
         int Number(string key) => byKey.TryAdd(key, byKey.Count) ? byKey.Count - 1 : byKey[key];
-        return [.. cells.Select(cell => (double)(byCell.TryGetValue(cell, out int known) ? known : byCell[cell] = Number(CategoryKey.Of(cell))))];
+        return [.. cells.Select(
+            cell => (double)(byCell.TryGetValue(cell, out int known) ? known : byCell[cell] = Number(CategoryKey.Of(cell))))];
     }
 
     /// <summary>Whether a character belongs to a script that is written without spaces.</summary>
@@ -53,10 +57,12 @@ internal static class FreeText
         || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
 
     private static bool NamesPeople(string column) =>
-        Identifiers.NamesWhose(column) || PersonalHeadings.Any(word => Wording.Key(column).EndsWith(word, StringComparison.Ordinal));
+        Identifiers.NamesWhose(column)
+            || PersonalHeadings.Any(word => Wording.Key(column).EndsWith(word, StringComparison.Ordinal));
 
     private static double Hash(string cell) =>
-        cell is "" ? double.NaN : RowFingerprints.Hash(string.Join(' ', Accents.Join(cell).Split(default(char[]), StringSplitOptions.RemoveEmptyEntries))) >> 12;
+        cell is "" ? double.NaN : RowFingerprints.Hash(
+            string.Join(' ', Accents.Join(cell).Split(default(char[]), StringSplitOptions.RemoveEmptyEntries))) >> 12;
 
     private static bool AreSentences(string[] cells)
     {

@@ -106,7 +106,8 @@ internal static class JobSettings
 
     private static List<string> ChooseOwnData(RunJob job, OwnNetwork network)
     {
-        if (ListGiven(job, "--label", "--regression", "--horizon", "--analysis", "--formula", "--family", "--run") is [var option, ..])
+        if (ListGiven(
+            job, "--label", "--regression", "--horizon", "--analysis", "--formula", "--family", "--run") is [var option, ..])
         {
             throw new UsageException($"{option} does not apply, because {network.File} loads its own data here. Remove it.");
         }

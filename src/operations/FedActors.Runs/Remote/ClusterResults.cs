@@ -48,7 +48,9 @@ internal static class ClusterResults
         }
 
         // Scripts rely on the exit code of --wait to learn whether the run finished.
-        string detail = $"Run {run} ended after {trees.Trees} of {trees.TreesMax} trees. `fedactors status --run {run}` shows "
+        string when =
+            trees == PartialTrees.OfContest ? "before its final scores" : $"after {trees.Trees} of {trees.TreesMax} trees";
+        string detail = $"Run {run} ended {when}. `fedactors status --run {run}` shows "
             + $"why, and `fedactors results --run {run}` shows the partial result.";
         throw new ProblemException(new Problem(410, Reasons.RunEnded, detail, Retryable: false));
     }

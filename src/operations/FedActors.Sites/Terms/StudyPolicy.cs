@@ -35,7 +35,9 @@ internal static class StudyPolicy
 
     /// <summary>Returns the permissions that every site must grant.</summary>
     public static SitePermissions Required(AnalysisNeeds needs, bool isMasked) =>
-        needs.Permissions | (needs is { UsesFeatures: true, PlansFeatures: false } && !isMasked ? SitePermissions.UnmaskedHistograms : 0);
+        needs.Permissions | (needs is { UsesFeatures: true, PlansFeatures: false } && !isMasked
+            ? SitePermissions.UnmaskedHistograms
+            : 0);
 
     /// <summary>
     /// Returns a site's policy without the rules for model updates. A study's privacy is checked in its review.
