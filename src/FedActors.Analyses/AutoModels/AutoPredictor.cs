@@ -93,7 +93,8 @@ internal sealed class AutoPredictor : IPredictor
         {
             SeriesPlan series = file.Plan.Series!;
             throw new MalformedInputException(table.Profile.Source, $"the model forecasts from recent values of \"{label}\", but "
-                + $"there is no such column. Give it at least the last {series.Describe(series.Horizon + series.Window)} of each series.");
+                + "there is no such column. "
+                + $"Give it at least the last {series.Describe(series.Horizon + series.Window)} of each series.");
         }
 
         if (file.WrittenColumns.FirstOrDefault(name => table.PlaceOf(name) is null) is { } absent)
@@ -111,7 +112,8 @@ internal sealed class AutoPredictor : IPredictor
         if (inputs.MixesSeries())
         {
             throw new MalformedInputException(_table.Profile.Source, $"many rows have the same \"{series.Time}\" as another row "
-                + $"of their series, but another \"{_file.Plan.Label.Column.Name}\". Predict one series at a time, or train with model.series.");
+                + $"of their series, but another \"{_file.Plan.Label.Column.Name}\". "
+                + "Predict one series at a time, or train with model.series.");
         }
 
         int given = inputs.Count;
@@ -136,7 +138,7 @@ internal sealed class AutoPredictor : IPredictor
         yield return $"each prediction uses only what was known {series.Describe(series.Horizon)} before its time";
         if (_futureRows > 0)
         {
-            yield return $"the last {_futureRows} rows are the forecast for the {series.Describe(series.Horizon)} after the table's end";
+            yield return $"the last {_futureRows} rows forecast the {series.Describe(series.Horizon)} after the table's end";
         }
         else if (KnownInAdvance is not [])
         {

@@ -114,7 +114,7 @@ internal sealed class InputRows
         }
 
         string Back(int steps) => series.FormatTime(series.Advance(TimeOf(row), -steps));
-        return $"too little history: the forecast needs {_plan.Label.Column.Name} from {Back(series.Horizon + series.Window - 1)} "
-            + $"to {Back(series.Horizon)}";
+        return $"too little history: the forecast needs {_plan.Label.Column.Name} "
+            + $"from {Back(series.Horizon + series.Window - 1)} to {Back(series.Horizon)}";
     }
 }

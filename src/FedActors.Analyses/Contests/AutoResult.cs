@@ -109,18 +109,21 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
         if (state.Folds is [])
         {
             yield return "The candidates could not compete, because there are too few validation rows, or too few sites may "
-                + "score them (node.policy.cell-min, and \"test-scores\" in node.policy.metrics). The model follows a rule of thumb.";
+                + "score them (node.policy.cell-min, and \"test-scores\" in node.policy.metrics). "
+                + "The model follows a rule of thumb.";
         }
         else if (state.Folds!.Max(fold => fold.Sites) is var sites && 2 * sites <= problem.Study.Sites.Count)
         {
             yield return $"The validation rows of only {sites} of {problem.Study.Sites.Count} sites chose the model, which may "
-                + "not suit the others. A site needs \"test-scores\" in node.policy.metrics, and enough rows for its node.policy.cell-min.";
+                + "not suit the others. A site needs \"test-scores\" in node.policy.metrics, "
+                + "and enough rows for its node.policy.cell-min.";
         }
 
         if (model.Trees.Count > 0 && problem.Study is { CountsPeople: true, RowsMin: > 100 })
         {
-            yield return $"Each leaf has at least {problem.Study.RowsMin} rows, because node.policy.cell-min counts the groups of "
-                + "data.csv.group as people. If they are machines or places, name their column in model.series instead.";
+            yield return $"Each leaf has at least {problem.Study.RowsMin} rows, because node.policy.cell-min counts "
+                + "the groups of data.csv.group as people. If they are machines or places, "
+                + "name their column in model.series instead.";
         }
 
         if (_plan.Series is { Horizon: > 0 } series && state.Survey!.RepeatsTimes)

@@ -26,6 +26,13 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
     public double Widening => Units < 1.5 ? double.PositiveInfinity
         : Math.Sqrt(Math.Max(1, DesignEffect)) * Distributions.Student95(Math.Min(Units - 1, 1000)) / Distributions.Normal95;
 
+    /// <summary>Whether the figures are the worst case for groups of a known size, and not measured.</summary>
+    [JsonIgnore]
+    public bool IsBound { get; private init; }
+
+    public static UnitTotals Bound(long rows, int groupSize) =>
+        new((long)Math.Max(1, Math.Round((double)rows / groupSize)), (double)rows / groupSize, groupSize) { IsBound = true };
+
     public static SumLayout AddTo(SumLayout layout) =>
         layout.Exact(Sums, (int)Size.Length + (2 * (int)Sum.Length)).Exact(Blocks, BlockCount * BlockLength);
 
@@ -88,13 +95,9 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         }
 
         SummaryScore[] scores = [.. summary.Scores.Select(score => Widen(score, rows))];
-        string basis = Groups is { } groups
-            ? $"the test rows belong to {groups} group{(groups == 1 ? "" : "s")}"
-            : "neighbouring times have similar errors";
         summary = summary with { Scores = scores, Groups = Groups,
             AgainstConstant = Reconsider(summary.AgainstConstant, scores, rows) };
-        summary = summary.WithNote(
-            double.IsFinite(Widening) ? $"The intervals are wider than for independent rows, because {basis}." : null);
+        summary = summary.WithNote(Explain());
         return ModelSummary.AddFindings(summary, [.. Finding.FewGroups.Find(Groups)]);
     }
 
@@ -160,6 +163,15 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         double correction = 1 - (sizeSquares / rows / rows);
         return independent > 1e-12 * loss[(int)Sum.LL] && correction > 0 ? clustered / correction / independent : 1;
     }
+
+    private string? Explain() => this switch
+    {
+        { Widening: double.PositiveInfinity } => null,
+        { IsBound: true } =>
+            $"The intervals count the test rows as about {Groups} groups, whose rows may all have the same error.",
+        { Groups: not null } => $"The intervals allow for the test rows' belonging to {Groups} groups.",
+        _ => "The intervals allow for similar errors at neighbouring times.",
+    };
 
     private SummaryScore Widen(SummaryScore score, long rows)
     {

@@ -6,7 +6,8 @@ internal static class JobOptions
     private static readonly Option<string?> Label = Options.Text("--label", "COLUMN", "Train a model that predicts this column.");
 
     private static readonly Option<string?> Model = Options.Text("--model", "KIND|FILE", "With --label: auto (plans the "
-        + "features, and keeps the best of linear models and trees), softmax (logistic regression), logistic (the same for two classes), "
+        + "features, and keeps the best of linear models and trees), softmax (logistic regression), "
+        + "logistic (the same for two classes), "
         + "linear (linear regression), mlp (a neural network) or trees (boosted trees). With image folders: cnn, "
         + "resnet18, softmax or mlp. With either: your own network, as a .py script, a .dll (TorchSharp) or a .pt file "
         + "(TorchScript). Alone: a Flower app's folder or an NVFlare script. Your code is sent to the sites, except that init "

@@ -30,6 +30,12 @@ internal sealed record ModelEvidence(RunOptions Run)
     /// <summary>The sites that have checked their own label, and found it reversed.</summary>
     public IReadOnlyList<string> ReversedSites { get; init; } = [];
 
+    /// <summary>The number of rows in a typical test row's group.</summary>
+    public int GroupSize { get; init; } = 1;
+
+    /// <summary>Whether the test rows are the latest ones of a series.</summary>
+    public bool IsInTimeOrder { get; init; }
+
     /// <summary>The names of the classes; null for a regression, and if the classes are only numbered.</summary>
     public IReadOnlyList<string>? Classes { get; init; }
 

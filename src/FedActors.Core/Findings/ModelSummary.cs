@@ -27,6 +27,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Baseline>? Baselines { get; init; }
 
+    /// <summary>How much a linear model or dense network relies on each column, the most first; null for other models.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ColumnShare>? Importance { get; init; }
+
     /// <summary>Whether the test rows have also chosen the model.</summary>
     public bool IsOptimistic { get; init; }
 
@@ -96,6 +100,8 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
 /// <param name="Constant">The score of the best constant prediction on the same rows; null if it is withheld.</param>
 internal sealed record SummaryScore(
     SummaryMetric Metric, double Estimate, double? Lower = null, double? Upper = null, double? Constant = null);
+
+internal sealed record ColumnShare(string Column, double Share);
 
 /// <summary>The score of repeating an earlier label.</summary>
 /// <param name="Season">The length of the repeated season, such as "7 days"; null for the last known value.</param>

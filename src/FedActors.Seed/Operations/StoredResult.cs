@@ -103,6 +103,8 @@ internal sealed class StoredResult
             Summary = scores.Summarise(_options!, sites),
             Sites = sites,
             ReversedSites = checks.Reversed,
+            GroupSize = checks.GroupSize ?? 1,
+            IsInTimeOrder = _options!.Data.TimeColumn is not null,
             Classes = Classes,
             OnData = [.. RefusedWords.Load(Store, _run).Select(site => site.Refusal!), .. checks.FindOtherUnits(_card.Schema)],
             NameSite = site => sites.Rows.FirstOrDefault(row => row.Centre == site)?.Name ?? $"site {site}",

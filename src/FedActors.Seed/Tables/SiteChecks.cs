@@ -8,6 +8,10 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
 {
     private const string Kind = "site-checks";
 
+    /// <summary>The largest <see cref="SiteTable.GroupSize"/> of any site; null if no site has groups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? GroupSize { get; init; }
+
     public static SiteChecks Load(FederationStore store, string run) =>
         store.HasDocuments && store.Documents.Find(Kind, run) is { } json
             ? JsonSerializer.Deserialize(json, SiteChecksJson.Default.SiteChecks)! : new([], []);
@@ -15,7 +19,10 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
     public static void Delete(FederationStore store, string run) => store.Documents.Delete(Kind, run);
 
     public static SiteChecks Collect(IEnumerable<ReportedTable> sites) => new(
-        sites.Where(site => site.Table is not null).ToDictionary(site => site.Site, site => site.Table!.ListMagnitudes()), []);
+        sites.Where(site => site.Table is not null).ToDictionary(site => site.Site, site => site.Table!.ListMagnitudes()), [])
+    {
+        GroupSize = sites.Max(site => site.Table?.GroupSize),
+    };
 
     /// <summary>Adds the sites' reports on the exported model.</summary>
     public static void Add(FederationStore store, string run, (string Site, JudgedModel Report)[] reports)

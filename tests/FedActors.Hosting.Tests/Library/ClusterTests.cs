@@ -20,6 +20,7 @@ public sealed class ClusterTests : LibraryTest
         [
             Fixed, Fixed.WithStrategy<Damped>().WithSelection(new LeastUsed(2)), Fixed.WithRule(new MiddleValue()),
             Job.Classify("Outcome", ModelType.Trees) with { Rounds = 3 }, Job.Glm("Cost ~ Age", GlmFamily.Gaussian),
+            Job.Classify("Outcome", ModelType.Auto),
         ];
 
         foreach ((int number, Job job) in jobs.Index())

@@ -18,6 +18,8 @@ public sealed class PredictionTests : LibraryTest
         ["tree regression"] = Job.Regress("Cost", ModelType.Trees) with { Rounds = 10 },
         ["derived dense"] = Job.Classify("Outcome", ModelType.Dense).With("data.derive", Derived) with { Rounds = 3 },
         ["derived trees"] = Job.Classify("Outcome", ModelType.Trees).With("data.derive", Derived) with { Rounds = 5 },
+        ["auto"] = Job.Classify("Outcome", ModelType.Auto),
+        ["derived auto"] = Job.Regress("Cost", ModelType.Auto).With("data.derive", Derived),
         ["glm"] = Job.Glm("Smoker ~ log(Age) + Ward + BloodPressure", GlmFamily.Binomial),
     };
 
@@ -48,6 +50,24 @@ public sealed class PredictionTests : LibraryTest
 
         bool IsScore(string column) =>
             model.Classes.Count > 0 ? column.StartsWith("P(", StringComparison.Ordinal) : column == "prediction";
+    }
+
+    [Fact]
+    public async Task A_forecast_finds_its_history_among_the_rows_of_the_call()
+    {
+        var random = new Random(1);
+        Sale[] Draw(int level) =>
+            [.. Enumerable.Range(0, 140)
+                .Select(day => new Sale(new DateOnly(2025, 1, 6).AddDays(day), (level * (1 + (day % 7))) + random.Next(3)))];
+        Site[] shops = [.. Patient.Hospitals.Select((name, at) => Site.From(name, Draw(10 + at)))];
+        Sale[] recent = [.. Draw(20)[^28..], new Sale(new DateOnly(2025, 5, 28), Sold: null)];
+
+        RunResult result = await SimulateAsync(Job.Forecast("Sold", time: "Day", TimeSpan.FromDays(7)), shops);
+
+        IReadOnlyList<Prediction> answers = result.Model.PredictAll(recent);
+        Assert.InRange(answers[^1].Value!.Value, 55, 67);
+        Assert.StartsWith("too little history", answers[0].Problem);
+        Assert.Equal(["Day", "Sold"], result.Model.Columns);
     }
 
     [Fact]
@@ -130,6 +150,8 @@ public sealed class PredictionTests : LibraryTest
         Assert.Equal(second.Digest, ServeAfter(second.Save));
         Assert.Equal(second.Predict(new Admission(70, true)).Scores, served.Predict(new Admission(70, true)).Scores);
     }
+
+    private sealed record Sale(DateOnly Day, int? Sold);
 
     private sealed record Admission(int Age, bool Smoker);
 

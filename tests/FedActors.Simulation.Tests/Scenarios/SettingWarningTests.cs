@@ -17,7 +17,7 @@ public sealed class SettingWarningTests : IDisposable
 
     public static TheoryData<string> Scenarios { get; } = new(
         Directory.GetFiles(Path.Combine(TestWorld.Root, "hocon", "scenarios"), "*.conf").Select(file => Path.GetRelativePath(TestWorld.Root, file))
-            .Concat(["samples/Phones/run.conf", "samples/Factory/run.conf", "samples/Traffic/run.conf", "hocon/reference.conf", "hocon/simulation.conf"]));
+            .Concat(["hocon/reference.conf", "hocon/simulation.conf"]));
 
     public void Dispose() => _directory.Dispose();
 

@@ -55,6 +55,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? HasDependentRows { get; init; }
 
+    /// <summary><see cref="People.RowsTypical"/> for training in rounds; null if each row stands alone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? GroupSize { get; init; }
+
     /// <inheritdoc cref="Study.GroupName"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? GroupName { get; init; }
@@ -117,6 +121,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         with
     {
         RowsPerPerson = cellMin > 1 && rows.People.Repeat ? rows.RowsPerPerson : null,
+        GroupSize = rows.People.Repeat && rows.People.All >= cellMin ? rows.People.RowsTypical : null,
         SeriesColumn = rows.People.All >= cellMin ? rows.SeriesColumn : null,
     };
 

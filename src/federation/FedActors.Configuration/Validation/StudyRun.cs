@@ -105,7 +105,8 @@ internal static class StudyRun
         if (options.Study is { TrainsModel: true })
         {
             throw root.Error("model.kind",
-                $"found {SettingType.Kebab(options.Model.Kind)}, which this command does not support. Use fedactors run, simulate, sweep or start.");
+                $"found {SettingType.Kebab(options.Model.Kind)}, which this command does not support. "
+                + "Use fedactors run, simulate, sweep or start.");
         }
 
         if (options.Study is not null)

@@ -87,7 +87,11 @@ internal sealed record UnscoredRun(
         if (SummariseScores(test, sites) is { } scores)
         {
             bool isOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null);
-            evidence = evidence with { Summary = scores with { IsOptimistic = isOptimistic } };
+            evidence = evidence with
+            {
+                Summary = scores with { IsOptimistic = isOptimistic }, GroupSize = Task.GroupSize,
+                IsInTimeOrder = Task.IsInTimeOrder,
+            };
         }
 
         // A privacy budget does not pay for checks of single sites, and client-level privacy also hides who took part.

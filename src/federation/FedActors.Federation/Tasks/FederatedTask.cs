@@ -51,6 +51,12 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get => field ?? Table?.Examples.SeriesColumn; init; }
 
+    /// <inheritdoc cref="ModelEvidence.GroupSize"/>
+    public int GroupSize { get; init; } = 1;
+
+    /// <inheritdoc cref="ModelEvidence.IsInTimeOrder"/>
+    public bool IsInTimeOrder { get; init; }
+
     /// <summary>The sites' comparisons with their own models; null unless the model is built in and really trained.</summary>
     public NetworkComparisons? Comparisons { get; init; }
 
@@ -167,6 +173,9 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     /// <summary>The groups of <see cref="Test"/> and of each <see cref="LocalTest"/>; null without groups.</summary>
     public (int[] Pooled, int[][] Local)? HeldOutGroups { get; init; }
+
+    /// <inheritdoc cref="ModelEvidence.GroupSize"/>
+    public int GroupSize => HeldOutGroups is { Pooled: var groups } ? People.Of(groups).RowsTypical : 1;
 
     /// <summary>Compares the units of real sites. The parts of an artificial partition cannot differ in them.</summary>
     public Finding[] FindOtherUnits() => Schema is not { } schema || Names is not { Count: > 1 } ? [] : UnitCheck.Find(

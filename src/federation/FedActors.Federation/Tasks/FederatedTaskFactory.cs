@@ -93,6 +93,8 @@ internal static class FederatedTaskFactory
             ClassNames = examples.ClassNames,
             Card = CardOf(options with { Data = options.Data with { AgreedSchema = examples.Schema } })
                 with { Schema = examples.Schema },
+            GroupSize = examples.GroupSize,
+            IsInTimeOrder = options.Data.TimeColumn is not null,
             Picture = examples.Picture(),
             DataLines = [.. examples.Notes, .. ValidationSplit.NotesOn(options, examples)],
             DataFindings = examples.FindOtherUnits(),

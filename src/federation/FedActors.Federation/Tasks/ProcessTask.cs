@@ -84,6 +84,8 @@ internal static class ProcessTask
                 ],
                 Processes = processes,
                 SeriesColumn = examples?.SeriesColumn,
+                GroupSize = examples?.GroupSize ?? 1,
+                IsInTimeOrder = centres.IsInTimeOrder,
                 DataFindings = examples?.FindOtherUnits() ?? [],
                 Comparisons = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,

@@ -3,6 +3,8 @@ namespace FedActors.Reports.Results;
 /// <summary>The report section that says how good a model is.</summary>
 internal static class SummarySection
 {
+    private const int ColumnsShownMax = 20;
+
     /// <summary>Returns the HTML body of the section, with its styles.</summary>
     public static string Draw(ModelSummary summary)
     {
@@ -25,6 +27,15 @@ internal static class SummarySection
         foreach (string note in text.Notes)
         {
             page.Paragraph(note, "note");
+        }
+
+        if (summary.Importance is { } columns)
+        {
+            page.Table(
+                "Feature importance", ["Column", "Share"],
+                columns.Take(ColumnsShownMax)
+                    .Select(each => ResultDocument.Row(each.Column, [ResultDocument.Text($"{each.Share:0.0%}")])),
+                "A share measures how much the predictions for made-up rows change if that column is drawn again.");
         }
     }
 }

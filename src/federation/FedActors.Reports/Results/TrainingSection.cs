@@ -20,7 +20,8 @@ internal static class TrainingSection
             string[][] rows = [.. shown.Select(column => new[] { column.Feature, $"{column.Share:0.0%}" })];
             return new ResultTable("Feature importance", ["Column", "Share"], rows)
             {
-                Note = $"A share measures how much the test loss rises if each site shuffles that column.{rest}{(others == 0 ? "" : ".")}",
+                Note = $"A share measures how much the test loss rises if each site shuffles that column."
+                    + (others == 0 ? "" : $"{rest}."),
             };
         }
 

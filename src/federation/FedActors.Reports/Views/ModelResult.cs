@@ -21,11 +21,35 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
 
         ModelEvidence evidence = model.Evidence with { PartialCause = partialCause };
         ModelSummary? scores = LacksLosses(evidence) ? evidence.Summary?.WithNote(NoLosses) : evidence.Summary;
+        if (scores is not null)
+        {
+            scores = AllowForUnits(scores, evidence) with
+            {
+                Importance =
+                    model.MeasureReliance()?.Columns.Select(column => new ColumnShare(column.Name, column.Share)).ToArray(),
+            };
+        }
+
         return new ModelResult(scores, Finding.FindAll(evidence), leak, approximate);
     }
 
     /// <summary>Returns the scores and the findings in the form that JSON has and <see cref="SummaryText"/> words.</summary>
     public ModelSummary? RenderSummary() => ModelSummary.AddFindings(Scores, Findings);
+
+    /// <summary>Sites that train in rounds report no sums by group or time, so the intervals assume the worst.</summary>
+    private static ModelSummary AllowForUnits(ModelSummary scores, ModelEvidence evidence)
+    {
+        if (evidence.IsInTimeOrder)
+        {
+            SummaryScore[] bare = [.. scores.Scores.Select(score => score with { Lower = null, Upper = null })];
+            return (scores with { Scores = bare }).WithNote(
+                "There are no intervals, because neighbouring times have similar errors. The models auto and trees allow for that.");
+        }
+
+        return evidence.GroupSize > 1 && scores.Rows is { } rows
+            ? UnitTotals.Bound(rows, evidence.GroupSize).Apply(scores)
+            : scores;
+    }
 
     private static bool LacksLosses(ModelEvidence evidence) =>
         !evidence.Run.IsEvaluation && evidence.Last is { Metrics.Loss: null, Control: null or { History: null } };

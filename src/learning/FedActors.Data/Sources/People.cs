@@ -23,6 +23,9 @@ internal sealed class People
     /// <summary>The largest number of rows of one person.</summary>
     public int RowsMax => Repeat ? Sizes[0] : 1;
 
+    /// <summary>The number of rows of a random row's person, rounded up. No more rows than these can share an error.</summary>
+    public int RowsTypical => Repeat ? (int)Math.Ceiling(Sizes.Sum(size => (double)size * size) / _rows) : 1;
+
     private int[] Sizes => field ??= [.. _ofRows!.CountBy(person => person).Select(each => each.Value).OrderDescending()];
 
     /// <summary>Returns a row's person, numbered from 0 in order of appearance.</summary>

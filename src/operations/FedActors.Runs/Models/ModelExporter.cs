@@ -123,8 +123,9 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
     }
 
     private static UsageException RefuseExtras(AutoModelFile auto) => new(
-        $"ONNX and XGBoost files cannot hold this model's {string.Join(", ", auto.ListExtras())}. Serve its safetensors file with "
-        + "`fedactors predict` or the package FedActors.Prediction, or train with --model trees.");
+        $"ONNX and XGBoost files cannot hold this model's {string.Join(", ", auto.ListExtras())}. Serve its "
+        + "safetensors file with `fedactors predict` or the package FedActors.Prediction, "
+        + "or train with --model trees.");
 
     private static UsageException RefuseXGBoost() =>
         new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");

@@ -1,0 +1,117 @@
+using System.Text.Json;
+using Contracts;
+using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Catalogue;
+using FedActors.Analyses.Inference;
+using FedActors.Analyses.Methods;
+using FedActors.Analyses.Primitive;
+using FedActors.Analyses.Results;
+using FedActors.Analyses.Studies;
+using FedActors.Analyses.StudyResults;
+using FedActors.Computations.Agreement;
+using FedActors.Configuration;
+using FedActors.Core.Findings;
+using FedActors.Data.Requests;
+using FedActors.Data.Sources;
+using FedActors.Learning.Predictions;
+
+namespace FedActors.Federation.Tests.Contests;
+
+/// <summary>Trains a model of a study on one table for each site, without actors.</summary>
+internal sealed record ContestTrial(string Settings, params string[] Tables)
+{
+    public string Kind { get; init; } = "auto";
+
+    public int CellMin { get; init; } = 5;
+
+    public bool IsMasked { get; init; } = true;
+
+    public SitePermissions Permissions { get; init; }
+
+    public bool AllowsTrees { get; init; } = true;
+
+    public string? Group { get; init; }
+
+    /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
+    public int RestartEvery { get; init; } = int.MaxValue;
+
+    /// <summary>The run ends early at the first query whose purpose has these words.</summary>
+    public string? EndsAt { get; init; }
+
+    public Action<SumLayout, long[]>? Answered { get; init; }
+
+    public static string Table(string header, IEnumerable<string> rows) => string.Join('\n', rows.Prepend(header));
+
+    public Trained Run()
+    {
+        var options = FederationReader.ReadText($"model.kind = {Kind}\ndata.label = y\n{Settings}", "run.conf");
+        (StudyPlan plan, MethodCatalogue methods) = (options.Study!, MethodCatalogue.BuiltIn);
+        AnalysisNeeds needs = StudyNeeds.Of(plan, methods);
+        StudyTable[] tables = [.. Tables.Select(text => Read(text, options.Data, plan, needs))];
+        Study study =
+            StudyMerge.Run(plan, needs, [.. tables.Select((table, at) => ($"s{at}", StudyDescription.Of(table, CellMin)))]);
+        study = study with { IsMasked = IsMasked };
+        StudyAnswerer Start(int site) => new(plan, methods, tables[site], new StudySite($"s{site}")
+        {
+            CellMin = CellMin, IsMasked = IsMasked, AllowsTrees = AllowsTrees, Answered = Answered,
+            Permissions = Permissions | SitePermissions.TestScores, Explain = error => $"{error}",
+        });
+
+        var source = new StudySource(plan, methods, study);
+        StudyAnswerer[] sites = [.. Enumerable.Range(0, tables.Length).Select(Start)];
+        byte[] state = source.Start();
+        for (int round = 1; source.Ask(state) is { } query; round++)
+        {
+            if (EndsAt is not null && query.Purpose!.Contains(EndsAt, StringComparison.Ordinal))
+            {
+                return new Trained(source.FinishEarly(source.Checkpoint(state))!);
+            }
+
+            state = source.Update(state, sites.Select(site => site.Answer(query.Body, CancellationToken.None))
+                .Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => unchecked(a + b))]));
+            if (round % RestartEvery == 0)
+            {
+                (byte[] checkpoint, source) = (source.Checkpoint(state), new StudySource(plan, methods, study));
+                (state, sites[round % sites.Length]) = (source.Restore(checkpoint).State, Start(round % sites.Length));
+            }
+        }
+
+        return new Trained(source.Finish(state));
+    }
+
+    private StudyTable Read(string text, DataOptions run, StudyPlan plan, AnalysisNeeds needs)
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory["site.csv"], text);
+        DataOptions data = run with
+        {
+            Source = DataSource.Csv, Request = DataRequest.None,
+            Csv = run.Csv with { File = directory["site.csv"], Table = run.Csv.Table with { Group = Group } },
+        };
+        using SiteRows rows = SiteRows.OpenForStudy(data, run.RequestForSites, needs.Columns, keepsLabel: true);
+        return StudyTable.Read(rows, plan, needs, permissions: Permissions);
+    }
+
+    internal sealed class Trained(byte[] json)
+    {
+        public StudyResult Study { get; } = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
+
+        public AnalysisResult Result => Study.Analyses[0];
+
+        public ModelSummary Summary => Result.Training!.Summary!;
+
+        public ContestResult Contest => Result.Training!.Contest!;
+
+        public AutoModelFile Model => AutoModelFile.Of(Study)!;
+
+        /// <summary>Predicts as the command does, from the bytes of the model's file.</summary>
+        public Prediction[] Predict(string table)
+        {
+            using var directory = new TemporaryDirectory();
+            File.WriteAllText(directory["new.csv"], table);
+            SavedModel model = SavedModel.FromBytes(StudyModels.Find(Study)!.ToBytes(), "model");
+            using Scoring scoring = Scoring.Open(model, new PredictionRequest(directory["new.csv"]));
+            return [.. scoring.Predictor.Run()];
+        }
+    }
+}
