@@ -1,21 +1,53 @@
 #:property RestorePackagesWithLockFile=false
-// Writes machines.csv: one row per day for each of 30 presses, and whether the press failed within a week.
-// The old presses also fail when they lose oil. The random seed in run.conf gives the same presses slow computers.
-int[] old = [1, 4, 10, 12, 13, 14, 16, 20, 21];
+// Writes made-up hourly readings of four presses at each of three plants, and whether the press failed in the next 24 hours.
+// today.csv has three days of two presses at a fourth plant, without that column. Its press-2 is about to fail.
+const int Hours = 35 * 24, Presses = 4, WarningHours = 24, RecentHours = 72;
+const string Header = "time,machine,vibration_mm_s,temperature_c,current_a";
 var random = new Random(1);
-using var file = new StreamWriter("machines.csv");
-file.WriteLine("machine,vibration_mm_s,temperature_c,current_a,hours_since_service,oil_lost_ml,fails_within_week");
-for (int machine = 0; machine < 30; machine++)
+var start = new DateTime(2025, 3, 3);
+
+foreach ((string plant, double hall) in new[] { ("north", 16.0), ("south", 27.0), ("east", 21.0) })
 {
-    double loose = Noise(0.5), warm = Noise(3);
-    for (int day = 0; day < 400; day++)
+    using var file = new StreamWriter($"{plant}.csv");
+    file.WriteLine($"{Header},fails_within_24h");
+    for (int press = 1; press <= Presses; press++)
     {
-        double hours = random.Next(4000), wear = hours / 4000, load = 0.5 + (random.NextDouble() / 2);
-        double vibration = 2 + loose + (3 * wear) + Noise(0.6), temperature = 45 + warm + (20 * load) + (8 * wear) + Noise(2), current = 12 + (9 * load) + Noise(0.5);
-        double oil = old.Contains(machine) && random.NextDouble() < 0.4 ? 100 + random.Next(200) : 0;
-        double risk = (1.5 * (vibration - 4.2)) + (0.15 * (temperature - 68)) + (2 * (wear - 0.5)) + (0.04 * oil);
-        file.WriteLine(FormattableString.Invariant($"press-{machine:00},{vibration:0.00},{temperature:0.0},{current:0.0},{hours:0},{oil:0},{(random.NextDouble() < 1 / (1 + Math.Exp(-risk)) ? "yes" : "no")}"));
+        foreach ((string readings, int hoursLeft) in Press(press, start, Hours, hall, Lifetime()))
+        {
+            file.WriteLine($"{readings},{(hoursLeft <= WarningHours ? "yes" : "no")}");
+        }
     }
 }
 
-double Noise(double deviation) => deviation * Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble());
+DateTime later = start.AddHours(Hours);
+var today = Press(1, later, RecentHours, hall: 21, hoursLeft: 200)
+    .Concat(Press(2, later, RecentHours, hall: 21, hoursLeft: RecentHours + 8));
+File.WriteAllLines("today.csv", today.Select(row => row.Readings).Prepend(Header));
+
+// Each press has its own normal levels. A bearing wears out over one or two days, and is replaced when it fails.
+IEnumerable<(string Readings, int HoursLeft)> Press(int number, DateTime from, int hours, double hall, int hoursLeft)
+{
+    double normalVibration = Between(2, 5), normalWarmth = Between(20, 32), wearHours = Between(30, 50);
+    for (int hour = 0; hour < hours; hour++)
+    {
+        DateTime time = from.AddHours(hour);
+        double load = (time.Hour is >= 6 and < 22 ? 0.8 : 0.5) + Noise(0.08);
+        double wear = Math.Max(0, 1 - (hoursLeft / wearHours));
+        double vibration = normalVibration + load + (1.5 * wear) + Noise(0.3);
+        double temperature = hall + normalWarmth + (10 * load) + (6 * wear) + Noise(1.5);
+        double current = 12 + (9 * load) + Noise(0.4);
+        FormattableString readings = $"{time:yyyy-MM-dd HH:mm},press-{number},{vibration:0.00},{temperature:0.0},{current:0.0}";
+        yield return (FormattableString.Invariant(readings), hoursLeft);
+        if (--hoursLeft == 0)
+        {
+            (hoursLeft, wearHours) = (Lifetime(), Between(30, 50));
+        }
+    }
+}
+
+int Lifetime() => random.Next(80, 260);
+
+double Between(double low, double high) => low + ((high - low) * random.NextDouble());
+
+double Noise(double deviation) =>
+    deviation * Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble());

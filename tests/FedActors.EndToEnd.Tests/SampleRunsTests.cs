@@ -12,18 +12,19 @@ public sealed class SampleRunsTests : IDisposable
     public void Dispose() => _clone.Dispose();
 
     [Theory]
-    [InlineData("Phones", "accuracy 72.5 %, loss 0.6484")]
-    [InlineData("Traffic", "mean absolute error 15.6827, mean squared error 683.6163", "1 min 24 s virtual")]
+    [InlineData("Factory", "0.991    0.826 to 1.000           0.141", "17:00,press-1,no", "17:00,press-2,yes")]
+    [InlineData("Traffic", "116.5; on new rows", "Repeating the last 7 days is off by 162.5", "2025-05-26 08:00:00,3306.")]
+    [InlineData("Phones", "96.1 %  93.8 % to 97.5 %          36.6 %", "before noon,delivery", "pay the fee,scam")]
     public async Task One_command_makes_the_data_and_prints_the_figures_of_the_page(string name, params string[] words)
     {
         Copy(name);
-        AssertAsOnPage(name, await RunAsync($"samples/{name}/run"), words);
+        AssertAsOnPage(name, await RunAsync($"PORT={FreePorts.Take()} samples/{name}/run"), words);
     }
 
     [Fact]
     public async Task The_banks_train_and_as_processes_refuse_the_round_beyond_their_budget()
     {
-        Copy("Banks", "budget", "scorecard.conf", "trees.conf");
+        Copy("Banks", "run.conf", "budget", "scorecard.conf", "trees.conf");
         AssertAsOnPage("Banks", await RunAsync("samples/Banks/run"),
             "accuracy 75.8 %, loss 0.5000", "AUC 0.804", "epsilon 3.2053", "1.720 (1.682 to 1.758)", "0.811 (0.805 to 0.817)",
             "0.822    0.804 to 0.839");
@@ -31,17 +32,9 @@ public sealed class SampleRunsTests : IDisposable
     }
 
     [Fact]
-    public async Task The_factory_has_a_better_model_with_task_sizing()
-    {
-        Copy("Factory");
-        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run"), "AUC 0.937, F1 0.856", "30 of 30 sites took part");
-        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run --set run.task-sizing.enabled=false"), "AUC 0.876, F1 0.786", "21 of 30 sites took part");
-    }
-
-    [Fact]
     public async Task The_hospitals_end_where_their_port_is_taken_and_train_on_another()
     {
-        Copy("Hospitals", "study.conf");
+        Copy("Hospitals", "run.conf", "study.conf");
         using (var taken = new TcpListener(IPAddress.Loopback, FreePorts.Take()))
         {
             taken.Start();
@@ -62,7 +55,7 @@ public sealed class SampleRunsTests : IDisposable
     });
 
     private void Copy(string name, params string[] scripts) => _clone.Copy(
-        scripts.Concat(["Data.cs", "run", "run.conf"]).Select(file => $"samples/{name}/{file}").Append("samples/common.sh"));
+        scripts.Concat(["Data.cs", "run"]).Select(file => $"samples/{name}/{file}").Append("samples/common.sh"));
 
     /// <summary>Runs a script as a user of the installed tool would, and checks its exit code.</summary>
     private Task<string> RunAsync(string command, int code = 0) => _clone.RunAsync($"""
