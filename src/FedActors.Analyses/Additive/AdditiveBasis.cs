@@ -50,13 +50,10 @@ internal sealed class AdditiveBasis
     public static int LimitKnots(int numbers) => Math.Max(4, ((DenseMax - 100) / Math.Max(1, numbers)) - 2);
 
     /// <summary>Returns for each term whether a model of this form keeps its weight at zero.</summary>
-    public bool[] FindUnused(Link link, bool hasSplines)
+    public bool[] FindUnused(bool hasSplines)
     {
         var unused = new bool[Width];
-        foreach ((int at, PlannedFeature feature) in Plan.Features.Index())
-        {
-            unused.AsSpan(Starts[at], WidthOf(feature)).Fill(!Plan.Suits(feature, link));
-        }
+        
 
         foreach ((int start, int length) in hasSplines ? [] : Splines)
         {

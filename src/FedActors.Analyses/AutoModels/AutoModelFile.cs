@@ -129,7 +129,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         Link link =
             plan.Label.Links.Contains(note.Link) ? note.Link : throw new InvalidDataException("the link does not suit the label");
 
-        TreeModel trees = TreeTensors.Read(tensors, plan.Label.Column, PlannedModel.ListTreeColumns(plan, link));
+        TreeModel trees = TreeTensors.Read(tensors, plan.Label.Column, PlannedModel.ListTreeColumns(plan));
         float[] weights = tensors.Shape.Find(Weights) is { } tensor ? tensors[tensor].ToArray() : [];
         if (weights is not [] && weights.Length != new AdditiveBasis(plan).Width * plan.Label.Outputs)
         {

@@ -45,6 +45,8 @@ internal sealed class AutoPredictor : IPredictor
 
     public long Unscored { get; private set; }
 
+    public long History { get; private set; }
+
     public IReadOnlyList<string> Warnings => _rows.Warnings;
 
     public IReadOnlyList<string> Notes => [.. _table.Profile.Surprises, .. Forecast is null ? _rows.Notes : DescribeForecast()];
@@ -76,7 +78,7 @@ internal sealed class AutoPredictor : IPredictor
                 block.Add(row with { Kept = [.. row.Kept.Take(Kept.Length)] });
             }
 
-            block.AddRange(Forecast is null ? [] : Continue(inputs));
+            block.AddRange(Forecast is null ? [] : Continue(inputs, block));
             foreach ((EncodedRow row, (double[] scores, string? problem)) in block.Zip(inputs.Predict(scorer)))
             {
                 yield return Answer(row, scores, problem);
@@ -106,7 +108,7 @@ internal sealed class AutoPredictor : IPredictor
         }
     }
 
-    private EncodedRow[] Continue(InputRows inputs)
+    private EncodedRow[] Continue(InputRows inputs, List<EncodedRow> read)
     {
         SeriesPlan series = Forecast!;
         if (inputs.MixesSeries())
@@ -118,11 +120,13 @@ internal sealed class AutoPredictor : IPredictor
 
         int given = inputs.Count;
         _futureRows = ContinuesSeries && KnownInAdvance is [] ? inputs.AddFuture() : 0;
+        int time = Array.FindIndex(Kept, column => DataRequest.Names([series.Time], column));
+        string? format = given > 0 ? series.FindFormat(inputs.TimeOf(given - 1), read[^1].Kept[time]) : null;
         string Cell(string column, int row)
         {
             if (DataRequest.Names([series.Time], column))
             {
-                return series.FormatTime(inputs.TimeOf(row));
+                return series.FormatTime(inputs.TimeOf(row), format);
             }
 
             return DataRequest.Names([series.Key ?? ""], column) ? inputs.SeriesOf(row) : "";
@@ -136,6 +140,11 @@ internal sealed class AutoPredictor : IPredictor
     {
         SeriesPlan series = Forecast!;
         yield return $"each prediction uses only what was known {series.Describe(series.Horizon)} before its time";
+        if (History > 0)
+        {
+            yield return $"{History} early rows serve only as history";
+        }
+
         if (_futureRows > 0)
         {
             yield return $"the last {_futureRows} rows forecast the {series.Describe(series.Horizon)} after the table's end";
@@ -153,6 +162,7 @@ internal sealed class AutoPredictor : IPredictor
         if (problem is not null)
         {
             Unscored++;
+            History += read is { Truth: not null, Problem: null } ? 1 : 0;
             return answer with { Problem = problem };
         }
 

@@ -23,10 +23,10 @@ internal sealed record PlannedModel(
     /// <summary>Removes the nodes' statistics, which would disclose other sites' rows.</summary>
     public PlannedModel ForSites() => this with { Trees = TreeCodec.Decode(TreeCodec.ForSites(Trees)) };
 
-    /// <summary>Returns the columns that the trees of a model with this link read.</summary>
-    public static StudyColumn[] ListTreeColumns(FeaturePlan plan, Link link) =>
+    /// <summary>Returns the columns that the trees read.</summary>
+    public static StudyColumn[] ListTreeColumns(FeaturePlan plan) =>
     [
-        .. from at in plan.SelectForTrees(link)
+        .. from at in plan.SelectForTrees()
            let levels = plan.Features[at].Levels
            select new StudyColumn(
                PlannedRows.NameOf(at), levels > 0 ? [.. Enumerable.Range(0, levels).Select(level => $"{level}")] : null),

@@ -8,7 +8,7 @@ namespace FedActors.Analyses.AutoModels;
 internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
 {
     private readonly AdditiveBasis _basis = new(plan);
-    private readonly BatchPredictor _trees = new(model.Trees, PlannedModel.ListTreeColumns(plan, model.Link));
+    private readonly BatchPredictor _trees = new(model.Trees, PlannedModel.ListTreeColumns(plan));
 
     public ModelLoss Loss { get; } = new(plan.Label, model.Link);
 
@@ -18,7 +18,7 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
         int outputs = plan.Label.Outputs;
         float[][] ofTrees = _trees.Margins(new SiteData(rows.Count, rows.NameFeatures()), model.BaseMargins);
         SparseRows? design = model.Weights is [] ? null : new SparseRows(_basis, rows);
-        double[]? levels = rows.Levels.GetValueOrDefault(model.Link);
+        double[]? levels = rows.Levels;
         var values = new double[rows.Count * outputs];
         for (int row = 0; row < rows.Count; row++)
         {

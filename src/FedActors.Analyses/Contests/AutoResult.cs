@@ -56,7 +56,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
             return [];
         }
 
-        int[] features = _plan.SelectForTrees(model.Link);
+        int[] features = _plan.SelectForTrees();
         Dictionary<string, int> splits = model.Trees.SelectMany(tree => tree.Nodes).Where(node => !node.IsLeaf)
             .CountBy(node => _plan.Features[features[node.Feature]].Column).ToDictionary();
         double total = appraisal.Rises.Sum(rise => Math.Max(0, rise));

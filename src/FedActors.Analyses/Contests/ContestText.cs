@@ -23,7 +23,9 @@ internal static class ContestText
         [.. contest.Candidates.Select(
             each => new[] { Name(each), Format(each.Loss!.Value), $"{each.Trees}", Remark(contest, each) })])
     {
-        Note = "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
+        Note = contest.Candidates.Count == 1
+            ? null
+            : "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
     };
 
     private static string Format(double loss) => loss is >= 1000 and < 1e9 ? $"{loss:0}" : $"{loss:G4}";

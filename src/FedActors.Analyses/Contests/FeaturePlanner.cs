@@ -81,6 +81,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
     {
         string column = label.Column.Name;
         int middle = ChooseMiddleWindow(series);
+        FeatureReference reference = label.IsNonNegative ? FeatureReference.LevelRatio : FeatureReference.LevelDifference;
         List<PlannedFeature> relative =
         [
             .. Enumerable.Range(0, ShortWindow).Select(lag => new PlannedFeature(FeatureKind.Past, column) { Lag = lag }),
@@ -98,10 +99,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
 
         return
         [
-            .. from link in label.Links
-               from feature in relative
-               select feature with { Reference =
-                   link == Link.Log ? FeatureReference.LevelRatio : FeatureReference.LevelDifference },
+            .. relative.Select(feature => feature with { Reference = reference }),
             new(FeatureKind.Mean, column) { Length = series.Window },
             new(FeatureKind.Spread, column) { Length = middle },
         ];

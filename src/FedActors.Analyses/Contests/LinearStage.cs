@@ -143,7 +143,7 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
         double[] shares = [.. state.Labels!.Classes.Select(rows => (double)rows / state.Labels.Rows)];
         double weight = shares is [] ? 1 : shares.Average(share => share * (1 - share));
         var penalty = new Penalty(basis);
-        bool[] unused = basis.FindUnused(path.Link, path.HasSplines);
+        bool[] unused = basis.FindUnused(path.HasSplines);
         var method = new QuasiNewton(penalty, path.Strength, products.CreateSolver(weight, penalty, path.Strength, unused))
         {
             RoundsMax = products.Dense > 0 ? 30 : 100,

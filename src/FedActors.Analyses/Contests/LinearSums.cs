@@ -45,7 +45,7 @@ internal static class LinearSums
     {
         var loss = new ModelLoss(rows.Basis.Plan.Label, model.Link);
         double[] margins = new double[model.BaseMargins.Length];
-        double[]? levels = rows.Planned.Levels.GetValueOrDefault(model.Link);
+        double[]? levels = rows.Planned.Levels;
         OrderlessSum sum = default;
         foreach (int row in training)
         {
@@ -66,7 +66,7 @@ internal static class LinearSums
     {
         var loss = new ModelLoss(rows.Basis.Plan.Label, model.Link);
         double[] margins = new double[model.BaseMargins.Length];
-        double[]? levels = rows.Planned.Levels.GetValueOrDefault(model.Link);
+        double[]? levels = rows.Planned.Levels;
         OrderlessSum sum = default;
         foreach (int row in validation)
         {

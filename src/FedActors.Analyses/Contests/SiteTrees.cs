@@ -43,7 +43,7 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
 
     private static double[] ComputeOffsets(ContestRows rows, PlannedModel start, int output)
     {
-        double[] offsets = [.. rows.Planned.Levels.GetValueOrDefault(start.Link) ?? new double[rows.Planned.Count]];
+        double[] offsets = [.. rows.Planned.Levels ?? new double[rows.Planned.Count]];
         for (int row = 0; row < offsets.Length && start.Weights is not []; row++)
         {
             offsets[row] += rows.Design.Multiply(row, start.Weights.AsSpan(output * rows.Basis.Width, rows.Basis.Width));

@@ -93,6 +93,12 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage
             return LabelKind.Number;
         }
 
+        // With the squared error, the series with the highest level would decide what is added to all the others.
+        if (problem.Options.Horizon is not null)
+        {
+            return LabelKind.Count;
+        }
+
         bool hasZeros = counts[(int)Count.Zeros] >= ZerosMin * counts[(int)Count.Rows];
         return hasZeros && counts[(int)Count.FractionSites] == 0 ? LabelKind.Count : LabelKind.Amount;
     }

@@ -17,7 +17,7 @@ internal sealed class TreeGrower(ContestProblem problem, bool isRefit)
         TreeProblem trees = TreeRecipe.Create(problem.Study, problem.PlanOf(state), state.Link, state.Labels!.Rows, isStacked);
         float[][] edges = problem.Load(state.Edges!, ContestJson.Default.SingleArrayArray);
         BoostSetup setup =
-            state.Labels.SetupWith(trees, [.. problem.PlanOf(state).SelectForTrees(state.Link).Select(at => edges[at])]);
+            state.Labels.SetupWith(trees, [.. problem.PlanOf(state).SelectForTrees().Select(at => edges[at])]);
         setup = setup with { BaseMargins = problem.CreateLinear(state, state.Link, []).BaseMargins,
             IsPoisson = state.Link == Link.Log };
         var first = SeedBooster.Start(problem.Store(setup, BoostJson.Default.BoostSetup), trees.Outputs);

@@ -38,7 +38,7 @@ internal static class TreeRecipe
                 + "node.policy.permissions";
         }
 
-        return plan.SelectForTrees(state.Link).Length switch
+        return plan.SelectForTrees().Length switch
         {
             0 => "they cannot read text, and there is no other column",
             > TreeOptions.FeaturesMax => $"there are more than {TreeOptions.FeaturesMax} features",
@@ -51,7 +51,7 @@ internal static class TreeRecipe
     {
         // The Poisson loss has Hessians in the label's unit.
         double unit = link == Link.Log ? Math.Max(plan.Label.Mean, plan.Label.Size / 100) : 1;
-        StudyColumn[] features = PlannedModel.ListTreeColumns(plan, link);
+        StudyColumn[] features = PlannedModel.ListTreeColumns(plan);
         int depth = (int)Math.Clamp(Math.Round(Math.Log2(rows / 25.0)), 3, 6);
         var options = new TreeOptions(Label, IsRegression: plan.Label.Classes == 0)
         {

@@ -18,17 +18,10 @@ internal sealed record FeaturePlan(
     [JsonIgnore]
     public bool HasLevel => Series is { Horizon: > 0 } && Label.Classes == 0;
 
-    /// <summary>The label's past is planned as differences and as ratios. Each link reads the form that it can add up.</summary>
-    public bool Suits(PlannedFeature feature, Link link) => feature.Column != Label.Column.Name || feature.Reference switch
-    {
-        FeatureReference.LevelDifference => link != Link.Log,
-        FeatureReference.LevelRatio => link == Link.Log,
-        _ => true,
-    };
+    
 
     /// <summary>Returns the indices of the features that trees read.</summary>
-    public int[] SelectForTrees(Link link) =>
-        [.. Enumerable.Range(0, Features.Count).Where(at => !Features[at].IsCombination && Suits(Features[at], link))];
+    public int[] SelectForTrees() => [.. Enumerable.Range(0, Features.Count).Where(at => !Features[at].IsCombination)];
 
     /// <summary>Returns why a plan from a query or a file cannot be applied, or null.</summary>
     public string? Validate()

@@ -41,7 +41,7 @@ internal enum LabelKind
     /// <summary>A number that is never negative.</summary>
     Amount,
 
-    /// <summary>A whole amount that is often zero.</summary>
+    /// <summary>An amount that needs the Poisson loss: a count that is often zero, or the label of a forecast.</summary>
     Count,
 }
 

@@ -3,9 +3,9 @@ namespace FedActors.Analyses.Features;
 /// <summary>The features of some rows. Training and every kind of prediction get them from <see cref="Compute"/>.</summary>
 /// <param name="Features">One column for each feature of the plan. A missing value is NaN.</param>
 /// <param name="Texts">The cells of each text column, by name.</param>
-/// <param name="Levels">Each row's level as a margin, by link; empty unless predictions start from the level.</param>
+/// <param name="Levels">Each row's level as a margin; null unless predictions start from the level.</param>
 internal sealed record PlannedRows(
-    int Count, double[][] Features, IReadOnlyDictionary<string, string[]> Texts, IReadOnlyDictionary<Link, double[]> Levels)
+    int Count, double[][] Features, IReadOnlyDictionary<string, string[]> Texts, double[]? Levels)
 {
     /// <summary>Null if the plan has no series, and for a subset.</summary>
     public SeriesHistory? History { get; private init; }
@@ -28,8 +28,7 @@ internal sealed record PlannedRows(
 
         Dictionary<string, string[]> texts = plan.Inputs.Where(column => column.IsText)
             .ToDictionary(column => column.Name, column => rows.TextsOf(column.Name) ?? [.. Enumerable.Repeat("", rows.Rows)]);
-        Dictionary<Link, double[]> levels =
-            plan.HasLevel ? plan.Label.Links.ToDictionary(link => link, history!.ComputeLevels) : [];
+        double[]? levels = plan.HasLevel ? history!.ComputeLevels() : null;
         return new PlannedRows(rows.Rows, [.. plan.Features.Select(ComputeOne)], texts, levels) { History = history };
     }
 
@@ -41,7 +40,7 @@ internal sealed record PlannedRows(
         T[] Pick<T>(T[] all) => Array.ConvertAll(rows, row => all[row]);
         return new PlannedRows(
             rows.Length, Array.ConvertAll(Features, Pick), Texts.ToDictionary(each => each.Key, each => Pick(each.Value)),
-            Levels.ToDictionary(each => each.Key, each => Pick(each.Value)));
+            Levels is null ? null : Pick(Levels));
     }
 
     /// <summary>Returns the features under the names that trees use.</summary>

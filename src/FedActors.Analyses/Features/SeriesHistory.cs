@@ -36,10 +36,10 @@ internal sealed class SeriesHistory
     public double OriginOf(int row) => Times[row] - _series.Horizon;
 
     /// <summary>Returns each row's level as a margin.</summary>
-    public double[] ComputeLevels(Link link)
+    public double[] ComputeLevels()
     {
         double[] levels = Compute(new PlannedFeature(FeatureKind.Mean, _plan.Label.Column.Name) { Length = _series.Window });
-        return link == Link.Log ? Array.ConvertAll(levels, level => Math.Log(Pad(level))) : levels;
+        return _plan.Label.IsNonNegative ? Array.ConvertAll(levels, level => Math.Log(Pad(level))) : levels;
     }
 
     public double[] Compute(PlannedFeature feature)

@@ -50,7 +50,8 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
         return (later - DateTime.UnixEpoch).TotalDays;
     }
 
-    public string FormatTime(double cell)
+    /// <param name="format">A result of <see cref="FindFormat"/>; null for ISO 8601 with a space.</param>
+    public string FormatTime(double cell, string? format = null)
     {
         if (Clock == SeriesClock.Plain || ToDate(cell) is not { } date)
         {
@@ -58,7 +59,14 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
         }
 
         bool hasWholeDays = Step >= SecondsPerDay && date.TimeOfDay == TimeSpan.Zero;
-        return date.ToString(hasWholeDays ? "yyyy-MM-dd" : "yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+        return date.ToString(format ?? (hasWholeDays ? "yyyy-MM-dd" : "yyyy-MM-dd HH:mm:ss"), CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Returns the form of ISO 8601 in which a table has written a time, or null if it has used none.</summary>
+    public string? FindFormat(double cell, string written)
+    {
+        string[] formats = ["yyyy-MM-dd HH:mm", "yyyy-MM-ddTHH:mm", "yyyy-MM-ddTHH:mm:ss", "yyyy-MM-ddTHH:mm:ss'Z'"];
+        return Array.Find(formats, format => FormatTime(cell, format) == written && (Step % 60 == 0 || format.Contains('s')));
     }
 
     /// <summary>Returns a length in words, such as "7 days".</summary>

@@ -10,6 +10,8 @@ internal sealed class CutOffPredictor(IPredictor model, IReadOnlyList<string> cl
 
     public long Unscored => model.Unscored;
 
+    public long History => model.History;
+
     public bool IsFloat64 => model.IsFloat64;
 
     public ExplanationNames? Explains => model.Explains;

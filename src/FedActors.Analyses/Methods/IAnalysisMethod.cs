@@ -69,7 +69,7 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// <summary>Whether the model computes further features, for which it reads free text and each series' past.</summary>
     internal bool PlansFeatures { get; init; }
 
-    /// <summary>The column that tells a table's series apart; null to use the groups. It need not be a feature.</summary>
+    /// <summary>The column that tells a table's series apart; null to use the groups. It is no feature.</summary>
     internal string? SeriesColumn { get; init; }
 
     /// <summary>The expressions that need a permission. A row is complete only if none of them is missing.</summary>

@@ -22,7 +22,7 @@ internal static class JobOptions
         Options.Flag("--regression", "With --label: predict a number, not a class.");
 
     private static readonly Option<string?> Horizon = Options.Text("--horizon", "PERIOD", "With --label: forecast this far "
-        + "ahead, such as 6h or 7d. It implies --model auto, and needs --set data.time-column=COLUMN.");
+        + "ahead, such as 6h or 7d. It implies --model auto and --regression, and needs --set data.time-column=COLUMN.");
 
     private static readonly Option<string?> Analysis = Options.Text("--analysis", "KIND", "Compute statistics instead of "
         + "training: describe (a table of all columns), glm (regression), cox or kaplan-meier (survival).");

@@ -129,7 +129,8 @@ internal static class InitCommand
         string task = plan.Run.Study is { TrainsModel: false } study
             ? $"computes {string.Join(", ", study.Analyses.Select(analysis => analysis.Kind))}"
             : $"trains a model of kind {SettingType.Kebab(plan.Run.Model.Kind)}"
-                + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "");
+                + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "")
+                + (plan.Run.Model.Auto.Horizon is { } horizon ? $" {horizon} ahead" : "");
         yield return plan.HasRun ? $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}."
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
         if (suggestsAuto)

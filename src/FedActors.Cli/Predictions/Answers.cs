@@ -100,9 +100,9 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
     {
         void Line(string text) => output.WriteLine(Screen.Printable(text));
         Line($"{place}: {Figures.Count(predictor.Rows - predictor.Unscored, each)} predicted");
-        if (predictor.Unscored > 0)
+        if (predictor.Unscored - predictor.History is > 0 and var failed)
         {
-            Line($"{Figures.Count(predictor.Unscored, each)} could not be predicted: the column \"problem\" gives the reason");
+            Line($"{Figures.Count(failed, each)} could not be predicted: the column \"problem\" gives the reason");
         }
 
         foreach (string note in predictor.Notes)

@@ -23,7 +23,7 @@ internal static class AutoModelText
         var table = new FittedTable(("column", 0), ("type", 1), ("features", 2));
         foreach (StudyColumn column in plan.Series is { Horizon: > 0 } ? plan.Inputs.Prepend(plan.Label.Column) : plan.Inputs)
         {
-            table.Add([ShownText.Shorten(column.Name, 48, "..."), NameType(column), ListFeatures(plan, column, model.Link)]);
+            table.Add([ShownText.Shorten(column.Name, 48, "..."), NameType(column), ListFeatures(plan, column)]);
         }
 
         table.Write(Screen.For(wantsJson: false).Out);
@@ -42,14 +42,14 @@ internal static class AutoModelText
         _ => "number",
     };
 
-    private static string ListFeatures(FeaturePlan plan, StudyColumn column, Link link)
+    private static string ListFeatures(FeaturePlan plan, StudyColumn column)
     {
         if (plan.Words.FirstOrDefault(words => words.Column == column.Name) is { } list)
         {
             return $"{Figures.Count(list.Buckets.Length, "bucket")} of words";
         }
 
-        return string.Join(", ", plan.Features.Where(feature => feature.Column == column.Name && plan.Suits(feature, link))
+        return string.Join(", ", plan.Features.Where(feature => feature.Column == column.Name )
             .CountBy(feature => SettingType.Kebab(feature.Kind))
             .Select(kind => kind.Value > 1 ? $"{kind.Value} {kind.Key}" : kind.Key));
     }

@@ -28,7 +28,7 @@ public sealed class ForecastTests
         Prediction[] answers = Usual.Value.Predict(ToTable(rows[..^168]));
 
         Assert.Equal(rows.Length, answers.Length);
-        Assert.Equal($"{rows[^1][..16]}:00", answers[^1].Kept.Single());
+        Assert.Equal(rows[^1][..16], answers[^1].Kept.Single());
         Assert.InRange(
             Rmse(answers[^168..].Select(row => row.Scores[0]), truth[^168..]) / Rmse(truth[^336..^168], truth[^168..]), 0.6, 0.9);
         Assert.StartsWith("too little history", answers[334].Problem);
@@ -93,8 +93,10 @@ public sealed class ForecastTests
 
         Assert.Contains("model.series", Assert.Throws<AnalysisFailedException>(mixed.Run).Message);
         Assert.Throws<MalformedInputException>(() => Usual.Value.Predict(table));
-        Prediction[] answers = (mixed with { Settings = $"{Roads.Settings}, model.series = road" }).Run().Predict(table)[^336..];
+        ContestTrial.Trained trained = (mixed with { Settings = $"{Roads.Settings}, model.series = road" }).Run();
+        Prediction[] answers = trained.Predict(table)[^336..];
         Assert.InRange(answers[168..].Sum(row => row.Scores[0]) / answers[..168].Sum(row => row.Scores[0]), 8, 10);
+        Assert.Equal(["time"], trained.Model.Plan.Inputs.Select(column => column.Name));
         Assert.Equal(["road 1", "road 3"], answers.Select(row => row.Kept[0]).Distinct());
     }
 
@@ -161,14 +163,14 @@ public sealed class ForecastTests
             Dictionary<string, double[]> columns = new()
             {
                 ["time"] = [.. minutes.Select(minute => 20_000 + (minute / 1440))], [Study.SeriesColumn] = series,
-                ["unit"] = series,
+                
                 ["heat"] = Draw(random.NextDouble), ["plan"] = Draw(random.NextDouble), ["y"] = Draw(random.NextDouble),
             };
             int target = random.Next(Rows);
             double[] Observe()
             {
                 var rows = PlannedRows.Compute(plan, new SiteData(Rows, columns));
-                return [.. rows.Features.Concat(rows.Levels.Values).Select(feature => feature[target])];
+                return [.. rows.Features.Append(rows.Levels ?? rows.Features[0]).Select(feature => feature[target])];
             }
 
             double[] before = Observe();

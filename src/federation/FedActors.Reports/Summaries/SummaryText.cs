@@ -26,7 +26,8 @@ internal sealed record SummaryText(
         bool isBeaten = summary.Findings?.Any(finding => finding is Finding.BaselineUnbeaten) == true;
         bool isClear = summary.AgainstConstant == ConstantComparison.Better && !isBeaten;
         string verdict =
-            string.Concat((summary.Baselines ?? []).Select(Meaning)) + (isClear ? " Overall, it clearly beats guessing." : "");
+            string.Concat((summary.Baselines ?? []).Reverse().DistinctBy(each => each.Score).Select(Meaning))
+                + (isClear ? " Overall, it clearly beats guessing." : "");
         bool hasCutOffs = summary.RareEvent is { CutOffs.Count: > 0 };
         string?[] notes =
         [

@@ -43,7 +43,8 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
         {
             SummaryScore[] bare = [.. scores.Scores.Select(score => score with { Lower = null, Upper = null })];
             return (scores with { Scores = bare }).WithNote(
-                "There are no intervals, because neighbouring times have similar errors. The models auto and trees allow for that.");
+                "There are no intervals, because neighbouring times have similar errors. "
+                + "The models auto and trees allow for that.");
         }
 
         return evidence.GroupSize > 1 && scores.Rows is { } rows

@@ -8,6 +8,9 @@ internal interface IPredictor
 
     long Unscored { get; }
 
+    /// <summary>The unscored rows that a forecast has used as history, so that they need no attention.</summary>
+    long History => 0;
+
     /// <summary>Whether the scores have float64 precision. Otherwise they are written with float32 precision.</summary>
     bool IsFloat64 => false;
 

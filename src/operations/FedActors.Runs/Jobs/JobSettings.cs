@@ -117,7 +117,7 @@ internal static class JobSettings
 
     private static List<string> ChooseTableModel(RunJob job, OwnNetwork? network, string label)
     {
-        bool isRegression = job.IsRegression || job.Model == Linear;
+        bool isRegression = job.IsRegression || job.Model == Linear || job.Horizon is not null;
         string usualKind = isRegression ? Linear : "softmax";
         string kind = FindModelKind(job, network, TableModels, "tables") ?? (job.Horizon is null ? usualKind : Auto);
         if (isRegression && (kind is "softmax" or "logistic"))
