@@ -42,7 +42,7 @@ def read_table(name: str, source: str) -> DataFrame:
         return pandas.read_csv(source).drop(columns="site").rename(columns={"mdvis": "outcome"})
     if name == "credit":
         table = pandas.read_csv(source, sep=" ").rename(columns={"CLASSIFICATION": "outcome"})
-        return table.assign(outcome=table.outcome.map({1: "good", 2: "bad"}))
+        return table.assign(outcome=table.outcome.map({1: "good", 0: "bad"}))
     if name in ("bank", "wine"):
         return pandas.read_csv(source, sep=";").rename(columns={"y": "outcome", "quality": "outcome"})
     if name == "rentals":

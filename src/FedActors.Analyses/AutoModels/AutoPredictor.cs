@@ -1,12 +1,13 @@
+using System.Text.RegularExpressions;
 using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.AutoModels;
 
 /// <summary>
 /// Applies the winner of a contest to a table. A model that reads the past needs the whole table at once. A forecast continues
-/// each series for one horizon, unless the table already ends in rows without a label.
+/// each series until one horizon after its last label.
 /// </summary>
-internal sealed class AutoPredictor : IPredictor
+internal sealed partial class AutoPredictor : IPredictor
 {
     private const int BlockRows = 1024;
 
@@ -15,7 +16,10 @@ internal sealed class AutoPredictor : IPredictor
     private readonly RowEncoder _rows;
     private readonly ScoreCounts? _counts;
     private readonly Cells _missing;
-    private int _futureRows;
+    
+    // The rows without a label that a forecast has predicted.
+    private long _forecastRows;
+    private bool _hasOffsets;
 
     /// <param name="kept">The columns whose cells are copied to the output.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
@@ -49,7 +53,8 @@ internal sealed class AutoPredictor : IPredictor
 
     public IReadOnlyList<string> Warnings => _rows.Warnings;
 
-    public IReadOnlyList<string> Notes => [.. _table.Profile.Surprises, .. Forecast is null ? _rows.Notes : DescribeForecast()];
+    public IReadOnlyList<string> Notes => [.. _table.Profile.Surprises,
+        .. Forecast is null || KnownInAdvance is not [] ? _rows.Notes : [], .. Forecast is null ? [] : DescribeForecast()];
 
     public ModelMetrics? Metrics =>
         _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _file.Plan.Label.Column.Levels) : null;
@@ -87,6 +92,9 @@ internal sealed class AutoPredictor : IPredictor
         while (block.Count == size);
     }
 
+    [GeneratedRegex(@":\d\d(\.\d+)? ?[+-]\d\d(:?\d\d)?$")]
+    private static partial Regex Offset();
+
     private static void RequireColumns(AutoModelFile file, Table table)
     {
         bool forecasts = file.Plan.Series is { Horizon: > 0 };
@@ -118,10 +126,23 @@ internal sealed class AutoPredictor : IPredictor
                 + "Predict one series at a time, or train with model.series.");
         }
 
+        if (inputs.MeasureSpacing() is { } spacing && spacing is < 0.5 or > 1.9 && inputs.Count > series.Window / 4)
+        {
+            throw new MalformedInputException(
+                _table.Profile.Source, $"its rows are {series.Describe(spacing)} apart, but the model "
+                + $"has learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
+        }
+
         int given = inputs.Count;
-        _futureRows = ContinuesSeries && KnownInAdvance is [] ? inputs.AddFuture() : 0;
+        if (ContinuesSeries && KnownInAdvance is [])
+        {
+            inputs.AddFuture();
+        }
+
         int time = Array.FindIndex(Kept, column => DataRequest.Names([series.Time], column));
         string? format = given > 0 ? series.FindFormat(inputs.TimeOf(given - 1), read[^1].Kept[time]) : null;
+        _hasOffsets = given > 0 && Offset().IsMatch(read[^1].Kept[time]);
+        format = _hasOffsets ? "yyyy-MM-ddTHH:mm:ss'Z'" : format;
         string Cell(string column, int row)
         {
             if (DataRequest.Names([series.Time], column))
@@ -132,7 +153,7 @@ internal sealed class AutoPredictor : IPredictor
             return DataRequest.Names([series.Key ?? ""], column) ? inputs.SeriesOf(row) : "";
         }
 
-        return [.. Enumerable.Range(given, _futureRows)
+        return [.. Enumerable.Range(given, inputs.Count - given)
             .Select(row => new EncodedRow(0, Array.ConvertAll(Kept, column => Cell(column, row)), null, null))];
     }
 
@@ -145,13 +166,24 @@ internal sealed class AutoPredictor : IPredictor
             yield return $"{History} early rows serve only as history";
         }
 
-        if (_futureRows > 0)
+        if (_hasOffsets)
         {
-            yield return $"the last {_futureRows} rows forecast the {series.Describe(series.Horizon)} after the table's end";
+            yield return $"warning: the offsets in {series.Time} convert it to UTC. If the training tables had "
+                + "local times without offsets, the forecast is wrong; remove them here too";
+        }
+
+        if (_forecastRows > 0)
+        {
+            yield return $"{_forecastRows} of the predictions are forecasts for times "
+                + $"without a known {_file.Plan.Label.Column.Name}";
         }
         else if (KnownInAdvance is not [])
         {
             yield return $"to forecast later times, add rows with {Cells.List([series.Time, .. KnownInAdvance])} and no label";
+        }
+        else
+        {
+            yield return $"there is no forecast. It needs the last {series.Describe(series.Horizon + series.Window)} of a series";
         }
     }
 
@@ -166,6 +198,7 @@ internal sealed class AutoPredictor : IPredictor
             return answer with { Problem = problem };
         }
 
+        _forecastRows += read.Truth is null ? 1 : 0;
         bool isClass = _file.Plan.Label.Classes > 0;
         if (read.Truth is { } level && isClass)
         {

@@ -53,28 +53,31 @@ internal sealed class InputRows
             .Select(row => (keys[row], TimeOf(row), _labels[row])));
     }
 
-    /// <summary>Adds a horizon of future rows to each series whose last row has a label.</summary>
-    /// <returns>The number of added rows.</returns>
-    public int AddFuture()
+    /// <summary>Returns the median distance between the times of a series, in steps; null if no series has two.</summary>
+    public double? MeasureSpacing()
     {
-        (SeriesPlan series, int given, double[] keys) = (_plan.Series!, Count, NumberSeries());
-        int[] lastRows =
+        double[] gaps =
         [
-            .. Enumerable.Range(0, given).Where(row => double.IsFinite(TimeOf(row))).GroupBy(row => keys[row])
-                .Select(rows => rows.MaxBy(row => (TimeOf(row), double.IsNaN(_labels[row]))))
-                .Where(row => !double.IsNaN(_labels[row])),
+            .. ListSeries().Select(rows => rows.Select(row => _plan.Series!.ToSteps(TimeOf(row))).Distinct().Order().ToArray())
+                .SelectMany(times => times.Zip(times.Skip(1), (before, after) => after - before)).Order(),
         ];
-        foreach (int last in lastRows)
+        return gaps is [] ? null : gaps[gaps.Length / 2];
+    }
+
+    /// <summary>Continues each series until one horizon after its last label.</summary>
+    public void AddFuture()
+    {
+        SeriesPlan series = _plan.Series!;
+        foreach (int[] rows in ListSeries().Where(rows => rows.Any(HasLabel)))
         {
-            string[] cells = [.. _written.Select(column => column == series.Key ? SeriesOf(last) : "")];
-            for (int step = 1; step <= series.Horizon; step++)
+            (double known, double end) = (rows.Where(HasLabel).Max(TimeOf), series.ToSteps(rows.Max(TimeOf)));
+            string[] cells = [.. _written.Select(column => column == series.Key ? SeriesOf(rows[0]) : "")];
+            foreach (double time in Enumerable.Range(1, series.Horizon).Select(step => series.Advance(known, step))
+                .Where(time => series.ToSteps(time) > end + 0.5))
             {
-                double time = series.Advance(TimeOf(last), step);
                 Add([.. _numbers.Select(column => column == series.Time ? time : double.NaN)], cells, label: null, problem: null);
             }
         }
-
-        return Count - given;
     }
 
     /// <summary>Returns each row's scores, or why it has none. Two classes get both probabilities.</summary>
@@ -99,18 +102,39 @@ internal sealed class InputRows
         }
     }
 
+    private bool HasLabel(int row) => !double.IsNaN(_labels[row]);
+
+    /// <summary>Returns each series' rows that have a time.</summary>
+    private int[][] ListSeries()
+    {
+        double[] keys = NumberSeries();
+        return [.. Enumerable.Range(0, Count).Where(row => double.IsFinite(TimeOf(row)))
+            .GroupBy(row => keys[row], (_, rows) => rows.ToArray())];
+    }
+
     private double[] NumberSeries() => FreeText.NumberKeys(Enumerable.Range(0, Count).Select(SeriesOf));
 
     private string? FindLack(SeriesHistory? history, int row)
     {
-        if (_plan.Series is not { Horizon: > 0 } series || history!.HasHistory(row))
+        if (_plan.Series is not { Horizon: > 0 } series)
         {
             return null;
         }
 
-        if (!double.IsFinite(history.Times[row]))
+        if (!double.IsFinite(history!.Times[row]))
         {
             return $"{series.Time} is missing";
+        }
+
+        if (history.OriginOf(row) > history.TrackOf(_plan.Label.Column.Name, row).End + 0.5)
+        {
+            return $"beyond the horizon: the last known {_plan.Label.Column.Name} "
+                + $"is more than {series.Describe(series.Horizon)} earlier";
+        }
+
+        if (history.HasHistory(row))
+        {
+            return null;
         }
 
         string Back(int steps) => series.FormatTime(series.Advance(TimeOf(row), -steps));

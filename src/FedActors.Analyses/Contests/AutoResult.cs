@@ -128,8 +128,8 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
 
         if (_plan.Series is { Horizon: > 0 } series && state.Survey!.RepeatsTimes)
         {
-            yield return $"Some values of {series.Time} occur twice in a series, as at the end of summer time. Each counts once, "
-                + "with the mean of its values as history.";
+            yield return $"Some values of {series.Time} occur twice in a series, for example when summer time ends. "
+                + "Each counts once, with the mean of its values as history.";
         }
 
         bool isNearlyPerfect = (Test?.All.Auc ?? Test?.All.R2)?.Estimate >= LeakScoreMin && _plan.Series is not { Horizon: > 0 };

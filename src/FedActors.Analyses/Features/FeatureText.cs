@@ -18,6 +18,8 @@ internal static class FeatureText
             Name("the calendar parts of",
                 plan.Features.Where(each => each.Kind != FeatureKind.Value && !each.ReadsPast).Select(each => each.Column)),
             Name("earlier values of", plan.Features.Where(each => each.ReadsPast).Select(each => each.Column)),
+            Name("the planned values of", plan.Features.Where(each => each.Kind == FeatureKind.Value && plan.Series?.Horizon > 0)
+                .Select(each => each.Column)),
             Name("the words of", plan.Words.Select(words => words.Column)),
         ];
         if (parts.Any(part => part is not null))

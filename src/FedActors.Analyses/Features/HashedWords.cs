@@ -50,7 +50,7 @@ internal static class HashedWords
             bool standsAlone = FreeText.IsUnspaced(rune) || Rune.IsSymbol(rune) || rune.Value is '!' or '?' or '%';
             if (!standsAlone && FreeText.IsInWord(rune))
             {
-                word.Append(Rune.ToLowerInvariant(rune));
+                word.Append(Rune.ToLowerInvariant(rune).ToString());
                 digits += Rune.IsDigit(rune) ? 1 : 0;
                 continue;
             }

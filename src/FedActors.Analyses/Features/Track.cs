@@ -38,9 +38,14 @@ internal sealed class Track
         }
     }
 
-    /// <summary>Whether the values reach back to the start of the window that ends at this time, and some lie in it.</summary>
+    /// <summary>The time of the last value; NaN if there is none.</summary>
+    public double End => _times is [.., var last] ? last : double.NaN;
+
+    /// <summary>
+    /// Whether the values reach back to the start of the window that ends at this time, and fill a quarter of it.
+    /// </summary>
     public bool Covers(double end, int window) =>
-        CountUntil(end - window + 1.5) > 0 && CountUntil(end) > CountUntil(end - window);
+        CountUntil(end - window + 1.5) > 0 && CountUntil(end) - CountUntil(end - window) >= window / 4.0;
 
     public double Latest(double end) => CountUntil(end) is > 0 and var count ? _values[count - 1] : double.NaN;
 

@@ -24,7 +24,7 @@ internal partial record Finding
         public static IEnumerable<Finding> Find(SummaryScore model, IEnumerable<Baseline> baselines, bool hasHorizon)
         {
             int sign = model.Metric == SummaryMetric.Rmse ? 1 : -1;
-            Baseline best = baselines.MinBy(each => sign * each.Score)!;
+            Baseline best = baselines.Reverse().MinBy(each => sign * each.Score)!;
             return sign * model.Estimate >= sign * best.Score ? [new BaselineUnbeaten(best.Season, hasHorizon)] : [];
         }
 

@@ -46,6 +46,32 @@ public sealed class ForecastTests
     }
 
     [Fact]
+    public void A_forecast_ends_one_horizon_after_the_last_label()
+    {
+        string[] rows = CountHours(2, Weeks + 2);
+
+        Prediction[] ofLateReading = Usual.Value.Predict(ToTable([.. rows[..^337], rows[^337][..17]]));
+        Prediction[] ofTwoWeeks = Usual.Value.Predict(ToTable([.. rows[..^336], .. rows[^336..].Select(row => row[..17])]));
+
+        Assert.Equal((rows[^170][..16], null), (ofLateReading[^1].Kept[0], ofLateReading[^1].Problem));
+        Assert.Null(ofTwoWeeks[^169].Problem);
+        Assert.All(ofTwoWeeks[^168..], row => Assert.StartsWith("beyond the horizon", row.Problem));
+    }
+
+    [Fact]
+    public void Daily_rows_and_a_mistyped_year_give_no_forecast()
+    {
+        string[] rows = CountHours(2, Weeks);
+
+        var daily =
+            Assert.Throws<MalformedInputException>(() => Usual.Value.Predict(ToTable(rows.Where((_, hour) => hour % 24 == 0))));
+
+        Assert.Contains("1 day apart", daily.Message);
+        Assert.All(
+            Usual.Value.Predict(ToTable([.. rows, "2052-04-20 23:00,5"]))[^168..], row => Assert.Contains("2052", row.Problem));
+    }
+
+    [Fact]
     public void The_summary_has_the_errors_of_repeating_the_last_week()
     {
         long perSite = Usual.Value.Summary.Rows!.Value / 3;

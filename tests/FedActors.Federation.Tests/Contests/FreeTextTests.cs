@@ -34,7 +34,7 @@ public sealed class FreeTextTests
     public void Rare_words_are_no_features()
     {
         string[] tables = AtSites(
-            seed => $"{Reports(seed, English, " ")}\nAda Nine Oak,1 Elm Road,a@b.example,X1,the pump of mrs quill is loud,no");
+            seed => $"{Reports(seed, English, " ")}\nAda Nine Oak,ada n oak,1 Elm Road,a@b.example,X1,the pump of mrs quill is loud,no");
 
         WordList words = new ContestTrial("", tables) { Permissions = SitePermissions.FreeText }.Run().Model.Plan.Words.Single();
 
@@ -53,13 +53,14 @@ public sealed class FreeTextTests
     private static string Reports(int seed, string words, string space)
     {
         string[][] lists = [.. words.Split('|').Select(list => list.Split(' '))];
-        return Draw(seed, 200, "reported by,place,sender,ticket,note,y", random =>
+        return Draw(seed, 200, "reported by,who,place,sender,ticket,note,y", random =>
         {
             string Name() => $"{(char)('A' + random.Next(26))}{new string(random.GetItems("aeiklmnor".AsSpan(), 5))}";
             bool isUrgent = random.Next(2) == 0;
-            string[] note = [.. random.GetItems(lists[0], 8), lists[isUrgent ? 1 : 2][random.Next(2)]];
+            string[] note = [.. random.GetItems(lists[0], 10), lists[isUrgent ? 1 : 2][random.Next(2)]];
             random.Shuffle(note);
-            string person = $"{Name()} van {Name()} {Name()},{random.Next(99)} {Name()} {Name()} Road,{Name()}@mail.example";
+            string person = $"{Name()} van {Name()} {Name()},{$"{Name()} {Name()} {Name()}".ToLowerInvariant()},"
+                + $"{random.Next(99)} {Name()} {Name()} Road,{Name()}@mail.example";
             return $"{person},T{random.Next()},{string.Join(space, note)},{(isUrgent ? "yes" : "no")}";
         });
     }

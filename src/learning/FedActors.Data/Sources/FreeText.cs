@@ -6,7 +6,9 @@ namespace FedActors.Data.Sources;
 internal static class FreeText
 {
     private const int SampleRows = 500;
-    private const double WordsMin = 2.5;
+    
+    // Names have at most five words, whatever their case. A tenth of a text's cells must be longer.
+    private const double WordsMin = 2.5, LongWordsMin = 6;
 
     // Two characters of a script without spaces count as one word.
     private const double WordsPerCharacter = 0.5;
@@ -68,7 +70,9 @@ internal static class FreeText
     {
         string[] filled = Array.FindAll(cells, cell => cell is not "");
         string[] sample = [.. filled.Where((_, row) => row % (1 + (filled.Length / SampleRows)) == 0)];
-        return sample is not [] && sample.Average(CountWords) >= WordsMin && 2 * sample.Count(LooksLikeName) < sample.Length;
+        bool hasSentences = sample is not [] && sample.Average(CountWords) >= WordsMin
+            && 10 * sample.Count(cell => CountWords(cell) >= LongWordsMin) >= sample.Length;
+        return hasSentences && 2 * sample.Count(LooksLikeName) < sample.Length;
     }
 
     private static double CountWords(string cell) =>
