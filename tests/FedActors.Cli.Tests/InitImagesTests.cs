@@ -1,4 +1,5 @@
 using FedActors.Cli.Processes;
+using FedActors.Federation.Programs;
 using FedActors.Federation.Tests.Tasks;
 using Sdcb.SimdCodecs.Png;
 using Shared;
@@ -29,10 +30,12 @@ public sealed class InitImagesTests : IDisposable
     [InlineData("a=a/red", "one folder of PNG or JPEG files per class")]
     [InlineData("a=a --label y", "--label applies only with tables")]
     [InlineData("a=a --model trees", "for image folders, expected cnn")]
-    [InlineData("a=t.csv --label y --model cnn", "for tables, expected softmax")]
+    [InlineData("a=t.csv --label y --model cnn", "for tables, expected auto, softmax")]
     [InlineData("a=a --model My.dll", "My.dll, which does not exist")]
     [InlineData("a=a --model net.pt --class Net", "--class applies only with --model FILE.dll")]
     [InlineData("a --label y --model net.pt", "Write a=FILE")]
+    [InlineData("a=a --model resnet18 --epsilon 3", "cannot protect resnet18")]
+    [InlineData("a=a b=b --epsilon 3", "class: blue, green, red")]
     [InlineData("a=a --set data.pictures.broken=refuse", "damaged.png")]
     [InlineData("a=a --set data.pictures.size=[2,2]", "2 x 2")]
     public void A_mistake_is_named_and_nothing_is_written(string arguments, string expected)
@@ -119,6 +122,27 @@ public sealed class InitImagesTests : IDisposable
         Run("init --to study a=a b=b --model mlp --set model.hidden=[8] --set training.automatic=false");
 
         Assert.Matches(@"(?s)damaged\.png.*accuracy 100\.0 %", Run("simulate study --rounds 40").Output);
+    }
+
+    [Fact]
+    public void A_private_cnn_is_trained_on_a_cluster_and_predicts_with_libtorch()
+    {
+        try
+        {
+            Assert.NotNull(TorchProgram.FindLibraries());
+        }
+        catch (LibtorchUnavailableException error)
+        {
+            Assert.Skip(error.Message);
+        }
+
+        Draw("new", 9, 9, "red", "blue");
+        Run($"init --to study a=a b=b --epsilon 100 --confirm-public --set data.test-share=0 --port {FreePorts.Take()}");
+
+        Assert.Contains("a person with one image", Run("up study --exit-when-run-ends --no-browser").Output);
+
+        CliOutcome predicted = Run("predict --model study/results/study --data new --to new.csv");
+        Assert.Contains("accuracy 100", predicted.Output + predicted.Errors);
     }
 
     private CliOutcome Run(string command)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using FedActors.Network.Identity;
 using FedActors.Sites.Records;
 using static FedActors.EndToEnd.Tests.StandingCluster;
@@ -84,6 +85,39 @@ public sealed class PrivateStudyTests : IDisposable
 
         Assert.All(All, site => Assert.Equal(["trees", "next"], Runs(site, "runs")));
         Assert.InRange(_banks.Ask("results", "--run", "trees").GetProperty("partial").GetProperty("trees").GetInt32(), 1, 1999);
+    }
+
+    [Fact]
+    public void A_network_is_approved_with_its_guarantee_and_paid_once_across_a_dropout_and_a_new_leader()
+    {
+        string[] start =
+        [
+            "start", "--label", "died", "--model", "mlp", "--epsilon", "1", "--now",
+            "--set", "person-privacy.numbers=[age]", "--set", "person-privacy.levels.died=[no,yes]",
+        ];
+        (Site seed, Site last) = Begin(Manual);
+        int Round() => _banks.Status("net").GetProperty("committed").GetInt32();
+        _banks.Ask([.. start, "--set", "name=net"]);
+        string Pending() => Regex.Replace(OperatorCommand.Run("site", "pending", "--kit", KitOf(2)), @"\s+", " ");
+        Until("the request", () => Pending().Contains("Guarantee"));
+        string request = Pending();
+        _banks.Decide(2, "approve", "net");
+        Until("the first answers", () => Round() > 2);
+        Stop(last);
+        Stop(seed);
+        _banks.Seed();
+        _banks.Node(2, Budget, Offer, Manual);
+        _banks.Await("net", "finished");
+
+        _banks.Ask("model", "export", "--run", "net", "--to", _banks.PathOf("net.safetensors"));
+        string shown = OperatorCommand.Run("model", "show", _banks.PathOf("net.safetensors"));
+        string statement = Regex.Match(shown, "privacy: (.*whatever the other sites do.*)").Groups[1].Value.Trim();
+        Assert.Contains("epsilon 1", statement);
+        Assert.Contains(statement, request);
+        Assert.All(All, site => Assert.Equal(["net"], Runs(site, "runs")));
+
+        _banks.Ask([.. start, "--set", "name=again", "--set", "seed=2"]);
+        _banks.Await("again", "declined");
     }
 
     [Fact]

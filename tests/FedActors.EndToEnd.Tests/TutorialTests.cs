@@ -76,6 +76,15 @@ public sealed class TutorialTests : IDisposable
     }
 
     [Fact]
+    public async Task Four_banks_get_a_private_model_from_one_number_and_each_sees_the_charge()
+    {
+        string output = await FollowAsync(Page("../PRIVACY"));
+
+        Assert.Contains("clearly beats guessing", Regex.Replace(output, @"\s+", " "), StringComparison.Ordinal);
+        Assert.Equal(4, Regex.Count(output, "Data set default: epsilon 3 of 3 spent"));
+    }
+
+    [Fact]
     public async Task The_pytorch_loop_learns_in_one_process_and_on_a_cluster()
     {
         IEnumerable<string> steps = Steps("flower-pytorch").Where(step => !step.StartsWith(FlowerStep, StringComparison.Ordinal));

@@ -16,6 +16,7 @@ public sealed class PrivacyAuditTests : IDisposable
     // The noise multiplier for epsilon 1 at delta 1e-6 by Renyi accounting, and the sampling error that the audit allows.
     private const double Multiplier = 4.531, Tolerance = 1.08;
     private const string Trees = "model { kind = trees, trees.count = 3 }, data.label = ";
+    private const string Model = $"{PrivateSites.Measured}, person-privacy.rows-per-person = 1000, data.label = ";
 
     // Each entry is one more person.
     private static readonly string[] Neighbours =
@@ -23,6 +24,7 @@ public sealed class PrivacyAuditTests : IDisposable
         "q,89,900,1,drug\n", "q,1e300,-1e300,0,control\n", "q,-1e30,1e30,1,none\n", "q,,NA,1,\n", "q,old,inf,2,placebo\n",
         "q,\"1.234,5\",2024-02-01,yes,drug\n", "Total,1985,15600,20,\n", string.Concat(Enumerable.Repeat("q,20,0,1,drug\n", 9)),
         "q,20,0,1,drug\n,20,0,1,drug\nunknown,20,0,1,drug\n",
+        string.Concat(Enumerable.Repeat("q,89,900,1,none\n", 2000)),
     ];
 
     private readonly PrivateSites _sites = new();
@@ -42,6 +44,12 @@ public sealed class PrivacyAuditTests : IDisposable
     [InlineData($"{Trees}died, data.test-share = 0.5")]
     [InlineData($"{Trees}arm")]
     [InlineData($"{Trees}days, data.regression = true")]
+    [InlineData($"{PrivateSites.Measured}, analysis.kind = describe")]
+    [InlineData($"{Model}died, model {{ kind = trees, trees.count = 3 }}")]
+    [InlineData($"{Model}died, model {{ kind = mlp, hidden = [4] }}")]
+    [InlineData($"{Model}arm, model.kind = softmax, data.test-share = 0.5")]
+    [InlineData($"{Model}days, model.kind = linear")]
+    [InlineData($"{Model}died, model.kind = softmax, data.test-share = 0.9")]
     public void No_person_changes_a_decision_or_shifts_the_answers_beyond_the_guarantee(string run) =>
         // Above the lower limit, half the noise would exceed the upper one.
         Assert.InRange(Audit(run), Tolerance / 2, Tolerance);
@@ -56,6 +64,28 @@ public sealed class PrivacyAuditTests : IDisposable
     [Fact]
     public void The_audit_catches_values_that_are_not_clipped() =>
         Assert.InRange(Audit("analysis { kind = totals, norm = 2 }", clips: false), 40, 50);
+
+    [Fact]
+    public void The_audit_of_a_whole_model_catches_halved_noise() =>
+        Assert.InRange(Audit($"{Model}died, model.kind = softmax", draws: 4), Tolerance, 2.2);
+
+    [Fact]
+    public void The_audit_of_a_whole_model_catches_rows_that_count_apart() => Assert.InRange(
+        Audit($"{Model}died, model.kind = softmax", fault: table => new([.. table.People.SelectMany(rows => rows.Chunk(1))])), 4,
+        3000);
+
+    [Fact]
+    public void The_audit_of_a_whole_model_catches_scales_that_are_not_paid_for()
+    {
+        static PrivateTable DivideByLargest(PrivateTable table)
+        {
+            double largest = table.People.Max(rows => rows.Max(row => Math.Abs(row[1])));
+            return new([.. table.People.Select(
+                rows => Array.ConvertAll<double[], double[]>(rows, row => [row[0], row[1] / largest, .. row[2..]]))]);
+        }
+
+        Assert.InRange(Audit($"{Model}died, model.kind = softmax", fault: DivideByLargest), 2, 100);
+    }
 
     [Fact]
     public void Pairs_are_clipped_like_single_values_even_if_they_repeat()
@@ -133,24 +163,26 @@ public sealed class PrivacyAuditTests : IDisposable
             queries.Add(query);
             return all.Select(site => site.Answer(query, CancellationToken.None));
         });
+        fault ??= table => table;
         long[][] Replay(PrivateTable table, int seed) =>
-            !clips && table.People is not [] ? [.. queries.Select(query => Unclipped(study, table, query))]
+            !clips ? [.. queries.Select(query => Unclipped(study, table, query))]
             : Site(table, seed) is var site
                 ? [.. queries.Select(query => site.Answer(query, CancellationToken.None)[..^1])] : [];
 
         // A table without people answers with noise alone. Three of the four sites are honest.
-        long[][] before = Replay(usual.Table, 0);
-        long[][][][] noise = [.. Enumerable.Range(0, draws * (1 + (1200 / before.Min(answer => answer.Length))))
-            .Select(seed => Replay(new([]), seed)).Chunk(draws)];
-        double[] variances = [.. before.Select((answer, query) => 3 * noise.Average(
-            group => answer.Select((_, at) => Math.Pow(group.Average(each => each[query][at]), 2)).Average()))];
+        long[][] before = Replay(fault(usual.Table), 0);
+        PrivateAnswerer[] empty = [.. Enumerable.Range(0, draws * (1 + (1200 / before.Min(answer => answer.Length))))
+            .Select(seed => Site(new([]), seed))];
+        double[] variances = [.. before.Select((answer, query) => 3 * empty.Take(draws * (1 + (1200 / answer.Length)))
+            .Select(site => site.Answer(queries[query], CancellationToken.None)).Chunk(draws)
+            .Average(group => answer.Select((_, at) => Math.Pow(group.Average(each => each[at]), 2)).Average()))];
         return Neighbours.SelectMany(_ => (bool[])[false, true], (person, isFirst) =>
         {
             _sites.Write(person, isFirst);
             SiteRun part = _sites.Review(run);
             Assert.True(part.IsAccepted, $"{person}: {part.Refusal}");
             Assert.Equivalent(usual.Statement, part.Data!.Private!.Statement, strict: true);
-            long[][] after = Replay(fault?.Invoke(part.Data.Private.Table) ?? part.Data.Private.Table, 0);
+            long[][] after = Replay(fault(part.Data.Private.Table), 0);
             Assert.Equal(before.Select(answer => answer.Length), after.Select(answer => answer.Length));
             return Multiplier * Math.Sqrt(
                 variances.Select(

@@ -20,13 +20,10 @@ internal sealed class PrivateSites : IDisposable
 {
     public const string Count = "analysis.kind = count-people";
 
-    private const string Declarations = """
-        person-privacy {
-          epsilon = 1
-          bounds { age = [20, 90], days = [0, 900] }
-          levels { died = [0, 1], arm = [drug, control, none] }
-        }
-        """;
+    public const string Measured = "person-privacy.numbers = [age, days]";
+
+    private const string Declarations = "person-privacy { epsilon = 1, levels { died = [0, 1], arm = [drug, control, none] } }";
+    private const string Bounds = "person-privacy.bounds { age = [20, 90], days = [0, 900] }";
 
     private readonly TemporaryDirectory _directory = new();
     private readonly SiteLog _record = new(Stream.Null);
@@ -50,9 +47,10 @@ internal sealed class PrivateSites : IDisposable
 
     public string StateOfA => _directory["a"];
 
-    public static FederationOptions Run(string text, string name = "run") =>
-        FederationReader.ReadText(
-            $"name = {name}, run {{ sites = [a, b, c, d], uploads-min = 4 }}\n{Declarations}\n{text}", "run.conf")
+    /// <summary>A run that has <see cref="Measured"/> declares no bounds.</summary>
+    public static FederationOptions Run(string text, string name = "run") => FederationReader.ReadText(
+            $"name = {name}, run {{ sites = [a, b, c, d], uploads-min = 4 }}\n{Declarations}\n{(text.Contains(Measured) ? "" : Bounds)}\n{text}",
+            "run.conf")
             .ForStudyOf(Names.Length) with { Methods = Methods };
 
     /// <summary>Gives every site the same 40 people, and more rows in front of them or behind them.</summary>

@@ -69,10 +69,17 @@ internal static class AutoLimitsBench
         string output = Path.Combine(folder, "out");
         JsonElement score = JsonElement.Parse(WarmCommands.Run("run", file, "--out", output, "--json"))
             .GetProperty("summary").GetProperty("scores")[0];
-        JsonElement predicted = JsonElement.Parse(WarmCommands.Run(
-            "predict", "--model", output, "--data", fresh, "--to", Path.Combine(folder, "predictions.csv"), "--json"));
-        double truth = Math.Sqrt(predicted.GetProperty("metrics").GetProperty("meanSquaredError").GetDouble());
+        string predictions = Path.Combine(folder, "predictions.csv");
+        WarmCommands.Run("predict", "--model", output, "--data", fresh, "--to", predictions);
+        double truth =
+            Math.Sqrt(ReadColumn(predictions, "prediction").Zip(ReadColumn(fresh, "y"), (a, b) => (a - b) * (a - b)).Average());
         return score.GetProperty("lower").GetDouble() <= truth && truth <= score.GetProperty("upper").GetDouble();
+    }
+
+    private static IEnumerable<double> ReadColumn(string file, string name)
+    {
+        int column = Array.IndexOf(File.ReadLines(file).First().Split(','), name);
+        return File.ReadLines(file).Skip(1).Select(line => double.Parse(line.Split(',')[column], CultureInfo.InvariantCulture));
     }
 
     /// <summary>An unrecorded error belongs to each machine of 20 rows, or fades with a time constant of 10 rows.</summary>

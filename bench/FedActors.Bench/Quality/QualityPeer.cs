@@ -44,6 +44,10 @@ internal sealed class QualityPeer : IDisposable
     public FreshScores Score(string predictions, object reference) =>
         JsonSerializer.Deserialize<FreshScores>(Ask(new { predictions, reference }), JsonSerializerOptions.Web)!;
 
+    /// <summary>Returns a lower bound on the epsilon of Gaussian releases, from Google's accountant.</summary>
+    public double BoundEpsilon(IEnumerable<double> multipliers, double delta) =>
+        JsonElement.Parse(Ask(new { multipliers, delta })).GetProperty("epsilon").GetDouble();
+
     public void Dispose()
     {
         _python.Kill();

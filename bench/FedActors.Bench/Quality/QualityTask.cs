@@ -26,6 +26,9 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
 
     public bool HasImages { get; init; }
 
+    /// <summary>Whether the reference is DP-SGD.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>For a task of <c>quality-auto</c>: log loss, RMSE or deviance. Otherwise null.</summary>
     public string? Loss { get; init; }
 

@@ -99,13 +99,26 @@ class Contest:
                          for name, values in {"ours": ours, "pooled": pooled}.items()}
 
 
+def create_task(folder: Path, task: dict[str, Any], seed: int) -> Any:
+    if task["isPrivate"]:
+        import private_tasks
+
+        return (private_tasks.PrivateImages if task["hasImages"] else private_tasks.PrivateTable)(folder, task, seed)
+    if task["loss"]:
+        return Contest(folder, task, seed)
+    return (Images if task["hasImages"] else Table)(folder, task, seed)
+
+
 def main() -> None:
-    task: Table | Images | Contest
+    task: Any = None
     for request in map(json.loads, sys.stdin):
         scores: Scores = {}
         if "task" in request:
-            kind: type[Table | Images | Contest] = Images if request["task"]["hasImages"] else Table
-            task = (Contest if request["task"]["loss"] else kind)(Path(request["folder"]), request["task"], request["seed"])
+            task = create_task(Path(request["folder"]), request["task"], request["seed"])
+        elif "multipliers" in request:
+            import private_references
+
+            scores = {"epsilon": private_references.bound_epsilon(**request)}
         else:
             predictions = pandas.read_csv(request.pop("predictions"))
             scores = task.score(predictions, **request["reference"])

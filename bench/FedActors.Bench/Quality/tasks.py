@@ -109,18 +109,23 @@ def write_table(folder: Path, task: str, file: str, rows: int, sites: int, seed:
     return table, fresh
 
 
-def write_images(folder: Path, source: str, rows: int, seed: int) -> list[tuple[Array, Array]]:
-    """Writes folders of training, test and fresh images. Returns the pixels and classes of the training and the fresh ones."""
-    from PIL import Image
-
+def read_fashion(source: str) -> tuple[Array, Array]:
     def read(name: str, header: int) -> Array:
         plain = Path(source, f"train-{name}-ubyte")
         content = plain.read_bytes() if plain.exists() else gzip.decompress(plain.with_suffix(".gz").read_bytes())
         return numpy.frombuffer(content[header:], numpy.uint8)
 
+    return read("images-idx3", 16).reshape(-1, 28, 28), read("labels-idx1", 8)
+
+
+def write_images(folder: Path, source: str, rows: int, seed: int) -> list[tuple[Array, Array]]:
+    """Writes folders of training, test and fresh images. Returns the pixels and classes of the training and the fresh ones."""
+    from PIL import Image
+
     random = numpy.random.default_rng(seed)
     # Sites get consecutive classes, so the numbering decides which classes meet.
-    pixels, classes = read("images-idx3", 16).reshape(-1, 28, 28), random.permutation(10)[read("labels-idx1", 8)]
+    pixels, classes = read_fashion(source)
+    classes = random.permutation(10)[classes]
     by_class = numpy.array([random.permutation(numpy.flatnonzero(classes == each))[:3 * rows // 10] for each in range(10)])
     test, train, fresh = (part.ravel() for part in numpy.hsplit(by_class, [rows // 100, rows // 10]))
     for_init = {f"s{site}": train[site::3] for site in range(3)}

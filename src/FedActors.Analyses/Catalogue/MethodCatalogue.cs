@@ -13,6 +13,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
         new Counting.CountMethod(),
         new Trees.TreesMethod(),
         new Contests.AutoMethod(),
+        new PrivateModels.PrivateModelMethod(),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;
@@ -22,7 +23,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
     /// <c>model.kind</c>.
     /// </summary>
     public IReadOnlyList<string> Kinds =>
-        [.. methods.Select(method => method.Kind).Where(kind => kind is not (StudyPlan.TreesKind or StudyPlan.AutoKind))];
+        [.. methods.Select(method => method.Kind).Where(kind => !StudyPlan.IsModelKind(kind))];
 
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);
 

@@ -13,6 +13,15 @@ internal sealed record PersonPrivacy(
     public const double EpsilonMin = 0.02, EpsilonMax = 100, DeltaDefault = 1e-6, DeltaMin = 1e-10, DeltaMax = 1e-5;
     public const int ColludersDefault = 1, BinsDefault = 20, CountMax = 1000;
 
+    /// <summary>The number of colluders that stands for all other sites.</summary>
+    public const int AllSites = 1_000_000;
+
+    /// <summary>
+    /// The numeric columns whose bounds the run measures. If this is null, trees keep the queries of earlier releases.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Numbers { get; init; }
+
     public IReadOnlyDictionary<string, IReadOnlyList<double>> Bounds { get; init; } =
         new Dictionary<string, IReadOnlyList<double>>();
 

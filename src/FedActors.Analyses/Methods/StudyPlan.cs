@@ -9,6 +9,9 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 {
     public const string TreesKind = "trees", AutoKind = "auto", CountKind = "count-people";
 
+    /// <summary>A linear model or a network that is trained with <c>person-privacy</c>.</summary>
+    public const string PrivateModelKind = "private-model";
+
     /// <summary>Whether the run is a count. Sites then keep one row per person, so every rule on rows counts people.</summary>
     [JsonIgnore]
     public bool CountsPeople => Analyses is [{ Kind: CountKind }];
@@ -17,9 +20,11 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
 
-    /// <summary>Whether the run trains boosted trees, or holds the contest of <c>model.kind = auto</c>.</summary>
+    /// <summary>
+    /// Whether the run trains boosted trees or a private model, or holds the contest of <c>model.kind = auto</c>.
+    /// </summary>
     [JsonIgnore]
-    public bool TrainsModel => Analyses is [{ Kind: TreesKind or AutoKind }];
+    public bool TrainsModel => Analyses is [var only] && IsModelKind(only.Kind);
 
     /// <summary>Whether sites compare the model with their own on their test rows. With folds, they do so on all rows.</summary>
     public bool ComparesOnTestRows() => TrainsModel && Validation is null or { Folds: 0, FoldColumn: null };
@@ -44,6 +49,9 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>The order of the levels of each column that <c>cut</c> derives. Only the seed node needs it.</summary>
     [JsonIgnore]
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Intervals { get; init; }
+
+    /// <summary>Whether a method is selected by <c>model.kind</c> instead of <c>analysis.kind</c>.</summary>
+    public static bool IsModelKind(string? kind) => kind is TreesKind or AutoKind or PrivateModelKind;
 
     /// <summary>Returns the plan with one setting of its only analysis replaced.</summary>
     public StudyPlan With(string setting, string value) => this with { Analyses = [Analyses.Single().With(setting, value)] };

@@ -30,7 +30,7 @@ internal sealed class FittedModel
             MissingWords = missingWords,
             Derived = note.Derived,
         };
-        Card = new ModelCard { RunId = run, Schema = schema };
+        Card = new ModelCard { RunId = run, Schema = schema, Privacy = note.Privacy };
     }
 
     public FittedNote Note { get; }

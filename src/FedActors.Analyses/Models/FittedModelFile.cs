@@ -88,6 +88,9 @@ internal static class FittedModelFile
             .Select(column => column.HoldsNumbers && !NeedsLevels(column) ? column with { Levels = null, HoldsNumbers = false }
                 : column);
         return new FittedNote(
-            analysis, [.. columns], result with { Validation = null, Tables = null }) { Derived = study.Derived };
+            analysis, [.. columns], result with { Validation = null, Tables = null })
+        {
+            Derived = study.Derived, Privacy = study.DescribePrivacy(),
+        };
     }
 }

@@ -12,5 +12,9 @@ internal sealed record IterationReport(int Iteration, int IterationsMax, IReadOn
     /// <summary>In an automatic run, the trial model's validation loss after 0, 1, 2, ... iterations; otherwise null.</summary>
     public IReadOnlyList<double>? ValidationLosses { get; init; }
 
+    /// <summary>Whether an iteration is a step of a private model instead of a tree.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CountsSteps { get; init; }
+
     public double? Find(string metric) => Metrics.TryGetValue(metric, out double value) ? value : null;
 }

@@ -1,6 +1,9 @@
+using System.Numerics;
+using System.Numerics.Tensors;
+
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>One person's part of an answer, as a sparse vector. This class enforces the sensitivity.</summary>
+/// <summary>One person's part of an answer, as a sparse or a dense vector. This class enforces the sensitivity.</summary>
 internal sealed class PersonContribution(int length)
 {
     private readonly double[] _values = new double[length];
@@ -9,6 +12,7 @@ internal sealed class PersonContribution(int length)
     private readonly int[] _pairs = new int[length / 2];
     private int _count, _pairCount;
     private double _first, _second;
+    private bool _isDense;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(int position, double value)
@@ -19,6 +23,14 @@ internal sealed class PersonContribution(int length)
             _isUsed[position] = true;
             _used[_count++] = position;
         }
+    }
+
+    /// <summary>Adds a multiple of some values, from a position onwards.</summary>
+    public void AddScaled(int position, ReadOnlySpan<double> values, double factor)
+    {
+        _isDense = true;
+        Span<double> own = _values.AsSpan(position, values.Length);
+        TensorPrimitives.MultiplyAdd(values, factor, own, own);
     }
 
     /// <summary>
@@ -54,6 +66,12 @@ internal sealed class PersonContribution(int length)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void MoveTo(long[] total, double norm, double steps)
     {
+        if (_isDense)
+        {
+            MoveAllTo(total, norm, steps);
+            return;
+        }
+
         if (_count > 0)
         {
             Expand();
@@ -81,6 +99,31 @@ internal sealed class PersonContribution(int length)
         }
 
         (_count, _pairCount) = (0, 0);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void MoveAllTo(long[] total, double norm, double steps)
+    {
+        Expand();
+        double squares = TensorPrimitives.SumOfSquares<double>(_values), scale = steps / Math.Max(norm, Math.Sqrt(squares));
+        if (double.IsFinite(squares))
+        {
+            Span<Vector<double>> values = MemoryMarshal.Cast<double, Vector<double>>(_values.AsSpan());
+            Span<Vector<long>> totals = MemoryMarshal.Cast<long, Vector<long>>(total.AsSpan())[..values.Length];
+            for (int at = 0; at < values.Length; at++)
+            {
+                totals[at] += Vector.ConvertToInt64Native(values[at] * scale);
+            }
+
+            for (int at = values.Length * Vector<double>.Count; at < _values.Length; at++)
+            {
+                total[at] += double.ConvertToIntegerNative<long>(_values[at] * scale);
+            }
+        }
+
+        Array.Clear(_values);
+        Array.Clear(_isUsed);
+        (_count, _isDense) = (0, false);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

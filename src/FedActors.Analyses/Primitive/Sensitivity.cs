@@ -1,7 +1,10 @@
 namespace FedActors.Analyses.Primitive;
 
 /// <inheritdoc cref="SumLayout.WithSensitivity"/>
-internal readonly record struct Sensitivity(double Norm, double Share);
+internal readonly record struct Sensitivity(double Norm, double Share, AskedPeople People = AskedPeople.All);
+
+/// <summary>Whose rows answer a query. The site enforces this.</summary>
+internal enum AskedPeople { All, Training, Test }
 
 /// <summary>Adds one row's part of an answer. Positions count the values of the layout's fields, in their order.</summary>
 internal delegate void RowAnswer(double[] row, PersonContribution sum);

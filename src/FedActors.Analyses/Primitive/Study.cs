@@ -117,6 +117,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     public StudyColumn? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
         ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
 
+    /// <summary>Returns the statement of the guarantee, or null if results are exact.</summary>
+    internal string? DescribePrivacy() => Privacy?.Describe(Sites.Count);
+
     /// <summary>Returns <see cref="RowsMin"/> for parts of a set in which this many rows repeat a person.</summary>
     internal int RowsMinWith(long repeats) => (int)Math.Min(RowsMin, CellMin + repeats);
 }

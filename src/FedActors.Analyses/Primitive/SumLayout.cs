@@ -61,6 +61,13 @@ public sealed class SumLayout
         return this;
     }
 
+    /// <summary>Restricts a query that has declared its sensitivity.</summary>
+    internal SumLayout From(AskedPeople people)
+    {
+        Sensitivity = Sensitivity!.Value with { People = people };
+        return this;
+    }
+
     internal AnswerField Find(string name, bool isExact) =>
         !_byName.TryGetValue(name, out AnswerField? field) ? throw new ArgumentException($"The layout has no field \"{name}\".")
         : (field.Kind == FieldKind.Exact) == isExact ? field

@@ -9,6 +9,9 @@ internal static class DeclaredColumns
         StudyColumn[] declared =
         [
             .. plan.Privacy!.Bounds.Select(each => new StudyColumn(each.Key) { Bounds = each.Value }),
+
+            // These bounds stand in until the survey has measured them.
+            .. (plan.Privacy.Numbers ?? []).Select(name => new StudyColumn(name) { Bounds = [0, 1] }),
             .. plan.Privacy.Levels.Concat(plan.Levels?.AsEnumerable() ?? [])
                 .Select(each => new StudyColumn(each.Key, Arrange(plan, each.Key, each.Value))),
         ];
@@ -16,7 +19,7 @@ internal static class DeclaredColumns
         if (known.GroupBy(Wording.Key).FirstOrDefault(same => same.Count() > 1) is { } twice)
         {
             throw new AnalysisException(
-                $"the column \"{twice.First()}\" is declared twice. Give it either bounds or levels, once.");
+                $"the column \"{twice.First()}\" is declared twice. Give it either bounds or levels, or list it in numbers, once.");
         }
 
         if (named.Concat(known).Any(StudyNeeds.IsSite))
@@ -30,7 +33,13 @@ internal static class DeclaredColumns
         string[] lacking = [.. named.Union(plan.References?.Keys ?? [])
             .Where(name => all.Find(name) is not { } column || (column.Levels is null && IsCategory(name)))];
         StudyColumn[] others = [.. declared.Where(column => takesAll && !DataRequest.Names(named, column.Name))];
-        if (needs.UsesFeatures && lacking is [] && plan.Privacy.Bounds.Count == 0 && request.Columns is [])
+        if (plan.Privacy.Numbers is not null && (lacking is not [] || (takesAll && others is [])))
+        {
+            throw AskForNames(lacking.ToLookup(IsCategory), needsOthers: takesAll && others is []);
+        }
+
+        if (needs.UsesFeatures && lacking is [] && plan.Privacy.Numbers is null && plan.Privacy.Bounds.Count == 0
+            && request.Columns is [])
         {
             throw new AnalysisException("the run declares no bounds, so it would use no numeric column. If that is intended, list "
                 + $"its columns in data.columns. Otherwise add:\n  {PersonPrivacy.Name}.bounds.\"COLUMN\" = [LOWEST, HIGHEST]");
@@ -44,6 +53,22 @@ internal static class DeclaredColumns
                     ? $"\n  {PersonPrivacy.Name}.levels.\"{name}\" = [FIRST, SECOND]"
                     : $"\n  {PersonPrivacy.Name}.bounds.\"{name}\" = [LOWEST, HIGHEST]   # if it holds numbers; for text:"
                         + $"\n  # {PersonPrivacy.Name}.levels.\"{name}\" = [FIRST, SECOND]")));
+    }
+
+    /// <param name="lacking">The undeclared columns, by whether they must be categories.</param>
+    private static AnalysisException AskForNames(ILookup<bool, string> lacking, bool needsOthers)
+    {
+        List<string> lines = [.. lacking[true].Select(name => $"levels.\"{name}\" = [FIRST, SECOND]")];
+        string[] open = [.. lacking[false].Select(name => $"\"{name}\""), .. needsOthers ? ["COLUMN", "..."] : (string[])[]];
+        if (open is not [])
+        {
+            lines.Add($"numbers = [{string.Join(", ", open)}]   # the columns that hold numbers");
+            lines.Add("levels.COLUMN = [FIRST, SECOND]   # instead, for each column that holds categories");
+        }
+
+        return new AnalysisException("a private run reads no names from the sites' data. Declare the columns and categories that "
+            + "may be public, in the run file or with --set. The run measures the scales of numbers itself:"
+            + string.Concat(lines.Select(line => $"\n  {PersonPrivacy.Name}.{line}")));
     }
 
     private static IReadOnlyList<string> Arrange(StudyPlan plan, string name, IReadOnlyList<string> levels) =>

@@ -10,9 +10,8 @@ internal sealed class PrivateAnswerer(
     : IQueryAnswerer
 {
     private readonly Lock _gate = new();
-    private readonly PrivateAnalysis[] _analyses = study.Create(agreed);
-    private readonly double[][][]?[] _encoded = new double[study.Plan.Analyses.Count][][][];
-    private (int Colluders, StudyNoise Noise)? _sized;
+    private int? _colluders;
+    private Stage? _stage;
     private AnswerBook? _book;
 
     /// <summary>Called with each noisy answer before it is masked, for the site's log.</summary>
@@ -23,7 +22,7 @@ internal sealed class PrivateAnswerer(
         using Lock.Scope turn = _gate.EnterScope();
         (string question, (NoisyLayout Layout, Func<long[]> Sum)[] parts) = Admit(query.Span);
         _book ??= pay(question);
-        long[] answer = _book.Answer($"{Sha256Digest.Of(query.Span)}", parts.Sum(part => part.Layout.Share), () =>
+        long[] answer = _book.Answer($"{Sha256Digest.Of(query.Span)}", Shares.Of(parts.Select(part => part.Layout)), () =>
         [
             .. parts.SelectMany(part =>
             {
@@ -58,21 +57,29 @@ internal sealed class PrivateAnswerer(
         try
         {
             var asked = PrivateQuery.Read(query);
+            bool asksSomething = asked.Survey is null
+                ? asked.Analyses.Count == study.Plan.Analyses.Count && asked.Analyses.Any(each => each is not null)
+                : study.Survey is not null;
             if (asked.Subject != study.Subject || asked.IsMasked != agreed.IsMasked || !asked.Sites.SequenceEqual(agreed.Sites)
-                || asked.Analyses.Count != _analyses.Length || asked.Analyses.All(each => each is null))
+                || !asksSomething)
             {
                 throw new QueryRefusedException("the query does not match the run that the site has accepted");
             }
 
-            if (asked.Colluders < agreed.Privacy!.Colluders || asked.Colluders != (_sized?.Colluders ?? asked.Colluders))
+            if (asked.Colluders < agreed.Privacy!.Colluders || asked.Colluders != (_colluders ??= asked.Colluders))
             {
                 throw new QueryRefusedException("the query's noise does not match the run or node.policy.colluders");
             }
 
-            _sized ??= (asked.Colluders, new(study.For(agreed.Sites, agreed.IsMasked, asked.Colluders), _analyses.Length));
+            if (asked.Survey is { } survey)
+            {
+                return (asked.Question(), [PrepareSurvey(survey)]);
+            }
+
+            Stage stage = StageOf(asked.Scales);
             return (asked.Question(),
                 [.. asked.Analyses.Index().Where(each => each.Item is not null)
-                    .Select(each => Prepare(each.Index, each.Item!.Value))]);
+                    .Select(each => Prepare(stage, each.Index, each.Item!.Value))]);
         }
         catch (Exception error) when (error is JsonException or AnalysisException)
         {
@@ -80,11 +87,40 @@ internal sealed class PrivateAnswerer(
         }
     }
 
-    private (NoisyLayout, Func<long[]>) Prepare(int analysis, JsonElement query)
+    private Study Sized => study.For(agreed.Sites, agreed.IsMasked, _colluders!.Value);
+
+    /// <summary>The scales need no trust: whatever they are, each person's answer is clipped and each share is counted.</summary>
+    private Stage StageOf(MeasuredScales? scales)
     {
-        (Computation steps, IAnswersByRow rows) = _analyses[analysis];
-        (NoisyLayout layout, RowAnswer answer) = (_sized!.Value.Noise.For(steps.Layout(query)), rows.Answer(query));
-        return (layout, () => layout.Sum(
-            _encoded[analysis] ??= [.. table.People.Select(person => Encode(person, rows))], answer));
+        if (_stage is null || !MeasuredScales.AreEqual(_stage.Scales, scales))
+        {
+            PrivateAnalysis[] analyses = study.Create(study.Apply(scales, agreed));
+            var noise = new StudyNoise(Sized, analyses.Length, scales?.Left ?? 1);
+            _stage = new Stage(scales, analyses, noise, new double[analyses.Length][][][]);
+        }
+
+        return _stage;
     }
+
+    private (NoisyLayout, Func<long[]>) PrepareSurvey(SurveyQuery query)
+    {
+        NoisyLayout layout = new StudyNoise(Sized, analyses: 1).For(study.Survey!.Layout(query));
+        return (layout, () => layout.Sum(table.People, study.Survey.Answer(query)));
+    }
+
+    private (NoisyLayout, Func<long[]>) Prepare(Stage stage, int analysis, JsonElement query)
+    {
+        (Computation steps, IAnswersByRow rows) = stage.Analyses[analysis];
+        (NoisyLayout layout, RowAnswer answer) = (stage.Noise.For(steps.Layout(query)), rows.Answer(query));
+        long[] Sum()
+        {
+            double[][][] people = stage.Encoded[analysis] ??= [.. table.People.Select(person => Encode(person, rows))];
+            return layout.Sum(people.Where((_, i) => study.IsAmong(layout.People, table.People[i])), answer);
+        }
+
+        return (layout, Sum);
+    }
+
+    /// <param name="Encoded">The people's rows as each analysis has encoded them.</param>
+    private sealed record Stage(MeasuredScales? Scales, PrivateAnalysis[] Analyses, StudyNoise Noise, double[][][]?[] Encoded);
 }

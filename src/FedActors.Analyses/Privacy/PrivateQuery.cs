@@ -12,6 +12,14 @@ internal sealed record PrivateQuery(
     // With this prefix the query is not JSON, so no site can be made to answer it exactly as part of another run.
     private static ReadOnlySpan<byte> Prefix => "private query 1\n"u8;
 
+    /// <summary>The query of the survey that precedes the analyses; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SurveyQuery? Survey { get; init; }
+
+    /// <summary>What the survey has found; null if the run has none, or until it is complete.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MeasuredScales? Scales { get; init; }
+
     public static string DigestOf(params IEnumerable<string> parts) =>
         $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Concat(parts.Select(part => $"{part.Length}:{part}"))))}";
 
@@ -26,7 +34,14 @@ internal sealed record PrivateQuery(
     public string Question() => DigestOf([Subject, $"{IsMasked} {Colluders}", .. Sites]);
 }
 
-internal sealed record PrivateState(int Round, IReadOnlyList<JsonElement> Analyses);
+internal sealed record PrivateState(int Round, IReadOnlyList<JsonElement> Analyses)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SurveyState? Survey { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MeasuredScales? Scales { get; init; }
+}
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,

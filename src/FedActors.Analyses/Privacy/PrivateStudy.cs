@@ -1,4 +1,5 @@
 using FedActors.Analyses.PrivateMethods;
+using FedActors.Analyses.PrivateModels;
 
 namespace FedActors.Analyses.Privacy;
 
@@ -9,6 +10,8 @@ namespace FedActors.Analyses.Privacy;
 internal sealed class PrivateStudy
 {
     private readonly MethodCatalogue _methods;
+    private readonly int[] _surveyed;
+    private readonly double _testShare;
 
     /// <exception cref="AnalysisException">The run cannot be computed under the guarantee.</exception>
     public PrivateStudy(StudyPlan plan, DataRequest data, MethodCatalogue methods)
@@ -23,7 +26,16 @@ internal sealed class PrivateStudy
         Columns = DeclaredColumns.Of(
             plan, needs with { Categorical = [.. needs.Categorical, .. plan.Analyses.SelectMany(PrivateCatalogue.Outcomes)] },
             data);
-        Label = plan.TrainsTrees ? needs.Outcome : null;
+        Label = plan.TrainsModel ? needs.Outcome : null;
+        _surveyed = [.. Enumerable.Range(0, Columns.Count).Where(i => DataRequest.Names(Privacy.Numbers ?? [], Columns[i].Name))];
+        Survey = _surveyed is [] ? null : new ScaleSurvey(_surveyed);
+        if (plan.TrainsModel)
+        {
+            var settings = new AnalysisSettings(plan.Analyses[0].Settings);
+            _testShare = settings.Number("test-share", CsvOptions.TestShareDefault);
+            Pictures = FixedFilters.Read(settings);
+        }
+
         Required = [.. Enumerable.Range(0, Columns.Count)
             .Where(i => needs.UsesAllColumns || DataRequest.Names(needs.Columns, Columns[i].Name))];
         Subject = PrivateQuery.DigestOf(
@@ -45,6 +57,12 @@ internal sealed class PrivateStudy
 
     public IReadOnlyList<StudyColumn> Columns { get; }
 
+    /// <summary>Null if all bounds are declared.</summary>
+    public ScaleSurvey? Survey { get; }
+
+    /// <summary>Turns images into rows; null if the run reads tables.</summary>
+    public FixedFilters? Pictures { get; }
+
     /// <summary>The positions of the columns in which a row must have a value.</summary>
     public int[] Required { get; }
 
@@ -59,8 +77,65 @@ internal sealed class PrivateStudy
         IsMasked = isMasked, Seed = Privacy.Seed, Label = Label,
         Privacy = new(Privacy.Epsilon, Privacy.Delta,
             Math.Min(sites.Count - 1, isMasked ? Math.Max(colluders, Privacy.Colluders ?? 0) : int.MaxValue),
-            Privacy.RowsPerPerson, Privacy.SitesPerPerson),
+            Privacy.RowsPerPerson, Privacy.SitesPerPerson)
+        {
+            AveragesRows = Plan.TrainsModel && Privacy.Numbers is not null, IsOfImages = Pictures is not null,
+        },
     };
+
+    /// <summary>Returns the study with the bounds that the survey has found.</summary>
+    /// <exception cref="AnalysisException">The scales do not fit the run.</exception>
+    public Study Apply(MeasuredScales? scales, Study study)
+    {
+        if (scales is null && Survey is null)
+        {
+            return study;
+        }
+
+        if (scales is not { Left: >= 0.5 and <= 1 } || scales.Bounds.Length != _surveyed.Length
+            || !scales.Bounds.All(PersonPrivacy.AreBounds))
+        {
+            throw new AnalysisException("the query's scales do not fit person-privacy.numbers.");
+        }
+
+        StudyColumn[] columns = [.. study.Columns];
+        foreach ((int place, double[] bounds) in _surveyed.Zip(scales.Bounds))
+        {
+            bool isTime =
+                bounds[1] > 0 && DataRequest.Names(Plan.Analyses.SelectMany(PrivateCatalogue.Times), columns[place].Name);
+            columns[place] = columns[place] with { Bounds = isTime ? [0, bounds[1]] : bounds };
+        }
+
+        return study with { Columns = columns };
+    }
+
+    /// <summary>Adds to a result what the survey has cost, and which scales it could not find.</summary>
+    public AnalysisResult NoteScales(AnalysisResult result, MeasuredScales? scales)
+    {
+        if (scales is null)
+        {
+            return result;
+        }
+
+        string cost = $"Measuring the scales of the numbers took {1 - scales.Left:0%} of the budget.";
+        result = result with { Method = result.Method is null ? cost : $"{result.Method} {cost}" };
+        string[] hidden = [.. scales.Hidden.Select(column => Columns[_surveyed[column]].Name)];
+        return hidden is [] ? result : result with
+        {
+            Warnings =
+            [
+                .. result.Warnings ?? [],
+                $"The noise hides the scale of {Cells.List(hidden)}, so the run assumed values from 0 to 1. Such a column may be "
+                + $"mostly zero, empty or text. If you know its range, declare it in {PersonPrivacy.Name}.bounds.",
+            ],
+        };
+    }
+
+    /// <summary>
+    /// A person's own pseudo-random number decides whether they train or test, so no other person can change it.
+    /// </summary>
+    public bool IsAmong(AskedPeople people, double[][] person) =>
+        people == AskedPeople.All || (person[0][^1] < _testShare) == (people == AskedPeople.Test);
 
     /// <inheritdoc cref="PrivateQuery.Question"/>
     public string QuestionOf(Study study) =>
@@ -72,8 +147,11 @@ internal sealed class PrivateStudy
     private static bool UsesBins(AnalysisSpec analysis) =>
         analysis.Kind == "describe" || (analysis.Kind == "kaplan-meier" && !analysis.Settings.ContainsKey("grid"));
 
-    private bool AreDeclared(IEnumerable<string> columns) => columns.Select(name => Wording.Key(name)).ToHashSet().SetEquals(
-        Privacy.Bounds.Keys.Concat(Privacy.Levels.Keys).Concat(Plan.Levels?.Keys ?? []).Select(name => Wording.Key(name)));
+    private IEnumerable<string> Declared =>
+        [.. Privacy.Bounds.Keys, .. Privacy.Numbers ?? [], .. Privacy.Levels.Keys, .. Plan.Levels?.Keys ?? []];
+
+    private bool AreDeclared(IEnumerable<string> columns) =>
+        columns.Select(name => Wording.Key(name)).ToHashSet().SetEquals(Declared.Select(name => Wording.Key(name)));
 
     private string? Problem(DataRequest data, AnalysisNeeds needs) => Plan switch
     {
@@ -84,9 +162,10 @@ internal sealed class PrivateStudy
             "one person's rows could move others among the latest rows, which the noise does not cover. Remove data.time-column.",
         _ when data.HasExpressions || needs.Expressions.Count > 0 =>
             "expressions are not supported. Use plain columns and comparisons, or ask the sites to derive the column.",
-        _ when data.Ignored.Count > 0 || (data.Columns is not [] && !AreDeclared(data.Columns.Concat(needs.Columns))) =>
+        _ when data.Ignored.Any(name => Privacy.Numbers is null || DataRequest.Names(Declared, name))
+            || (data.Columns is not [] && !AreDeclared(data.Columns.Concat(needs.Columns))) =>
             "the run reads only columns that have bounds or levels. Remove data.columns and data.ignored.",
-        { TrainsTrees: true } when needs.Outcome is null => "the run must name the column to predict. Set data.label.",
+        { TrainsModel: true } when needs.Outcome is null => "the run must name the column to predict. Set data.label.",
         { Analyses.Count: > 1 } when Plan.Analyses.Any(analysis => analysis.Kind == StudyPlan.CountKind) =>
             "a count must be its run's only analysis. Start it as a separate run.",
         { CountsPeople: true, Privacy.RowsPerPerson: > 1 } => "a count takes each person once. Remove rows-per-person.",

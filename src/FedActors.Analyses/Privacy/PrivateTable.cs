@@ -34,6 +34,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         Func<CellRows, double[], (string Key, int Copy)?> personOf = Identify(table);
         var people = new OrderedDictionary<(string Key, int Copy), (long Line, List<double[]> Rows)>();
         (int[] unread, int[] outside, int complete) = (new int[columns.Count], new int[columns.Count], 0);
+        bool[] hasBounds = [.. columns.Select(column => DataRequest.Names(study.Privacy.Bounds.Keys, column.Name))];
         foreach (CellRows row in table.EachRow().Where(row => selects(row) == true))
         {
             var values = new double[columns.Count + 1];
@@ -41,7 +42,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
             {
                 double value = values[i] = read[i](row);
                 unread[i] += double.IsNaN(value) && !cells[i].IsMissing(row) ? 1 : 0;
-                outside[i] += !double.IsNaN(value) && columns[i].Clamp(value) != value ? 1 : 0;
+                outside[i] += hasBounds[i] && !double.IsNaN(value) && columns[i].Clamp(value) != value ? 1 : 0;
             }
 
             bool isComplete = study.Required.All(column => !double.IsNaN(values[column]));

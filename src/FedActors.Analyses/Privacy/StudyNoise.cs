@@ -2,7 +2,8 @@ namespace FedActors.Analyses.Privacy;
 
 /// <summary>Sizes the noise of a study's queries. Decision 39 has the argument.</summary>
 /// <param name="analyses">The number of analyses, which get equal parts of the budget.</param>
-internal sealed class StudyNoise(Study study, int analyses)
+/// <param name="left">The part of the budget that the survey of scales has left to them.</param>
+internal sealed class StudyNoise(Study study, int analyses, double left = 1)
 {
     /// <summary>The limit on the sum of a question's shares, which allows for rounding.</summary>
     public const double SharesMax = 1 + 1e-9;
@@ -21,18 +22,22 @@ internal sealed class StudyNoise(Study study, int analyses)
     /// <exception cref="AnalysisException">The query declares no sensitivity, or is too large.</exception>
     public NoisyLayout For(SumLayout layout)
     {
-        (double norm, double share) = layout.Sensitivity
+        (double norm, double share, AskedPeople people) = layout.Sensitivity
             ?? throw new AnalysisException("a query declares no sensitivity. Call WithSensitivity on the layout of every query.");
+        share *= left;
         int honest = study.Sites.Count - _privacy.Colluders, length = layout.Fields.Sum(field => field.Length);
         double own = Margin * _multiplier * _privacy.SitesPerPerson / Math.Sqrt(share / analyses * honest);
 
         // The grid is as fine as the sampler allows.
         double steps = Math.ScaleB(1, Math.ILogB(DiscreteGaussian.StddevMax / 2 / Math.Max(1, own)));
-        norm *= _privacy.RowsPerPerson;
+        norm *= _privacy.AveragesRows ? 1 : _privacy.RowsPerPerson;
         return length is 0 or > ValuesMax
             ? throw new AnalysisException(
                 $"an answer would have {length} values; 1 to {ValuesMax} are allowed. Use fewer levels.")
-            : new(layout, length, share / analyses, norm, steps, own * steps, own * norm * Math.Sqrt(study.Sites.Count));
+            : new(layout, length, share / analyses, norm, steps, own * steps, own * norm * Math.Sqrt(study.Sites.Count))
+            {
+                People = people, AveragesRows = _privacy.AveragesRows,
+            };
     }
 }
 
@@ -45,6 +50,11 @@ internal sealed class StudyNoise(Study study, int analyses)
 internal sealed record NoisyLayout(
     SumLayout Layout, int Length, double Share, double Norm, double Steps, double SiteDeviation, double Deviation)
 {
+    public AskedPeople People { get; init; }
+
+    /// <inheritdoc cref="StudyGuarantee.AveragesRows"/>
+    public bool AveragesRows { get; init; }
+
     /// <summary>Returns the sum of the people's clipped contributions, without noise.</summary>
     public long[] Sum(IEnumerable<double[][]> people, RowAnswer answer)
     {
@@ -64,7 +74,7 @@ internal sealed record NoisyLayout(
                 own.Add(0, double.NaN);
             }
 
-            own.MoveTo(total, Norm, Steps);
+            own.MoveTo(total, AveragesRows ? Norm * Math.Max(1, person.Length) : Norm, Steps);
         }
 
         return total;

@@ -7,7 +7,12 @@ namespace FedActors.Analyses.PrivateMethods;
 /// <param name="Leaves">The leaf of each cell of each <see cref="FeatureGrid"/>.</param>
 /// <param name="Values">The value of each leaf for each output, followed by the base margins.</param>
 /// <param name="Tested">The values that the test rows score; null if they add nothing.</param>
-internal sealed record BoostingQuery(int Step, int[] Leaves, float[] Values, float[]? Tested = null);
+internal sealed record BoostingQuery(int Step, int[] Leaves, float[] Values, float[]? Tested = null)
+{
+    /// <summary>The margins of the best constant, if a last query compares the model with it; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double[]? Constant { get; init; }
+}
 
 /// <param name="Hessians">The mean of each leaf's noisy Hessians so far.</param>
 /// <param name="Mean">The mean of the values over the later iterations.</param>
@@ -25,6 +30,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     private readonly TreeProblem _problem;
     private readonly NoisyScores _scores;
+    private readonly NoisyTest? _test;
     private readonly List<FeatureGrid> _grids = [];
     private readonly int[] _places;
     private readonly int _cells, _outputs;
@@ -32,7 +38,8 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
     // The weight of Hessians beside gradients, the norm of both together, and the expected size of a leaf's value.
     private readonly double _hessianWeight, _norm, _prior;
 
-    public NoisyBoosting(AnalysisSettings settings, Study study)
+    /// <param name="testsAtEnd">Whether the test rows answer one last query, instead of scoring the later iterations.</param>
+    public NoisyBoosting(AnalysisSettings settings, Study study, bool testsAtEnd)
     {
         var options = TreeOptions.Read(
             settings.Has("test-share") ? settings : settings.With("test-share", $"{CsvOptions.TestShareDefault}"));
@@ -47,7 +54,9 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             .Concat(absent.Where(settings.Has)).FirstOrDefault();
         Refuse(used is not null, $"the setting \"{used}\", because its trees have one feature each and fixed leaves");
         _problem = new TreeProblem(options, study);
-        (_scores, _outputs) = (new(_problem), _problem.Outputs);
+        double unit = _problem.Classes == 0 ? _problem.Label.Radius() : 1;
+        (_scores, _outputs) = (new(_problem.Classes, unit), _problem.Outputs);
+        _test = testsAtEnd && options.TestShare > 0 ? new NoisyTest(_problem.Classes, unit) : null;
         _places = [.. _problem.Features.Append(_problem.Label).Select(study.PlaceOf)];
         foreach ((StudyColumn column, float[]? edges) in _problem.Features.Zip(_problem.StatedEdges))
         {
@@ -68,11 +77,21 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     public override BoostingState Start() => new(new(0, [], []), 0, [], []);
 
-    public override BoostingQuery? Ask(BoostingState state) => state.Query.Step <= Options.Count ? state.Query : null;
+    public override BoostingQuery? Ask(BoostingState state) =>
+        state.Query.Step <= Options.Count + (_test is null ? 0 : 1) ? state.Query : null;
 
-    public override SumLayout Layout(BoostingQuery query) =>
-        query.Step == 0 ? Vector(_cells + 1 + Math.Max(1, _problem.Classes), Math.Sqrt(_grids.Count + 2), CountsShare)
-        : Vector((2 * (query.Values.Length - _outputs)) + _scores.Length, _norm, (1 - CountsShare) / Options.Count);
+    public override SumLayout Layout(BoostingQuery query)
+    {
+        if (IsTest(query))
+        {
+            return _test!.Layout();
+        }
+
+        SumLayout layout = query.Step == 0
+            ? Vector(_cells + 1 + Math.Max(1, _problem.Classes), Math.Sqrt(_grids.Count + 2), CountsShare)
+            : Vector((2 * (query.Values.Length - _outputs)) + _scores.Length, _norm, (1 - CountsShare) / Options.Count);
+        return _test is null ? layout : layout.From(AskedPeople.Training);
+    }
 
     /// <summary>Returns the cell of each feature, the label, and 1 for a test row or else 0.</summary>
     public override double[] Encode(double[] row) =>
@@ -86,8 +105,8 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     public override AnalysisResult Finish(BoostingState state)
     {
-        int done = state.Query.Step - 1;
-        PartialTrees? partial = done < Options.Count ? new(done, Options.Count) : null;
+        int done = Math.Min(Options.Count, state.Query.Step - 1);
+        PartialTrees? partial = Ask(state) is not null ? new(done, Options.Count) : null;
         string whyUnscored = partial is null ? "the privacy noise hides it" : "the run ended before it had measured one";
         (double middle, double unit) = _problem.Classes == 0 ? (_problem.Label.Middle(), _problem.Label.Radius()) : (0, 1);
         var model = new TreeModel(
@@ -96,12 +115,12 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             [.. _grids.SelectMany((grid, feature) => Enumerable.Range(0, _outputs).Select(output => grid.ToTree(
                 feature, state.Query.Leaves, leaf => unit * state.Mean[(leaf * _outputs) + output],
                 leaf => Math.Max(0.01, state.Hessians[(leaf * _outputs) + output]))))]);
-        HeldOutScores? test = state.Scores is null ? null : _scores.Read(state.Scores);
+        HeldOutScores? test = state.Scores is null ? null : ReadScores(state.Scores);
         return new($"Boosted trees for {_problem.Label.Name}{(partial is null ? "" : " (partial)")}")
         {
             Method = $"Trees of one feature each were boosted on noisy sums for {done} iterations at a learning rate of "
                 + $"{Rate:0.####}, and added up to one tree per feature. The model has no interactions. Counts include noise."
-                + (test is null ? "" : " The test score is a noisy mean over the last iterations' models."),
+                + (test is null || _test is not null ? "" : " The test score is a noisy mean over the last iterations' models."),
             Statistics = new Dictionary<string, double>
             {
                 ["trees"] = model.Trees.Count, ["leaves"] = state.Hessians.Length, ["features"] = _grids.Count,
@@ -110,13 +129,12 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             Training = new(done, done, TreeResult.ImportanceOf(model))
             {
                 TestRows = test?.Rows ?? 0, Partial = partial,
-                Summary = test is not null ? ModelSummaries.OfNoisy(test)
+                Summary = test is not null ? Summarise(state, test)
                     : Options.TestShare == 0 ? ModelSummaries.NoTestRows : ModelSummary.None(whyUnscored),
             },
             Validation = test is null ? null : [new(TreeResult.TestScheme, test)],
             Warnings = Options.TestShare == 0 || test is not null || partial is not null ? null
-                : ["The noise hides the test score. Raise epsilon, or set data.test-share = 0 to train on all rows. "
-                    + CheckAdvice],
+                : [HiddenScore],
             Model = model.ToJson(),
         };
     }
@@ -129,7 +147,8 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         [
             ($"the {figure} for a tenth of the people, from one feature",
                 10 * unit * margin / Math.Sqrt(Options.Count) / (1 - Options.TestShare)),
-            .. Options.TestShare == 0 ? []
+            .. _test?.Errors(people * Options.TestShare, deviationOf) ?? [],
+            .. Options.TestShare == 0 || _test is not null ? []
                 : _scores.Errors(margin / _norm / Math.Sqrt((1 - Untested) * Options.Count) / Options.TestShare),
         ];
     }
@@ -142,6 +161,15 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             int at = (2 * (query.Values.Length - _outputs)) + score.Cell;
             sum.Add(at, _norm * score.Part);
             sum.Add(at ^ 1, _norm * (1 - score.Part));
+        }
+
+        if (IsTest(query))
+        {
+            return (row, sum) =>
+            {
+                Predict(query.Leaves, query.Tested!, row, leaves, margins);
+                _test!.Add(margins, query.Constant!, row[^2], sum);
+            };
         }
 
         // A test row adds no gradients, so it can spend its part of the same query on the score.
@@ -160,8 +188,22 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         };
     }
 
-    protected override BoostingState Update(BoostingState state, NoisySums sums) =>
-        state.Query.Step == 0 ? FixLeaves(sums) : Boost(state, sums) with { Scores = Score(state, sums) };
+    protected override BoostingState Update(BoostingState state, NoisySums sums)
+    {
+        if (IsTest(state.Query))
+        {
+            return state with { Query = state.Query with { Step = state.Query.Step + 1 }, Scores = sums };
+        }
+
+        return state.Query.Step == 0 ? FixLeaves(sums) : Boost(state, sums) with { Scores = Score(state, sums) };
+    }
+
+    private bool IsTest(BoostingQuery query) => _test is not null && query.Step > Options.Count;
+
+    private HeldOutScores? ReadScores(NoisySums sums) => _test is null ? _scores.Read(sums) : _test.ReadScores(sums);
+
+    private ModelSummary Summarise(BoostingState state, HeldOutScores test) =>
+        _test?.Summarise(state.Scores!, test, state.Query.Constant!) ?? ModelSummaries.OfNoisy(test);
 
     private void AddCounts(double[] row, PersonContribution sum)
     {
@@ -224,7 +266,8 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         float[] margins = _problem.Classes == 0 ? [(float)Math.Clamp(sums.Values[^1] / rows, -1, 1)]
             : logs is [var no, var yes] ? [yes - no] : logs;
         float[] zeros = new float[(leaves[^1] + 1) * _outputs], values = [.. zeros, .. margins];
-        return new(new(1, [.. leaves], values), rows, zeros, values);
+        double[]? constant = _test is null ? null : [.. margins.Select(margin => (double)margin)];
+        return new(new(1, [.. leaves], values) { Constant = constant }, rows, zeros, values);
     }
 
     private BoostingState Boost(BoostingState state, NoisySums sums)
@@ -253,7 +296,8 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         int averaged = Math.Max(1, step - (int)(BurnIn * Options.Count));
         float[] means = [.. state.Mean.Zip(values, (mean, value) => mean + ((value - mean) / averaged))];
         _problem.Study.Observe?.Invoke(new(step, Options.Count, new Dictionary<string, double>()));
-        bool isTested = Options.TestShare > 0 && step >= (int)(Untested * Options.Count);
-        return new(new(step + 1, state.Query.Leaves, values, isTested ? means : null), state.Rows, hessians, means);
+        bool isTested = Options.TestShare > 0 && step >= (_test is null ? (int)(Untested * Options.Count) : Options.Count);
+        BoostingQuery next = state.Query with { Step = step + 1, Values = values, Tested = isTested ? means : null };
+        return new(next, state.Rows, hessians, means);
     }
 }

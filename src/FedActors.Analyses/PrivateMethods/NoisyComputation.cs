@@ -5,6 +5,14 @@ namespace FedActors.Analyses.PrivateMethods;
 /// <summary>The totals of one query, each with independent noise of the same standard deviation.</summary>
 internal sealed record NoisySums(double[] Values, double Deviation)
 {
+    private const string Field = "sums";
+
+    /// <summary>Returns the layout of a query whose answer is one vector.</summary>
+    public static SumLayout Declare(int length, double norm, double share) =>
+        new SumLayout().Exact(Field, length).WithSensitivity(norm, share);
+
+    public static NoisySums Read(SumReader total) => new(total.Values(Field), total.NoiseDeviation);
+
     public double Variance() => Deviation * Deviation;
 }
 
@@ -24,8 +32,10 @@ internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, 
     protected const string CheckAdvice = "If there are fewer rows than you expect, check the declarations first: rows with "
         + "another level, or with text in a bounded column, can be left out. The sites' logs have the details.";
 
+    protected const string HiddenScore = "The noise hides the test score, so the model may be no better than a constant "
+        + $"prediction. Raise epsilon, or set data.test-share = 0 to train on all rows. {CheckAdvice}";
+
     protected const double Z = Distributions.Normal95;
-    private const string Field = "sums";
 
     public PrivateAnalysis ToAnalysis() => new(Computation.Of(this, NoisyJson.Default), this);
 
@@ -42,15 +52,13 @@ internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, 
     public void Answer(TQuery query, ISiteData data, SumWriter sum) =>
         throw new InvariantBrokenException("A private method never sees a whole table.");
 
-    public TState Update(TState state, SumReader total) =>
-        Update(state, new NoisySums(total.Values(Field), total.NoiseDeviation));
+    public TState Update(TState state, SumReader total) => Update(state, NoisySums.Read(total));
 
     public abstract AnalysisResult Finish(TState state);
 
     public abstract IEnumerable<(string Figure, double Margin)> Errors(double people, Func<SumLayout, double> deviationOf);
 
-    protected static SumLayout Vector(int length, double norm, double share = 1) =>
-        new SumLayout().Exact(Field, length).WithSensitivity(norm, share);
+    protected static SumLayout Vector(int length, double norm, double share = 1) => NoisySums.Declare(length, norm, share);
 
     protected static long Whole(double count) => (long)Math.Round(Math.Max(0, count));
 
@@ -81,4 +89,5 @@ internal abstract class SingleRelease : NoisyComputation<NoisySums, string>
 [JsonSerializable(typeof(NoisySums))]
 [JsonSerializable(typeof(RegressionState))]
 [JsonSerializable(typeof(BoostingState))]
+[JsonSerializable(typeof(PrivateModels.DescentState))]
 internal sealed partial class NoisyJson : JsonSerializerContext;

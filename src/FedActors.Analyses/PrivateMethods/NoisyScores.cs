@@ -1,10 +1,11 @@
 using FedActors.Analyses.Numerics;
-using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.PrivateMethods;
 
 /// <summary>A model's score on test rows, from a histogram of predictions by class, of hits, or of squared errors.</summary>
-internal sealed class NoisyScores(TreeProblem problem)
+/// <param name="classes">The number of classes, or 0 for regression.</param>
+/// <param name="unit">For regression, the error that the margins and labels give as 1. Larger errors count as this one.</param>
+internal sealed class NoisyScores(int classes, double unit)
 {
     private const int Bins = 12;
     private const double BinWidth = 0.65;
@@ -12,12 +13,12 @@ internal sealed class NoisyScores(TreeProblem problem)
     // The norm of the AUC's gradient by the cells' shares, for normal margins, an AUC of 0.8 and events in a fifth of the rows.
     private const double AucSlope = 7.9;
 
-    public int Length => problem.Objective == TreeObjective.Logistic ? 2 * Bins : 2;
+    public int Length => classes == 2 ? 2 * Bins : 2;
 
     /// <summary>
     /// Returns a row's cell and the part of the row that counts there. The rest goes to the other cell of the pair.
     /// </summary>
-    public (int Cell, double Part) CellOf(double[] margins, double centre, double label) => problem.Classes switch
+    public (int Cell, double Part) CellOf(double[] margins, double centre, double label) => classes switch
     {
         0 => (0, Math.Min(1, Math.Pow(margins[0] - label, 2))),
         2 => (((int)label * Bins) + (int)Math.Clamp(((margins[0] - centre) / BinWidth) + (Bins / 2), 0, Bins - 1), 1),
@@ -26,7 +27,7 @@ internal sealed class NoisyScores(TreeProblem problem)
 
     /// <summary>Predicts the noise in the score of a typical model, or nothing if it depends too much on the model.</summary>
     /// <param name="margin">The margin of each cell, as a part of the test rows.</param>
-    public IEnumerable<(string Figure, double Margin)> Errors(double margin) => problem.Classes switch
+    public IEnumerable<(string Figure, double Margin)> Errors(double margin) => classes switch
     {
         0 => [],
         2 => [("a test AUC near 0.8, if a fifth have the event", Math.Min(1, AucSlope * margin))],
@@ -36,7 +37,7 @@ internal sealed class NoisyScores(TreeProblem problem)
     /// <summary>Returns null if the test rows are too few for the noise. Intervals include sampling and noise.</summary>
     public HeldOutScores? Read(NoisySums sums)
     {
-        bool isBinary = problem.Objective == TreeObjective.Logistic;
+        bool isBinary = classes == 2;
         if (sums.Values.Chunk(Bins).Any(cells => cells.Sum() < Math.Max(2, 3 * sums.Deviation * Math.Sqrt(cells.Length))))
         {
             return null;
@@ -50,12 +51,12 @@ internal sealed class NoisyScores(TreeProblem problem)
             * Math.Sqrt(
                 sums.Values.Select((count, cell) => (sums.Variance() + Math.Max(0, count)) * Math.Pow(Slope(cell), 2)).Sum());
         double Shown(double value) =>
-            problem.Classes == 0 ? problem.Label.Radius() * Math.Sqrt(Math.Max(0, value)) : Math.Clamp(value, 0, 1);
+            classes == 0 ? unit * Math.Sqrt(Math.Max(0, value)) : Math.Clamp(value, 0, 1);
         var interval = new Interval(Shown(score), Shown(score - margin), Shown(score + margin));
         return new(null, (long)sums.Values.Sum())
         {
-            Auc = isBinary ? interval : null, Accuracy = problem.Classes > 2 ? interval : null,
-            Rmse = problem.Classes == 0 ? interval : null,
+            Auc = isBinary ? interval : null, Accuracy = classes > 2 ? interval : null,
+            Rmse = classes == 0 ? interval : null,
         };
     }
 }

@@ -25,7 +25,8 @@ internal static class PrivateCatalogue
         return analysis.Kind switch
         {
             StudyPlan.CountKind => new NoisyCount().ToAnalysis(),
-            StudyPlan.TreesKind => new NoisyBoosting(settings, study).ToAnalysis(),
+            StudyPlan.TreesKind => new NoisyBoosting(settings, study, testsAtEnd: privacy.Numbers is not null).ToAnalysis(),
+            StudyPlan.PrivateModelKind => new PrivateModels.NoisyDescent(settings, study).ToAnalysis(),
             "describe" => new NoisyDescription(settings, study, privacy.Bins).ToAnalysis(),
             "kaplan-meier" => new NoisyCurves(settings, study, privacy.Bins).ToAnalysis(),
             "glm" => new NoisyRegression(settings, study).ToAnalysis(),
@@ -37,11 +38,16 @@ internal static class PrivateCatalogue
     public static IEnumerable<string> Outcomes(AnalysisSpec analysis)
     {
         var settings = new AnalysisSettings(analysis.Settings);
-        return analysis.Kind == StudyPlan.TreesKind && !settings.Flag("regression") ? [settings.Text("label")]
+        return StudyPlan.IsModelKind(analysis.Kind) && !settings.Flag("regression") ? [settings.Text("label")]
             : analysis.Kind == "kaplan-meier" || (analysis.Kind == "glm" && settings.Text("family") == "binomial")
                 ? Formula.Parse(settings.Text("formula"), analysis.Kind != "glm").Outcome.Columns.Select(column => column.Text)
             : [];
     }
+
+    /// <summary>Returns the column of a survival analysis's times, whose lower bound is zero.</summary>
+    public static IEnumerable<string> Times(AnalysisSpec analysis) => analysis.Kind == "kaplan-meier"
+        ? [Formula.Parse(new AnalysisSettings(analysis.Settings).Text("formula"), true).LeftColumns.First().Text]
+        : [];
 
     /// <summary>Gives a user's computation each row as a table of its own, with the numbers clamped to their bounds.</summary>
     private sealed class SingleRows(Computation computation, Study study) : IAnswersByRow

@@ -40,9 +40,15 @@ internal sealed record PartialTrees(int Trees, int TreesMax)
     /// <summary>A contest has no planned number of trees.</summary>
     public static PartialTrees OfContest { get; } = new(0, 0);
 
+    /// <summary>Whether the numbers count the steps of a private model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CountsSteps { get; init; }
+
+    public string DescribeProgress() => $"{Trees} of {TreesMax} {(CountsSteps ? "steps" : "trees")}";
+
     public string Notice() => this == OfContest
         ? "This model is partial: it is the best one that was complete when its run ended, and it has no test scores."
-        : $"This model is partial: it was saved after {Trees} of {TreesMax} trees.";
+        : $"This model is partial: it was saved after {DescribeProgress()}.";
 }
 
 /// <param name="Share">The feature's fraction of the total gain of all features.</param>

@@ -79,6 +79,10 @@ internal sealed class StudyTable
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; private init; }
 
+    /// <summary>Returns a table that only has a number of rows.</summary>
+    public static StudyTable WithoutColumns(int rows) =>
+        new([], [], new long[rows], groups: null, new(() => new ulong[rows])) { Options = new TableOptions() };
+
     /// <exception cref="DataRequestException">A column is unavailable or cannot be read.</exception>
     public static StudyTable Read(
         SiteRows rows, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key = null, SitePermissions permissions = default)

@@ -8,6 +8,9 @@ internal sealed record FittedNote(AnalysisSpec Analysis, IReadOnlyList<StudyColu
 {
     /// <inheritdoc cref="Schema.Derived"/>
     public IReadOnlyDictionary<string, string>? Derived { get; init; }
+
+    /// <summary>The statement of the model's differential privacy; null if it is exact.</summary>
+    public string? Privacy { get; init; }
 }
 
 /// <summary>The properties of <see cref="AnalysisResult.Model"/> that are common to all methods.</summary>

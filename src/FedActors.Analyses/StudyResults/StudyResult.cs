@@ -20,7 +20,7 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
     public StudyResult WithoutTrees() => this with
     {
         Analyses = [.. Analyses.Select(
-            each => each.Kind is StudyPlan.TreesKind or StudyPlan.AutoKind ? each with { Model = null } : each)],
+            each => StudyPlan.IsModelKind(each.Kind) ? each with { Model = null } : each)],
     };
 }
 

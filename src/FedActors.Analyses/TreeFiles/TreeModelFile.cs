@@ -35,9 +35,11 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         Derived = Derived,
     };
 
-    public ModelCard Card => new() { Schema = Schema };
+    /// <inheritdoc cref="ModelCard.Privacy"/>
+    public string? Privacy { get; init; }
 
-    
+    public ModelCard Card => new() { Schema = Schema, Privacy = Privacy };
+
     public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
 
     /// <summary>Returns the ensemble from a run's result, or null if the run did not train trees.</summary>
@@ -45,7 +47,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         result.Analyses.FirstOrDefault(analysis => analysis.Kind == StudyPlan.TreesKind)?.Model is { } json
             ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? [])
             {
-                Partial = result.Partial, Derived = result.Study.Derived,
+                Partial = result.Partial, Derived = result.Study.Derived, Privacy = result.Study.DescribePrivacy(),
             }
             : null;
 
@@ -74,12 +76,16 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
 
         try
         {
-            Schema schema = ModelCard.Read(notes, source).Schema is { Picture: null } table ? table
+            var card = ModelCard.Read(notes, source);
+            Schema schema = card.Schema is { Picture: null } table ? table
                 : throw new InvalidDataException("the column schema is missing");
             var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null);
             return new TreeModelFile(
                 TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]),
-                schema.MissingWords) { Partial = PartialOf(notes.GetValueOrDefault(PartialNote)), Derived = schema.Derived };
+                schema.MissingWords)
+            {
+                Partial = PartialOf(notes.GetValueOrDefault(PartialNote)), Derived = schema.Derived, Privacy = card.Privacy,
+            };
         }
         catch (InvalidDataException error)
         {

@@ -34,6 +34,9 @@ internal static class JobOptions
     private static readonly Option<string?> RunFile = Options.Text("--run", "FILE.conf",
         "Use your own run file, for example with several analyses or a Python script.");
 
+    private static readonly Option<double?> Epsilon = Options.Positive("--epsilon", "Protect each person with differential "
+        + "privacy, at this budget. Smaller is more private; 1 to 8 is usual. The run derives the noise and its training.");
+
     static JobOptions()
     {
         Model.CompletionSources.Add([.. JobSettings.BuiltInModels]);
@@ -43,6 +46,9 @@ internal static class JobOptions
 
     public static Option<bool> Masks { get; } = Options.Flag("--masks",
         "Use secure aggregation, so that the seed node sees only the sum of the sites' updates. It needs three sites.");
+
+    /// <summary>The options that protect a run, whatever defines it.</summary>
+    public static IReadOnlyList<Option> Protection { get; } = [Masks, Epsilon];
 
     public static IReadOnlyList<Option> Chosen { get; } =
         [Label, Model, Class, Regression, Horizon, Analysis, Formula, Family, RunFile];
@@ -73,6 +79,7 @@ internal static class JobOptions
             Formula = parsed.GetValue(Formula),
             Family = parsed.GetValue(Family),
             IsMasked = parsed.GetValue(Masks),
+            Epsilon = parsed.GetValue(Epsilon),
             Overrides = new() { Settings = settings },
         };
         JobSettings.RequireOneDefinition(job);

@@ -28,7 +28,7 @@ internal static class StartCommand
             "fedactors start quick.conf --now --kit kits/olga",
             "fedactors start regression.conf --now --wait --kit kits/olga")
         {
-            file, JobOptions.Chosen, JobOptions.Masks, now, wait, To, Options.Set,
+            file, JobOptions.Chosen, JobOptions.Protection, now, wait, To, Options.Set,
         }.Asks((connection, parsed) =>
         {
             if (parsed.GetValue(To) is { } directory)

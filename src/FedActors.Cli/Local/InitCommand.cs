@@ -31,13 +31,15 @@ internal static class InitCommand
             + "one for several machines.",
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model auto",
             "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model trees",
+            "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model auto --epsilon 3",
             "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
             "fedactors init --to photos north=photos-north south=photos-south --model cnn",
             "fedactors init --to study north=north.csv south=south.csv --label outcome --model train.py",
             "fedactors init --to trial north south east",
             "fedactors init --to hospitals --host seed.example.org north south")
         {
-            sites, to, host, JobOptions.Chosen, JobOptions.Masks, InitClasses.Distinct, noRun, set, port, KitCommands.Days,
+            sites, to, host, JobOptions.Chosen, JobOptions.Protection, InitPrivacy.Confirm, InitClasses.Distinct,
+            noRun, set, port, KitCommands.Days,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
@@ -51,6 +53,11 @@ internal static class InitCommand
             }
 
             RunJob job = JobOptions.Read(parsed, parsed.GetValue(set)!);
+            if (parsed.GetValue(InitPrivacy.Confirm) && (job.Epsilon is null || parsed.GetValue(host) is not null))
+            {
+                throw new UsageException($"{InitPrivacy.Confirm.Name} applies only with --epsilon and the sites' files.");
+            }
+
             if (parsed.GetValue(host) is { } address)
             {
                 var deployment = new InitDeployment(federation, InitHost.Parse(address, parsed.GetValue(port)), named);
@@ -65,9 +72,14 @@ internal static class InitCommand
             IReadOnlyList<string> chosen = JobSettings.Choose(job, named[0].HasImages);
             bool needsExample = parsed.GetValue(noRun) && chosen is [] && job.File is null
                 && named.Any(site => site.File is not null);
+            chosen = needsExample ? ["analysis.kind=describe"] : chosen;
+            if (job.Epsilon is not null)
+            {
+                (job, named) = InitPrivacy.Prepare(job, chosen, named, parsed.GetValue(InitPrivacy.Confirm));
+            }
+
             var plan = new InitPlan(
-                federation.Name, named, job.File, job.FindOwnNetwork(),
-                [.. needsExample ? ["analysis.kind=describe"] : chosen, .. job.CollectOverrides().Settings])
+                federation.Name, named, job.File, job.FindOwnNetwork(), [.. chosen, .. job.CollectOverrides().Settings])
             {
                 HasRun = !parsed.GetValue(noRun),
             };
@@ -75,7 +87,8 @@ internal static class InitCommand
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
             return Print(
-                Summary(federation, plan, rows, schema, suggestsAuto: job is { Label: not null, Model: null, Horizon: null }));
+                Summary(federation, plan, rows, schema,
+                    suggestsAuto: job is { Label: not null, Model: null, Horizon: null, Epsilon: null }));
         }));
     }
 
@@ -87,6 +100,12 @@ internal static class InitCommand
 
     private static (long?[] Rows, Schema? Schema) Check(InitPlan plan, bool hasDistinctClasses)
     {
+        if (plan.Run.PrivateStudy() is { } study)
+        {
+            InitClasses.Agree(plan, hasDistinctClasses);
+            return (InitPrivacy.Check(plan, study), null);
+        }
+
         long?[] rows = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
         InitClasses.Agree(plan, hasDistinctClasses);
         Schema? schema = InitSchema.Of(plan);
@@ -155,11 +174,9 @@ internal static class InitCommand
                 + "absent. To survive a dropout, add a site.";
         }
 
-        if (plan.Run.PersonPrivacy is not null && plan.NodeOf(plan.Sites[0]).Rules is { AnswersPrivately: false } rules
-            && !(rules.CountOffer is not null && plan.Run.Study!.CountsPeople))
+        foreach (string line in InitPrivacy.Describe(plan))
         {
-            yield return "The sites will decline this private run until each node.conf sets node.example-privacy.epsilon-max, "
-                + "node.policy.runs and node.policy.analyses.";
+            yield return line;
         }
 
         if (File.Exists(InitProject.FileOf(federation)))

@@ -18,17 +18,28 @@ internal static class InitImages
             return [];
         }
 
-        (int Height, int Width)[] sizes = [.. plan.Sites.SelectMany(site => SizesOf(site.File!, options)).CountBy(size => size)
+        bool keepsSingleSize = plan.Run.Model is { IsKnownToSites: true } or { From: not null };
+
+        // If no image is readable, Describe reports that.
+        return ChooseSize(plan.Sites, options, keepsSingleSize) is [var height, var width]
+            ? [$"data.pictures.size=[{height}, {width}]"]
+            : [];
+    }
+
+    /// <summary>
+    /// Returns the most frequent height and width, reduced to <see cref="SideMax"/>; empty if no image is readable.
+    /// </summary>
+    public static int[] ChooseSize(IEnumerable<InitSite> sites, ImageOptions options, bool keepsSingleSize)
+    {
+        (int Height, int Width)[] sizes = [.. sites.SelectMany(site => SizesOf(site.File!, options)).CountBy(size => size)
             .OrderByDescending(same => same.Value).ThenBy(same => same.Key).Select(same => same.Key)];
         if (sizes is not [var (height, width), ..])
         {
-            // Describe reports that no image is readable.
             return [];
         }
 
-        bool isKept = sizes.Length == 1 && plan.Run.Model is { IsKnownToSites: true } or { From: not null };
-        double scale = isKept ? 1 : Math.Min(1, (double)SideMax / Math.Max(height, width));
-        return [$"data.pictures.size=[{Math.Max(1, Math.Round(height * scale))}, {Math.Max(1, Math.Round(width * scale))}]"];
+        double scale = sizes.Length == 1 && keepsSingleSize ? 1 : Math.Min(1, (double)SideMax / Math.Max(height, width));
+        return [(int)Math.Max(1, Math.Round(height * scale)), (int)Math.Max(1, Math.Round(width * scale))];
     }
 
     public static string Explain(PictureShape shape) => $"Images are read as {shape} (channels, height, width). To change that, "

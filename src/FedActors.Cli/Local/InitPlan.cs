@@ -94,26 +94,30 @@ internal sealed class InitPlan
     public string NodeText(InitSite site, string kit) =>
         (!UsesSiteData ? "" : $"\n# This site's {(HasImages ? "image folder" : "table")}. "
             + "`fedactors data show FILE` shows how it is read.\n"
-            + DataText(site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable))
+            + DataText(site, site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable, NodesIncludeRun))
         + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "
         + "rows.\n# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all "
         + "rules.\n# node.policy.approval = manual\n"
         + "# Masked analyses count those rows over all sites, which trusts the seed node. \"site\" counts them here.\n"
         + "node.policy.cell-min-scope = all-sites\n"
-        + HoconText.Lines(NodeSettings)
+        + HoconText.Lines([.. site.Settings, .. NodeSettings])
         + "# Runs may compute their own conditions and derived columns, unless these single out a few rows.\n"
         + "node.policy.permissions += expressions\n";
 
     /// <summary>Returns a site's data settings and policy as its node will read them.</summary>
-    public NodeOptions NodeOf(InitSite site) => NodeReader.Read(ConfigurationLoader.Parse(
-        $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
-            + DataText(HoconText.Quoted(site.File ?? DefaultTable)),
-        "node.conf", NodeSettings));
+    public NodeOptions NodeOf(InitSite site) => ReadNode(site, NodeSettings, NodesIncludeRun);
+
+    /// <inheritdoc cref="NodeOf"/>
+    public static NodeOptions ReadNode(InitSite site, IEnumerable<string> settings, bool includesRun = false) =>
+        NodeReader.Read(ConfigurationLoader.Parse(
+            $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
+                + DataText(site, HoconText.Quoted(site.File ?? DefaultTable), includesRun),
+            "node.conf", [.. site.Settings, .. settings]));
 
     /// <summary>Returns a node's data settings, given the quoted path of its table or image folder.</summary>
-    private string DataText(string path) =>
-        $"data {{ source = {(HasImages ? "pictures, pictures.directory" : "csv, csv.file")} = {path}"
-        + $"{(NodesIncludeRun ? ", centres = 1" : "")} }}\n";
+    private static string DataText(InitSite site, string path, bool includesRun) =>
+        $"data {{ source = {(site.HasImages ? "pictures, pictures.directory" : "csv, csv.file")} = {path}"
+        + $"{(includesRun ? ", centres = 1" : "")} }}\n";
 
     private ConfigSection Parse(string[] defaults) => ConfigurationLoader.Parse(
         HoconText.Lines(defaults)
@@ -141,7 +145,7 @@ internal sealed class InitPlan
                 + "SITE=FILE.");
         }
 
-        if (HasImages && (isStudy || stated.HasValue("data.label")))
+        if (HasImages && ((isStudy && stated.String("model.kind", "") != "cnn") || stated.HasValue("data.label")))
         {
             throw new UsageException("analyses, trees and data.label need tables, but the sites have image folders. Use --model "
                 + "cnn, or give the tables as SITE=FILE.");

@@ -7,6 +7,9 @@ internal sealed record InitSite(string Name, string? File)
     /// <summary>Whether the path is read as images. A folder of Parquet parts is a table.</summary>
     public bool HasImages { get; } = Directory.Exists(File) && !ParquetFolder.Is(File);
 
+    /// <summary>Settings of this site's node alone, as <c>path=value</c>.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
     /// <summary>Parses arguments of the form <c>NAME</c> or <c>NAME=FILE</c>.</summary>
     /// <exception cref="UsageException">A name is invalid or repeated, or a file is missing or repeated.</exception>
     public static IReadOnlyList<InitSite> ParseAll(IEnumerable<string> arguments)

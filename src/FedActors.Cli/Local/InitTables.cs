@@ -1,5 +1,3 @@
-using FedActors.Analyses.Privacy;
-
 namespace FedActors.Cli.Local;
 
 /// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
@@ -18,16 +16,14 @@ internal static class InitTables
 
         NodeOptions node = plan.NodeOf(site);
         AnalysisNeeds? needs = plan.Run.Study is { } study ? StudyNeeds.Of(study, plan.Run.Methods) : null;
-        if (needs is not null && plan.Run.PersonPrivacy is null)
+        if (needs is not null)
         {
             RequirePermissions(plan, needs, node.Rules);
         }
 
         try
         {
-            return site.File is null ? null
-                : plan.Run.PrivateStudy() is { } declared ? CountRows(declared, node.Federation.Data)
-                : CountRows(plan.Run, needs, node.Federation.Data, node.Rules);
+            return site.File is null ? null : CountRows(plan.Run, needs, node.Federation.Data, node.Rules);
         }
         catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
         {
@@ -51,6 +47,17 @@ internal static class InitTables
         return schema with { Label = SiteTable.LabelOf(schema.Label, rows, node.Rules.CellMin) };
     }
 
+    /// <exception cref="UsageException">The label seems to be a measurement, but the run does not say so.</exception>
+    public static void RequireKindOfLabel(DataRequest request, Table table, DataOptions data)
+    {
+        if (request.Regression is null && table.Options is { IsRegression: false, Label: { } label }
+            && DataShowCommand.IsMeasured(table.Profile.Find(label)))
+        {
+            throw new UsageException($"{data.Csv.File}: the label {label} has many distinct numeric values. Add --regression to "
+                + "predict a number, or --set data.regression=false to treat each value as a class.");
+        }
+    }
+
     /// <summary>
     /// Rejects a run that every site would decline for lack of a permission. Permissions are never granted automatically; the
     /// user must grant them.
@@ -72,14 +79,6 @@ internal static class InitTables
         }
     }
 
-    private static long CountRows(PrivateStudy study, DataOptions data)
-    {
-        using SiteRows rows = SiteRows.OpenForStudy(PrivateTable.Source(data), DataRequest.None, []);
-        var table = PrivateTable.Read(rows.Table, study);
-        ErrorLine.Warn(table.HasDoubts ? [$"{data.Csv.File}: {table.Note}"] : []);
-        return table.People.Sum(person => person.Length);
-    }
-
     private static long CountRows(FederationOptions run, AnalysisNeeds? needs, DataOptions data, DataSetRules rules)
     {
         DataRequest request = run.Data.RequestForSites;
@@ -87,13 +86,7 @@ internal static class InitTables
             : SiteRows.OpenForStudy(
                 data.WithFactors(StudyNeeds.Factors(run.Study!, needs)), request, needs.Columns, needs.UsesFeatures);
         ErrorLine.Warn(rows.Table.Profile.EncodingNote is { } encoding ? [$"{data.Csv.File}: {encoding}."] : []);
-        if (request.Regression is null && rows.Table.Options is { IsRegression: false, Label: { } label }
-            && DataShowCommand.IsMeasured(rows.Table.Profile.Find(label)))
-        {
-            throw new UsageException($"{data.Csv.File}: the label {label} has many distinct numeric values. Add --regression to "
-                + "predict a number, or --set data.regression=false to treat each value as a class.");
-        }
-
+        RequireKindOfLabel(request, rows.Table, data);
         ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
         ErrorLine.Warn(rows.OverlapWarning is { } overlap ? [$"{data.Csv.File}: {overlap}."] : []);
         if (needs is null)

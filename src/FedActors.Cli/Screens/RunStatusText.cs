@@ -30,8 +30,9 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         string rounds = Figures.Count(run.Committed, "round");
         if (run.TreesMax is { } count)
         {
+            string unit = run.CountsSteps ? "steps" : "trees";
             return string.Join(
-                ", ", [count == 0 ? rounds : $"{run.Trees} of {count} trees in {rounds}", .. DescribeTreeScores()]);
+                ", ", [count == 0 ? rounds : $"{run.Trees} of {count} {unit} in {rounds}", .. DescribeTreeScores()]);
         }
 
         string cohort = run.Sites is { } names ? $" with {string.Join(", ", names)}" : "";

@@ -40,6 +40,19 @@ public sealed record Job
     /// <summary>Whether updates are masked, so that the seed node sees only their sum. That needs three sites.</summary>
     public bool Masked { get; init; }
 
+    /// <summary>
+    /// The budget of differential privacy for each person; null for none. The run derives its noise and training, but the
+    /// names of the columns and categories must be public.
+    /// </summary>
+    /// <example>
+    /// <code>
+    /// Job job = (Job.Classify("Died") with { Epsilon = 3 })
+    ///     .With("person-privacy.numbers", new[] { "Age", "Weight" })
+    ///     .With("person-privacy.levels.Died", new[] { "false", "true" });
+    /// </code>
+    /// </example>
+    public double? Epsilon { get; init; }
+
     internal RunJob Definition { get; init; }
 
     /// <summary>Whether the sites must have image folders.</summary>

@@ -48,7 +48,7 @@ internal static class RunJobs
         }
 
         string[] all = [.. settings, .. typed, .. job.Settings];
-        return definition with { IsMasked = job.Masked, Overrides = new() { Settings = all } };
+        return definition with { IsMasked = job.Masked, Epsilon = job.Epsilon, Overrides = new() { Settings = all } };
     }
 
     /// <summary>Returns all that a job states, as <c>path=value</c>, without the defaults and what is in its file.</summary>

@@ -61,6 +61,9 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
         var request = new SiteRequest(site.Federation, run, run.Data.Set ?? SiteRequest.DefaultDataSet, 1, SiteMetrics.None)
         {
             Columns = [.. study.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)],
+            Guarantee = run.Sites is { Count: > 0 } sites
+                ? study.StateGuarantee(sites, run.Protection.IsMasked, options.Rules, options.Federation.Data)
+                : null,
         };
         var cost = new PaidRun(
             run.Run, study.Subject, study.Privacy.Epsilon, study.Privacy.Delta, run.Protection.IsMasked, isOffer)
@@ -102,19 +105,16 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
     private PrivateTable? Read(NodeOptions options, PrivateStudy study, out RunRefusal? refusal)
     {
-        if ((site.HasTrainer && options.State == site.Options.State) || !RunData.FollowsSchema(options)
-            || !options.Federation.Data.IsTable)
+        if ((site.HasTrainer && options.State == site.Options.State) || !RunData.FollowsSchema(options))
         {
-            refusal = Refuse(DeclineCause.Misfit, "analyses require the site's data to be its own table");
+            refusal = Refuse(DeclineCause.Misfit, "private runs require the site's data to be its own table or image folder");
             return null;
         }
 
-        // Nothing of the run reaches the reader, so no run can choose what makes it fail.
-        using SiteRows rows = SiteRows.OpenForStudy(PrivateTable.Source(options.Federation.Data), DataRequest.None, []);
         try
         {
             refusal = null;
-            return PrivateTable.Read(rows.Table, study);
+            return study.ReadSite(options.Federation.Data);
         }
         catch (DataRequestException error) when (error.Problem == DataProblem.NoColumn)
         {

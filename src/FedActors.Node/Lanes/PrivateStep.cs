@@ -29,7 +29,7 @@ internal static class PrivateStep
             return null;
         }
 
-        bool isLong = description.Study!.TrainsTrees;
+        bool isLong = description.Study!.TrainsModel;
         var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query, with noise", description.Protection.IsMasked)
         {
             IsHistogram = isLong,

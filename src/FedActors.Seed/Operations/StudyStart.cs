@@ -117,7 +117,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         }
 
         string export =
-            run.Study.TrainsModel ? $" `{new NextStep.ExportModel().Render(run.Name)}` saves the trees grown so far." : "";
+            run.Study.TrainsModel ? $" `{new NextStep.ExportModel().Render(run.Name)}` saves the model so far." : "";
         return $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would "
             + $"reveal the contribution of {string.Join(" and ", without)}. Each of them must add \"changed-sites\" to "
             + $"node.policy.permissions and restart its node.{export}";

@@ -299,7 +299,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                     run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null)
                 {
                     IsFailing = run.IsFailing, IsStudy = run.IsStudy, Purpose = run.Purpose,
-                    Trees = run.Trees, TreesMax = run.TreesMax, Partial = run.Partial,
+                    Trees = run.Trees, TreesMax = run.TreesMax, CountsSteps = run.CountsSteps, Partial = run.Partial,
                 },
             Runs = ActiveRuns(look),
             Spent = shown.Spending?.Most(look.Members.Where(member => member.Client == who.Client?.Value)),

@@ -10,6 +10,7 @@ internal static class StoredEnds
     public static string DescribeEnd(StudyPlan plan) => plan switch
     {
         { TrainsTrees: true } => GrownDetail,
+        { TrainsModel: true, Privacy: not null } => "the private model has been trained",
         { TrainsModel: true } => "the best candidate has been trained",
         _ => ComputedDetail,
     };

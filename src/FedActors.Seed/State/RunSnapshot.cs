@@ -43,6 +43,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             Members = Activity.End is null ? Members : null,
             Trees = Iteration?.Iteration,
             TreesMax = Iteration?.IterationsMax,
+            CountsSteps = Iteration?.CountsSteps == true,
             TrialLosses = Iteration?.ValidationLosses,
             Purpose = Activity.OpenRound?.Query?.Purpose,
             Sites = Cluster.Cohort,

@@ -53,9 +53,9 @@ internal static class DataSetSettings
         .Set("require-project", Flag, o => o.RequiresProject,
             "Whether the site declines every run not signed by a researcher of an approved project. Like approval, this setting "
             + "does not enable the policy. See docs/protect/projects.md.")
-        .Set("colluders", Whole(), o => o.Colluders,
+        .Set("colluders", PersonPrivacySettings.Colluders, o => o.Colluders,
             "How many other sites may collude with the seed node without weakening person-privacy. Each of k masked sites adds "
-                + "1 / (k - colluders) of the noise variance. With k - 1 or more, or without masks, each adds all of it. "
+                + "1 / (k - colluders) of the noise variance. With all, or without masks, each adds all of it. "
                 + "This setting does not enable the policy.")
         .Set("sites-per-person", Whole(1, PersonPrivacy.CountMax), o => o.SitesPerPerson,
             "At how many sites one of this site's people may have rows. The site declines a run whose "

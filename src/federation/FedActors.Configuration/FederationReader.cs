@@ -99,7 +99,7 @@ internal static class FederationReader
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
         options = options with { Run = TimeoutSettings.Read(root, options.Run) };
         options = OwnMethods.Resolve(root, options, isOpen: isNode || usual.Strategy.Catalogue.IsOpen);
-        bool isStudy = (options.Study is not null || options.Model.IsOfStudy) && !isNode;
+        bool isStudy = (options.Study is not null || options.Model.IsOfStudy || options.PersonPrivacy is not null) && !isNode;
         SettingRules rules = shared ?? new();
         new FileRules(rules, root, options, isNode).AddStated(isStudy);
         if (isStudy)

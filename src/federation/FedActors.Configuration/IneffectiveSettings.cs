@@ -28,7 +28,11 @@ internal static class IneffectiveSettings
     {
         // A simulated folder's run file is also that of a seed node.
         var use = new SettingUse(options.ReadsSiteData ? place | SettingPlace.Seed : place, options, root);
-        return [.. Find([.. OfRun, .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root, _ => use)];
+        return
+        [
+            .. place.HasFlag(SettingPlace.Store) ? [] : PrivacyReview.Check(root, options),
+            .. Find([.. OfRun, .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root, _ => use),
+        ];
     }
 
     /// <summary>

@@ -30,6 +30,32 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
         person-privacy { epsilon = 1, bounds.time = [0, 20], levels { died = [0, 1], arm = [a, b] } }
         """, colluders);
 
+    /// <summary>A model of <see cref="Patients"/>, whose sites trust no other.</summary>
+    public static PrivateTrial Model(string kind, double epsilon, string more = "") => new(FormattableString.Invariant($$"""
+        model.kind = {{kind}}, data { label = y, test-share = 0.2 }
+        person-privacy { epsilon = {{epsilon}}, numbers = [age, sodium, cost], levels { y = [no, yes], ward = [a, b, c] } }
+        {{more}}
+        """), colluders: 3);
+
+    /// <summary>Draws y, age, a narrow sodium, a skewed cost, ward, and the number that selects test rows.</summary>
+    /// <param name="strength">The factor of all effects; 0 for a label that nothing predicts.</param>
+    public static double[][] Patients(int people, int seed, double strength = 1)
+    {
+        var random = new SeededRandom((ulong)seed, 0, 0, RandomPurpose.DataGeneration);
+        return [.. Enumerable.Range(0, people).Select(_ =>
+        {
+            (double age, double sodium, double cost) = (random.NextGaussian(), random.NextGaussian(), random.NextExponential(1));
+            int ward = random.NextInt(3);
+            double margin = (strength * (age - (0.8 * sodium) + (0.5 * (cost - 1)) + (0.5 * (ward - 1)))) - 0.8;
+            return new[]
+            {
+                random.NextBool(1 / (1 + Math.Exp(-margin))) ? 1 : 0, 60 + (15 * age),
+                random.NextBool(0.05) ? double.NaN : 140 + (3 * sodium),
+                4000 * cost, random.NextBool(0.05) ? double.NaN : ward, random.NextDouble(),
+            };
+        })];
+    }
+
     /// <summary>Draws times with a hazard of 0.08 in both arms, censored at whole times.</summary>
     public static double[][] Lifetimes(int people, int seed)
     {
@@ -65,18 +91,23 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
     }
 
     /// <param name="rows">The values in the order of the study's columns. Trees need a last value that selects test rows.</param>
-    public (PrivateSource Source, PrivateAnswerer[] Sites) Prepare(double[][] rows, int seed)
+    /// <param name="answered">Receives the layouts of the first site's answers.</param>
+    public (PrivateSource Source, PrivateAnswerer[] Sites) Prepare(
+        double[][] rows, int seed, Action<IReadOnlyList<NoisyLayout>>? answered = null)
     {
         Study agreed = Agreed;
         return (new(Study, agreed), [.. Sites.Select((_, site) => new PrivateAnswerer(
             Study, agreed, new([.. rows.Where((_, row) => row % Sites.Length == site).Select(row => new[] { row })]),
-            new SeededSecrets((ulong)seed, 0, site), _ => AnswerBook.InMemory()))]);
+            new SeededSecrets((ulong)seed, 0, site), _ => AnswerBook.InMemory())
+        {
+            Answered = site == 0 && answered is not null ? (parts, _) => answered(parts) : null,
+        })]);
     }
 
     /// <inheritdoc cref="Prepare"/>
-    public StudyResult Run(double[][] rows, int seed)
+    public StudyResult Run(double[][] rows, int seed, Action<IReadOnlyList<NoisyLayout>>? answered = null)
     {
-        (PrivateSource source, PrivateAnswerer[] sites) = Prepare(rows, seed);
+        (PrivateSource source, PrivateAnswerer[] sites) = Prepare(rows, seed, answered);
         return Lead(source, query => sites.Select(site => site.Answer(query, CancellationToken.None)));
     }
 

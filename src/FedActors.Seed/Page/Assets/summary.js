@@ -126,7 +126,7 @@ function* roundFacts() {
   if (treesMax) {
     const estimate = data.run.trialLosses ? 'validation rows choose the number'
       : trees > 2 && isRunning ? `about ${duration(mean * committed / trees * (treesMax - trees))} left` : '';
-    yield ['Trees', `${grouped(trees)} of ${grouped(treesMax)}`, estimate];
+    yield [data.run.countsSteps ? 'Steps' : 'Trees', `${grouped(trees)} of ${grouped(treesMax)}`, estimate];
   }
   const unless = data.pacing?.mayEndEarly ? ', unless the model stops improving' : '';
   yield ['Rounds', roundsOf(data.run), isRunning && left > 0 ? `about ${duration(mean * left)} left${unless}` : ''];

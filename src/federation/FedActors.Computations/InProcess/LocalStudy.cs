@@ -28,8 +28,12 @@ internal sealed class LocalStudy
         {
             Study = regionOf is not null ? throw new AgreementException("person-privacy does not support regions. Remove them.")
                 : run.For([.. _sites.Select(each => each.Site)], options.Run.Encryption is not null,
-                    run.Privacy.Colluders ?? PersonPrivacy.ColludersDefault);
-            Study = Study with { Privacy = Study.Privacy! with { HasGroups = options.Data.Csv.Table.Group is not null } };
+                    options.Rehearsed.Select(site => site.Rules.Colluders)
+                        .DefaultIfEmpty(run.Privacy.Colluders ?? PersonPrivacy.ColludersDefault).Max());
+            bool hasGroups = options.ReadsSiteData
+                ? options.Rehearsed.All(site => site.Own.Data.Csv.Table.Group is not null)
+                : options.Data.Csv.Table.Group is not null;
+            Study = Study with { Privacy = Study.Privacy! with { HasGroups = hasGroups } };
             Source = new PrivateSource(run, Study with { Observe = report => Observe?.Invoke(report) });
             _private = [.. people!.Select(
                 table => new PrivateAnswerer(run, Study, table, SystemRandomness.Instance, _ => AnswerBook.InMemory()))];

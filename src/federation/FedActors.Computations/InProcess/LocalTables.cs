@@ -28,6 +28,11 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             return Read(options, needs, count, directory, opened: null);
         }
 
+        if (study.Pictures is not null)
+        {
+            return ReadImages(options, study);
+        }
+
         List<PrivateTable> files = [];
         DataOptions data = PrivateTable.Source(options.Data) with { Request = DataRequest.None };
         RehearsedSite[] sites = [.. options.Rehearsed
@@ -38,6 +43,18 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         {
             People = files is [var all] ? [.. read.Sites.Select(site => all.Only(site.Table.Lines.ToHashSet()))] : files,
             Notes = [.. files.Select(file => $"not private: {file.Note}")],
+        };
+    }
+
+    private static LocalTables ReadImages(FederationOptions options, PrivateStudy study)
+    {
+        RehearsedSite[] sites = [.. options.Rehearsed.OrderBy(site => site.Name, StringComparer.Ordinal)];
+        PrivateTable[] images = Array.ConvertAll(sites, site => study.ReadSite(site.Own.Data));
+        return new LocalTables(
+            [.. sites.Zip(images, (site, own) => (site.Name, StudyTable.WithoutColumns(own.People.Count)))],
+            [.. images.Select(own => $"not private: {own.Note}")])
+        {
+            People = images,
         };
     }
 

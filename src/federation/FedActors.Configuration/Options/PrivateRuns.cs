@@ -11,6 +11,33 @@ internal static class PrivateRuns
         options.Study is not { Privacy: not null } plan ? null
         : new(plan, options.Data.IsTable ? options.Data.Request : options.Data.RequestForSites, options.Methods);
 
+    /// <summary>Reads a site's table or images. Nothing of the run reaches the reader, so no run can make it fail.</summary>
+    /// <exception cref="DataRequestException">The site lacks a column, or has another kind of data.</exception>
+    public static PrivateTable ReadSite(this PrivateStudy study, DataOptions data)
+    {
+        if (study.Pictures is not null && data is { Source: DataSource.Pictures, Pictures.Directory: { } directory })
+        {
+            return PrivateImages.Read(directory, data.Pictures, study);
+        }
+
+        if (study.Pictures is not null || !data.IsTable)
+        {
+            string problem = $"the run needs {(study.Pictures is null ? "a table" : "an image folder")} at each site.";
+            throw new DataRequestException("data.source", problem, problem) { Problem = DataProblem.NoColumn };
+        }
+
+        using SiteRows rows = SiteRows.OpenForStudy(PrivateTable.Source(data), DataRequest.None, []);
+        return PrivateTable.Read(rows.Table, study);
+    }
+
+    /// <summary>Returns the statement of what a site with these rules and data can rely on.</summary>
+    public static string StateGuarantee(
+        this PrivateStudy study, IReadOnlyList<string> sites, bool isMasked, DataSetRules rules, DataOptions data)
+    {
+        StudyGuarantee guarantee = study.For(sites, isMasked, rules.Colluders).Privacy!;
+        return (guarantee with { HasGroups = data.Csv.Table.Group is not null }).Describe(sites.Count);
+    }
+
     public static IStudySource QueriesFor(this FederationOptions options, Study study, byte[]? checkpoint = null) =>
         options.PrivateStudy() is { } run ? new PrivateSource(run, study) : options.SourceFor(study, checkpoint);
 }

@@ -6,9 +6,11 @@ internal sealed partial class FileRules
     public void AddStudy()
     {
         StudyPlan? plan = options.Study;
-        string needs = plan is null ? "trees need" : "an analysis needs";
+        bool isPrivateModel = plan is null && options.PersonPrivacy is not null && Model.Kind != ModelKind.Trees;
+        string work = plan is null ? "trees" : "analyses", needs = plan is null ? "trees need" : "an analysis needs";
+        (work, needs) = isPrivateModel ? ("a run with person-privacy", "a private model needs") : (work, needs);
         string exact = $"{needs} the exact sum of all sites' answers to each query";
-        string noise = $"this kind of differential privacy does not apply to {(plan is null ? "trees" : "analyses")}. Replace it "
+        string noise = $"this kind of differential privacy does not apply to {work}. Replace it "
             + "with person-privacy { epsilon = 1 }, which bounds the influence of each person.";
         bool namesColumns = Data.Request.Columns is [_, ..] && plan is not null
             && plan.Analyses.All(each => options.Methods.Find(each.Kind) is not null)
@@ -44,19 +46,42 @@ internal sealed partial class FileRules
             .Refuse("validation without a predictive model", options.Validation is not null && fitsNothing,
                 "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this section.");
         AddCommon(hasModel: plan is null);
-        AddTrees(plan is null && Model.Kind != ModelKind.Auto);
-        AddContest();
+        AddTrees(plan is null && Model.Kind == ModelKind.Trees);
+        AddContest(Model.Kind == ModelKind.Auto && !isPrivateModel);
+        AddPrivateModel(isPrivateModel);
     }
 
-    private void AddContest()
+    private void AddPrivateModel(bool applies)
+    {
+        bool plansFeatures = Model.Auto is not { Horizon: null, Series: null, Known: [], Candidates.Count: 2 };
+        rules.With("Models with person-privacy", applies)
+            .Refuse("model.kind that cannot be protected", !PrivateModelRun.Protects(Model.Kind),
+                $"found {SettingType.Kebab(Model.Kind)}, which person-privacy cannot protect. Use auto, softmax, logistic, "
+                + "linear, mlp, trees or cnn. For a TorchSharp module, set training.example-privacy instead.")
+            .Refuse("model.kind = cnn with a table",
+            Model.Kind == ModelKind.Cnn && (Data.IsTable || Data.Request.Label is not null),
+                "found cnn, which needs an image folder at each site.")
+            .Refuse("model.kind = auto with a horizon, series or candidates", plansFeatures,
+                "a private run chooses its model by a rule, and cannot forecast. Remove model.horizon, model.series, model.known "
+                + "and model.candidates.")
+            .Refuse("model.from", Model.From is not null,
+            "a private model cannot start from an earlier one. Remove this setting.")
+            .Refuse("validation", options.Validation is not null,
+                "cross-validation would spend the budget once for each fold. Remove this section.")
+            .Refuse("data.schema", Data.Schema is not null,
+                "a private model takes its columns from person-privacy.numbers and person-privacy.levels. Remove this setting.")
+            .Refuse("run.rounds = 0", Run.RoundsMax == 0,
+                "found 0, which evaluates a model without training. Score the model on a table with fedactors predict.");
+    }
+
+    private void AddContest(bool applies)
     {
         const string Instead = "Remove this setting, or set model.kind = trees.";
-        rules.With("model.kind = auto", Model.Kind == ModelKind.Auto)
+        rules.With("model.kind = auto", applies)
             .Refuse("data.schema", Data.Schema is not null,
                 "model.kind = auto plans its own features. Select the columns with data.columns.")
             .Refuse("model.from", Model.From is not null, $"model.kind = auto cannot start from an earlier model. {Instead}")
             .Refuse("validation", options.Validation is not null, $"model.kind = auto draws its own folds. {Instead}")
-            .Refuse("person-privacy", options.PersonPrivacy is not null, $"model.kind = auto adds no noise. {Instead}")
             .Refuse("run.rounds = 0", Run.RoundsMax == 0,
                 "found 0, which evaluates a model without training. Score the model on a table with fedactors predict.");
     }

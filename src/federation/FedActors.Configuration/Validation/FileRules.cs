@@ -35,9 +35,6 @@ internal sealed partial class FileRules(SettingRules rules, ConfigSection root, 
                 $"found {Run.UploadsMin}, more than the cohort of {Run.CohortSize}, so no round could be committed; expected 1 "
                 + $"to {Run.CohortSize}.");
         rules.With(Training, !isNode && !isStudy)
-            .Refuse("person-privacy", options.PersonPrivacy is not null,
-                "this section applies only to analyses and trees. To train another model privately, set "
-                + "training.example-privacy.")
             .Refuse("data.csv.files", Data.Csv.Files.Count > 0,
                 "this setting applies only to analyses and trees. For other models, concatenate the files and partition them "
                 + "with data.csv.key.");

@@ -19,7 +19,13 @@ internal static class StudyRun
         "run.time-budget", "run.started-by", "run.wait-max",
     ];
 
-    public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TreeSettings.AreIn(root);
+    public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TrainsModel(root);
+
+    /// <summary>
+    /// Whether the run trains a model from sums over a fixed set of sites: trees, a contest, or a private model.
+    /// </summary>
+    public static bool TrainsModel(ConfigSection root) =>
+        TreeSettings.AreIn(root) || (root.HasValue($"{PersonPrivacy.Name}.epsilon") && !StudySettings.AreIn(root));
 
     /// <summary>
     /// Returns the defaults. The sites are assumed to hold the data, unless the run is a single-process run whose file names
@@ -32,17 +38,17 @@ internal static class StudyRun
         bool hasKey = root.HasValue("data.csv.key") || root.HasValue("data.sql.key");
         return usual with
         {
-            Name = TreeSettings.AreIn(root) ? SettingType.Kebab(root.Choice("model.kind", ModelKind.Trees)) : "study",
+            Name = TrainsModel(root) ? SettingType.Kebab(root.Choice("model.kind", ModelKind.Softmax)) : "study",
 
             // Receipts are off by default for boosted trees, because training takes hundreds of rounds and a site stores each
             // receipt as a separate file.
-            Run = TreeSettings.AreIn(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
+            Run = TrainsModel(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
             Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
             Data = usual.Data with
             {
                 Source = !isLocal ? DataSource.Declared : hasFile ? DataSource.Csv
                     : root.HasValue("data.sql.query") ? DataSource.Sql : DataSource.Declared,
-                RunMayNameLabel = !TreeSettings.AreIn(root),
+                RunMayNameLabel = !TrainsModel(root),
             },
         };
     }
@@ -52,6 +58,11 @@ internal static class StudyRun
     public static FederationOptions Of(ConfigSection root, FederationOptions options)
     {
         FederationOptions study = WithoutTraining(root, options);
+        if (options is { PersonPrivacy: not null, Study: null, Model.Kind: not ModelKind.Trees })
+        {
+            return PersonPrivacySettings.Apply(root, PrivateModelRun.Of(root, options, study));
+        }
+
         if (options.Model.Kind == ModelKind.Auto)
         {
             return ContestRun.Of(root, options, study);
@@ -129,7 +140,12 @@ internal static class StudyRun
 
         if (plan.TrainsModel)
         {
-            return plan.TrainsTrees ? TreeRun.WhyIgnored(path, plan) : ContestRun.WhyIgnored(path);
+            return plan.Analyses[0].Kind switch
+            {
+                StudyPlan.TreesKind => TreeRun.WhyIgnored(path, plan),
+                StudyPlan.AutoKind => ContestRun.WhyIgnored(path),
+                _ => PrivateModelRun.WhyIgnored(path),
+            };
         }
 
         return "has no effect in an analysis run, which " + (

@@ -6,7 +6,8 @@ internal static class IterationText
     private static readonly string[] Shown = ["loss", "accuracy", "auc", "r2"];
 
     /// <summary>Returns a line such as "tree 12 of 100  test loss 0.431  test accuracy 0.85".</summary>
-    public static string Of(IterationReport report) => $"tree {report.Iteration} of {report.IterationsMax}{Metrics(report)}";
+    public static string Of(IterationReport report) =>
+        $"{(report.CountsSteps ? "step" : "tree")} {report.Iteration} of {report.IterationsMax}{Metrics(report)}";
 
     /// <summary>Returns the main metrics, each preceded by two spaces; empty if there are none.</summary>
     public static string Metrics(IterationReport? report) => report is null ? ""

@@ -10,6 +10,9 @@ namespace FedActors.Reports.Studies;
 internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, HeldOutScores? Test,
     ValidationResult[] Validation)
 {
+    /// <inheritdoc cref="IterationReport.CountsSteps"/>
+    public bool CountsSteps { get; init; }
+
     /// <summary>Returns the summary, or null if the run did not train trees.</summary>
     public static TreeSummary? Of(StudyResult result)
     {
@@ -19,7 +22,10 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
         }
 
         ILookup<bool, ValidationResult> schemes = (trees.Validation ?? []).ToLookup(each => each.Scheme == TreeResult.TestScheme);
-        return new(StudyModels.Find(result)!.Digest, training, schemes[true].FirstOrDefault()?.All, [.. schemes[false]]);
+        return new(StudyModels.Find(result)!.Digest, training, schemes[true].FirstOrDefault()?.All, [.. schemes[false]])
+        {
+            CountsSteps = trees.Kind == StudyPlan.PrivateModelKind,
+        };
     }
 
     /// <inheritdoc cref="Of(StudyResult)"/>
@@ -28,10 +34,10 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
 
     /// <summary>Returns the report of the last boosting iteration that is included in the final model.</summary>
     public IterationReport Final(int iterationsMax) =>
-        new(Training.Kept, Training.Contest is null ? Training.Choice?.Trees ?? iterationsMax : Training.Kept,
+        new(Training.Kept, Training.Contest is null && !CountsSteps ? Training.Choice?.Trees ?? iterationsMax : Training.Kept,
             Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? [])
         {
-            ValidationLosses = Training.Choice?.Losses,
+            ValidationLosses = Training.Choice?.Losses, CountsSteps = CountsSteps,
         };
 
     public BestRound? Best => Training.BestBy is { } by ? new(by, Training.Kept, $"{Model}", ValueOf(by)!.Value) : null;

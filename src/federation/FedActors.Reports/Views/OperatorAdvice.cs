@@ -92,7 +92,7 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
         string effect = facts.Record!.Kind switch
         {
             RunKind.Training => "ends the run now, with its best model as a partial result",
-            RunKind.Trees => "ends the run now, with the trees grown so far as a partial result",
+            RunKind.Trees => "ends the run now, with the model so far as a partial result",
             _ => "ends the run now, without a result",
         };
         if (cluster.Cohort is { } cohort && FewerSites.CanRestart(absent.Count, cohort.Count, Options))

@@ -7,7 +7,7 @@ namespace FedActors.Learning.Models;
 /// </summary>
 internal sealed record ModelCard
 {
-    private const string CodeNote = "code", PartialNote = "partial", SettingsNote = "fedactors.settings";
+    private const string CodeNote = "code", PartialNote = "partial", PrivacyNote = "privacy", SettingsNote = "fedactors.settings";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
 
     public string? RunId { get; init; }
@@ -17,8 +17,11 @@ internal sealed record ModelCard
     /// <summary>The digest of the code that trained the model; null if the run named none.</summary>
     public string? Code { get; init; }
 
-    /// <summary>Why the run was cut short: wait-expired or unmaskings-spent. Null if the model is no partial result.</summary>
+    /// <summary>Why or where the run was cut short, such as wait-expired. Null if the model is no partial result.</summary>
     public string? Partial { get; init; }
+
+    /// <summary>The statement of the model's differential privacy; null if it has none.</summary>
+    public string? Privacy { get; init; }
 
     /// <summary>
     /// The run's <c>model.settings</c> as a JSON object. Null for a built-in model, and in the files of earlier releases.
@@ -41,6 +44,7 @@ internal sealed record ModelCard
             (RoundNote, Round?.ToString(CultureInfo.InvariantCulture)),
             (CodeNote, Code),
             (PartialNote, Partial),
+            (PrivacyNote, Privacy),
             (SettingsNote, Settings),
             (ArchitectureNote, Architecture?.ToJson()),
             (SchemaNote, Schema is null ? null : SchemaJson.Write(Schema)),
@@ -56,6 +60,7 @@ internal sealed record ModelCard
         RunId = notes.GetValueOrDefault(RunNote),
         Code = notes.GetValueOrDefault(CodeNote),
         Partial = notes.GetValueOrDefault(PartialNote),
+        Privacy = notes.GetValueOrDefault(PrivacyNote),
         Settings = notes.TryGetValue(SettingsNote, out string? settings) ? RequireObject(settings, source) : null,
         Round = int.TryParse(notes.GetValueOrDefault(RoundNote), CultureInfo.InvariantCulture, out int round) ? round : null,
         Architecture = notes.TryGetValue(ArchitectureNote, out string? architecture) ? ModelArchitecture.Read(architecture, source) : null,

@@ -7,19 +7,24 @@ internal static class PermissionNotice
     /// <param name="known">The number of sites, unless the run lists them.</param>
     public static IEnumerable<string> DescribeRun(FederationOptions run, int known)
     {
-        if (run is not { Study: { } study, PersonPrivacy: null })
+        if (run.Study is not { } study)
         {
-            yield break;
+            return [];
         }
 
         int sites = run.Run.Sites is [] ? Math.Max(known, run.Run.MembersMin) : run.Run.Sites.Count;
+        if (run.PersonPrivacy is not null)
+        {
+            return PrivateJob.DescribeNeeds(run, sites);
+        }
+
         bool isMasked = run.ForStudyOf(sites).Run.Encryption is not null;
         SitePermissions needed = StudyPolicy.Required(StudyNeeds.Of(study, run.Methods), isMasked);
-        if (PermissionNames.Of(needed) is not [])
-        {
-            yield return $"Each site must have granted {PermissionNames.Explain(needed)}, or it will decline this run. A site "
-                + $"grants that by restarting its node with {FormatOption(needed)}, listing any earlier permissions too.";
-        }
+        return PermissionNames.Of(needed) is [] ? [] :
+        [
+            $"Each site must have granted {PermissionNames.Explain(needed)}, or it will decline this run. A site "
+                + $"grants that by restarting its node with {FormatOption(needed)}, listing any earlier permissions too.",
+        ];
     }
 
     /// <summary>Says whether the seed node sees single updates, if the run has any.</summary>

@@ -39,12 +39,20 @@ internal sealed record RunJob
     /// <summary>Whether the run uses secure aggregation, whatever its file says.</summary>
     public bool IsMasked { get; init; }
 
+    /// <summary>The budget of differential privacy for each person; null for none.</summary>
+    public double? Epsilon { get; init; }
+
     /// <summary>Changes to the settings that follow from the other members.</summary>
     public ScenarioOverrides Overrides { get; init; } = new();
 
-    /// <summary>Returns <see cref="Overrides"/>, preceded by the setting for <see cref="IsMasked"/>.</summary>
-    public ScenarioOverrides CollectOverrides() =>
-        IsMasked ? Overrides with { Settings = ["aggregation.encryption=secagg-plus", .. Overrides.Settings] } : Overrides;
+    /// <summary>
+    /// Returns <see cref="Overrides"/>, preceded by the settings for <see cref="IsMasked"/> and <see cref="Epsilon"/>.
+    /// </summary>
+    public ScenarioOverrides CollectOverrides()
+    {
+        string[] masks = IsMasked ? ["aggregation.encryption=secagg-plus"] : [];
+        return Overrides with { Settings = [.. masks, .. PrivateJob.ListSettings(this), .. Overrides.Settings] };
+    }
 
     /// <summary>Returns the network that <see cref="Model"/> names, or null if it names a built-in model or nothing.</summary>
     public OwnNetwork? FindOwnNetwork()

@@ -16,7 +16,7 @@ internal sealed class InProcessRunner(InProcessOptions options, MessageSink mess
             };
         }
 
-        if (options.ProgressPath is not null && !TreeSettings.AreIn(root))
+        if (options.ProgressPath is not null && !StudyRun.TrainsModel(root))
         {
             throw new UsageException("--progress reports the scores of a training run and does not apply to an analysis run. "
                 + "Use --json for machine-readable results.");

@@ -98,7 +98,7 @@ internal sealed class StudyFile
         return namesSetting ? Place(failure.Analysis, failure.Cause).Message : null;
     }
 
-    private HoconException Place(string analysis, AnalysisException error) => TreeSettings.AreIn(Root)
+    private HoconException Place(string analysis, AnalysisException error) => StudyRun.TrainsModel(Root)
         ? Root.Error(TreeRun.PathOf(Root, error.Setting), error.Message)
         : StudyReader.Place(StudyReader.SectionOf(Root, analysis), error);
 

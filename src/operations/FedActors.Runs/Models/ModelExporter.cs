@@ -1,5 +1,6 @@
 using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
+using FedActors.Analyses.PrivateModels;
 using FedActors.Analyses.TreeExports;
 using FedActors.Analyses.TreeFiles;
 
@@ -110,7 +111,14 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             return WriteAuto(auto, study.Facts);
         }
 
-        return Format == ModelFormat.XGBoost ? throw RefuseXGBoost() : WriteFitted(StudyFiles.RequireOneModel(study));
+        if (Format == ModelFormat.XGBoost)
+        {
+            throw RefuseXGBoost();
+        }
+
+        return PrivateModelFile.Of(study.Result) is { } model
+            ? WritePrivate(model, study.Facts)
+            : WriteFitted(StudyFiles.RequireOneModel(study));
     }
 
     /// <param name="cause">Why the model is a partial result; null if it is not.</param>
@@ -178,6 +186,22 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         StudyFiles.WriteFile(destination, OnnxExport.Write(model));
         WarnOfDerivedColumns(model.Card.Schema);
         return ModelFormat.Onnx;
+    }
+
+    private ExportedModel WritePrivate(PrivateModelFile model, StudyFacts facts)
+    {
+        WarnIfPartial(facts.Run, model.Card.Partial, messages);
+        if (Format == ModelFormat.Onnx)
+        {
+            WriteDense(TrainedModel.Of(model.Tensors, model.Card, $"the model of run {facts.Run}"));
+        }
+        else
+        {
+            StudyFiles.WriteFile(destination, model.ToBytes());
+        }
+
+        var place = new ModelPlace(facts.Run, 0, $"{model.Digest}", "") { Partial = facts.Partial };
+        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
     }
 
     private ExportedModel WriteFitted(FittedModel model)

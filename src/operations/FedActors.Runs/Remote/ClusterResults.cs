@@ -49,7 +49,7 @@ internal static class ClusterResults
 
         // Scripts rely on the exit code of --wait to learn whether the run finished.
         string when =
-            trees == PartialTrees.OfContest ? "before its final scores" : $"after {trees.Trees} of {trees.TreesMax} trees";
+            trees == PartialTrees.OfContest ? "before its final scores" : $"after {trees.DescribeProgress()}";
         string detail = $"Run {run} ended {when}. `fedactors status --run {run}` shows "
             + $"why, and `fedactors results --run {run}` shows the partial result.";
         throw new ProblemException(new Problem(410, Reasons.RunEnded, detail, Retryable: false));

@@ -29,9 +29,14 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     /// <summary>Null unless the site would run code that the run brings.</summary>
     public CodeRequest? Code { get; init; }
 
+    /// <summary>The statement of a run's <c>person-privacy</c> at this site; null for other runs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Guarantee { get; init; }
+
     /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>
     public SiteRequest Lasting() =>
-        this with { Rows = null, CloseTo = null, Study = Study?.Lasting(), Code = Code is null ? null : new(Code.Digest) };
+        this with { Rows = null, CloseTo = null, Guarantee = null, Study = Study?.Lasting(),
+            Code = Code is null ? null : new(Code.Digest) };
 
     /// <summary>Returns the digest that an approval is bound to.</summary>
     public Sha256Digest Digest() =>

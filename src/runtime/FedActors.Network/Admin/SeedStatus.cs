@@ -112,6 +112,10 @@ internal sealed record RunStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? TreesMax { get; init; }
 
+    /// <summary>Whether <see cref="Trees"/> counts the steps of a private model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CountsSteps { get; init; }
+
     /// <summary>For automatic trees, the trial model's validation loss after 0, 1, 2, ... iterations; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<double>? TrialLosses { get; init; }

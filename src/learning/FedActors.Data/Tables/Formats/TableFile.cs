@@ -55,6 +55,9 @@ internal sealed class TableFile
     /// <summary>Names the encoding that was assumed for text that is not UTF-8 and has no byte-order mark; else null.</summary>
     public string? EncodingNote { get; private set; }
 
+    /// <inheritdoc cref="TableProfile.LegacyEncoding"/>
+    public string? DetectedEncoding => EncodingNote is null ? null : LegacyEncoding.GetName(_encoding!);
+
     /// <summary>Whether the text is UTF-8 with a few invalid bytes.</summary>
     public bool IsDamaged { get; private set; }
 

@@ -17,6 +17,9 @@ internal sealed record TableProfile
     /// <inheritdoc cref="TableFile.EncodingNote"/>
     public string? EncodingNote { get; init; }
 
+    /// <summary>The name of the encoding that was detected because the text is not UTF-8; otherwise null.</summary>
+    public string? LegacyEncoding { get; init; }
+
     /// <summary>A sentence, possibly empty, for a message about a name that a wrong encoding may have garbled.</summary>
     public string EncodingHint => EncodingNote is null ? "" : $" Note that {EncodingNote}.";
 

@@ -1,0 +1,150 @@
+using FedActors.Analyses.PrivateMethods;
+
+namespace FedActors.Analyses.Privacy;
+
+/// <summary>A request for one histogram of each surveyed column.</summary>
+/// <param name="Columns">Positions in <c>person-privacy.numbers</c>. Without any, the query counts the people.</param>
+/// <param name="Bounds">The range of each column's equal cells; null for cells by order of magnitude.</param>
+internal sealed record SurveyQuery(double Share, int[] Columns, double[][]? Bounds = null);
+
+/// <summary>What a survey has found.</summary>
+/// <param name="Bounds">The bounds of each column in <c>person-privacy.numbers</c>.</param>
+/// <param name="Left">The part of the run's budget that remains for its analyses.</param>
+/// <param name="Hidden">The positions of the columns whose scale the noise hides.</param>
+internal sealed record MeasuredScales(double[][] Bounds, double Left, int[] Hidden)
+{
+    public static bool AreEqual(MeasuredScales? one, MeasuredScales? other) => one?.Left == other?.Left
+        && (one?.Bounds ?? []).SelectMany(bounds => bounds).SequenceEqual((other?.Bounds ?? []).SelectMany(bounds => bounds));
+}
+
+/// <param name="Query">The next query; null if the survey is complete.</param>
+/// <param name="Noise">The standard deviation of the noise in a count that gets the whole budget.</param>
+/// <param name="HasZeros">Whether a column has many zeros. The equal cells leave zeros out, or they would hide the rest.</param>
+internal sealed record SurveyState(
+    SurveyQuery? Query, MeasuredScales Scales, double People, double Noise, bool[] HasZeros, int Zooms = 0);
+
+/// <summary>
+/// Finds the bounds of numeric columns from noisy histograms. It counts the people, then the values of each order of magnitude,
+/// and then zooms in with equal cells. The more people there are, the less of the budget it takes.
+/// </summary>
+/// <param name="places">The position of each surveyed column in a row.</param>
+internal sealed class ScaleSurvey(int[] places)
+{
+    private const double CountShare = 0.005, ShareMin = 0.004, MagnitudeShareMax = 0.15, ZoomShareMax = 0.06,
+    LaterShareMax = 0.02;
+
+    // A histogram gets enough budget to keep its noise below this part of the people, if the limits above allow.
+    private const double NoiseWanted = 1.0 / 200;
+
+    // Another zoom follows for each column whose range has shrunk by this factor.
+    private const double ShrinkageMin = 3;
+    private const int ZoomsMax = 4;
+
+    public SurveyState Start() =>
+        new(new SurveyQuery(CountShare, []), new MeasuredScales([], Left: 1, []), People: 0, Noise: 0, HasZeros: []);
+
+    /// <exception cref="AnalysisException">The query does not fit the run.</exception>
+    public SumLayout Layout(SurveyQuery query)
+    {
+        bool hasColumns = query.Columns.All(column => column >= 0 && column < places.Length);
+        bool hasBounds = query.Bounds is null
+            || (query.Bounds.Length == query.Columns.Length && query.Bounds.All(PersonPrivacy.AreBounds));
+        if (!hasColumns || !hasBounds)
+        {
+            throw new AnalysisException("the query does not fit person-privacy.numbers.");
+        }
+
+        int length = Math.Max(1, query.Columns.Length * CountCells(query));
+        return NoisySums.Declare(length, Math.Sqrt(Math.Max(1, query.Columns.Length)), query.Share);
+    }
+
+    public RowAnswer Answer(SurveyQuery query)
+    {
+        if (query.Columns is [])
+        {
+            return (_, sum) => sum.Add(0, 1);
+        }
+
+        int cells = CountCells(query);
+        return (row, sum) =>
+        {
+            for (int i = 0; i < query.Columns.Length; i++)
+            {
+                double value = row[places[query.Columns[i]]];
+                int? cell = query.Bounds is null ? MagnitudeCells.Find(value) : EqualCells.Find(value, query.Bounds[i]);
+                if (cell is not null)
+                {
+                    sum.Add((i * cells) + cell.Value, 1);
+                }
+            }
+        };
+    }
+
+    public SurveyState Update(SurveyState state, NoisySums sums)
+    {
+        SurveyQuery asked = state.Query!;
+        state = state with { Scales = state.Scales with { Left = state.Scales.Left - asked.Share } };
+        if (asked.Columns is [])
+        {
+            state = state with { People = Math.Max(sums.Deviation, sums.Values[0]),
+                Noise = sums.Deviation * Math.Sqrt(asked.Share) };
+            int[] all = [.. Enumerable.Range(0, places.Length)];
+            return state with { Query = new SurveyQuery(ChooseShare(state, all.Length, MagnitudeShareMax), all) };
+        }
+
+        double[][] histograms = [.. sums.Values.Chunk(CountCells(asked))];
+        return asked.Bounds is null
+            ? ReadMagnitudes(state, histograms, sums.Deviation)
+            : ReadZoom(state, histograms, sums.Deviation);
+    }
+
+    private static int CountCells(SurveyQuery query) => query.Bounds is null ? MagnitudeCells.Count : EqualCells.Count;
+
+    private static double ChooseShare(SurveyState state, int columns, double shareMax) =>
+        Math.Clamp(columns * Math.Pow(state.Noise / (NoiseWanted * state.People), 2), ShareMin, shareMax);
+
+    private static SurveyState ReadMagnitudes(SurveyState state, double[][] histograms, double noise)
+    {
+        double[]?[] found = Array.ConvertAll(histograms, counts => MagnitudeCells.FindBounds(counts, noise, state.People));
+        int[] all = [.. Enumerable.Range(0, found.Length)];
+        state = state with
+        {
+            HasZeros = Array.ConvertAll(histograms, counts => MagnitudeCells.HasZeros(counts, noise)),
+            Scales = state.Scales with
+            {
+                // Clamped to these bounds, a column still tells zero from positive values.
+                Bounds = Array.ConvertAll(found, bounds => bounds ?? [0, 1]),
+                Hidden = Array.FindAll(all, column => found[column] is null),
+            },
+        };
+        return Zoom(state, [.. all.Except(state.Scales.Hidden)], ZoomShareMax);
+    }
+
+    private static SurveyState ReadZoom(SurveyState state, double[][] histograms, double noise)
+    {
+        double[][] bounds = [.. state.Scales.Bounds];
+        List<int> shrunk = [];
+        foreach ((int column, double[] counts) in state.Query!.Columns.Zip(histograms))
+        {
+            double[] before = bounds[column], after = EqualCells.Trim(before, counts, noise);
+            bounds[column] = after = state.HasZeros[column] ? [Math.Min(0, after[0]), Math.Max(0, after[1])] : after;
+            if (ShrinkageMin * (after[1] - after[0]) < before[1] - before[0])
+            {
+                shrunk.Add(column);
+            }
+        }
+
+        return Zoom(state with { Scales = state.Scales with { Bounds = bounds } }, [.. shrunk], LaterShareMax);
+    }
+
+    private static SurveyState Zoom(SurveyState state, int[] columns, double shareMax)
+    {
+        if (columns is [] || state.Zooms == ZoomsMax)
+        {
+            return state with { Query = null };
+        }
+
+        double[][] bounds = Array.ConvertAll(columns, column => state.Scales.Bounds[column]);
+        return state with { Query = new(ChooseShare(state, columns.Length, shareMax), columns, bounds), Zooms = state.Zooms + 1 };
+    }
+}

@@ -1,0 +1,82 @@
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.PrivateMethods;
+
+/// <summary>
+/// The last query of a private model. The test rows have answered no training query, so they spend their budget on this one:
+/// the model's score, and how far its loss is below a constant's.
+/// </summary>
+/// <param name="classes">The number of classes, or 0 for regression.</param>
+/// <param name="unit">See <see cref="NoisyScores"/>.</param>
+internal sealed class NoisyTest(int classes, double unit)
+{
+    // The bounds on one row's gain in log loss, and in squared error.
+    private const double LogGainMax = 3, SquaredGainMax = 0.25;
+
+    // The gain has the weight 1. Its square and the constant's squared error matter less, so they take less of the norm.
+    private const double MinorWeight = 0.5;
+
+    private static readonly double Norm = Math.Sqrt(2 + (2 * MinorWeight * MinorWeight));
+
+    private readonly NoisyScores _scores = new(classes, unit);
+
+    public SumLayout Layout() => NoisySums.Declare(_scores.Length + 3, Norm, share: 1).From(AskedPeople.Test);
+
+    /// <param name="margins">The model's outputs: one for regression and for two classes, and otherwise one per class.</param>
+    /// <param name="constant">The same for the best constant.</param>
+    public void Add(double[] margins, double[] constant, double label, PersonContribution sum)
+    {
+        (int cell, double part) = _scores.CellOf(margins, constant[^1], label);
+        sum.Add(cell, part);
+        sum.Add(cell ^ 1, 1 - part);
+
+        double baseline = ComputeLoss(constant, label);
+        double gain = Math.Clamp((baseline - ComputeLoss(margins, label)) / (classes == 0 ? SquaredGainMax : LogGainMax), -1, 1);
+        sum.Add(_scores.Length, gain);
+        sum.Add(_scores.Length + 1, MinorWeight * gain * gain);
+        sum.Add(_scores.Length + 2, classes == 0 ? MinorWeight * ((2 * Math.Min(1, baseline)) - 1) : 0);
+    }
+
+    /// <summary>Returns null if the noise hides the score.</summary>
+    public HeldOutScores? ReadScores(NoisySums sums) => _scores.Read(sums with { Values = sums.Values[.._scores.Length] });
+
+    public ModelSummary Summarise(NoisySums sums, HeldOutScores test, double[] constant)
+    {
+        double rows = test.Rows!.Value, gain = sums.Values[^3] / rows;
+        double spread = Math.Max(0, ((sums.Values[^2] + sums.Deviation) / MinorWeight / rows) - (gain * gain));
+        double error = Math.Sqrt((spread / rows) + (sums.Variance() / rows / rows));
+        ModelSummary summary = ModelSummaries.OfNoisy(test);
+        double? guess = classes switch
+        {
+            0 => unit * Math.Sqrt(Math.Max(0, (1 + (sums.Values[^1] / MinorWeight / rows)) / 2)),
+            2 => summary.Scores[0].Constant,
+            _ => Math.Exp(constant.Max()) / constant.Sum(Math.Exp),
+        };
+        return summary with
+        {
+            Scores = [summary.Scores[0] with { Constant = guess }],
+            AgainstConstant = (gain / error) switch
+            {
+                > Distributions.Normal95 => ConstantComparison.Better,
+                > 0 => ConstantComparison.Unclear,
+                _ => ConstantComparison.NoBetter,
+            },
+        };
+    }
+
+    /// <inheritdoc cref="NoisyScores.Errors"/>
+    public IEnumerable<(string Figure, double Margin)> Errors(double testRows, Func<SumLayout, double> deviationOf) =>
+        testRows == 0 ? [] : _scores.Errors(Distributions.Normal95 * deviationOf(Layout()) / testRows);
+
+    private double ComputeLoss(double[] margins, double label)
+    {
+        if (classes == 0)
+        {
+            return Math.Pow(margins[0] - label, 2);
+        }
+
+        double[] logits = classes == 2 ? [0, margins[0]] : margins;
+        double highest = logits.Max();
+        return highest + Math.Log(logits.Sum(logit => Math.Exp(logit - highest))) - logits[(int)label];
+    }
+}
