@@ -40,6 +40,19 @@ public sealed class InitPrivacyTests : IDisposable
     }
 
     [Fact]
+    public void What_an_exact_run_would_notice_is_said_before_the_budget_is_spent()
+    {
+        File.WriteAllLines(_directory["c.csv"], Draw("c", 1500).Select(line => line.Replace("town", "city")));
+        Assert.Matches("(?s)same \"customer_id\".*data.csv.group.*\"city\" is skipped", Try(Private).Errors);
+
+        File.WriteAllLines(
+            _directory["c.csv"], Draw("c", 1500).Select(line => line.Replace(",yes", ",settled").Replace(",no", ",open")));
+        Assert.Contains("--distinct-classes", Try(Confirmed).Errors);
+        Assert.False(Directory.Exists(_directory["study"]));
+        Run($"{Confirmed} --distinct-classes");
+    }
+
+    [Fact]
     public void Declared_names_need_no_confirmation() => Assert.Equal(
         "", Run($"{Private} --set person-privacy.numbers=[income] --set person-privacy.levels.paid=[no,yes]").Errors);
 
@@ -81,9 +94,19 @@ public sealed class InitPrivacyTests : IDisposable
         Assert.Matches($"warning: .*{warning}", Try(command).Errors);
 
     [Fact]
+    public void Client_level_noise_that_ruins_a_run_is_named_as_the_cause()
+    {
+        const string Schema = "{label=paid,classes=[no,yes],columns=[{name=income,kind=number,mean=50,deviation=20}]}";
+        Run($"{Init} --label paid --model mlp --set privacy.mechanism=central --set privacy.epsilon=3 "
+            + $"--set data.schema={Schema}");
+
+        Assert.Contains("the cause is the privacy noise", Try("simulate study").Errors);
+    }
+
+    [Fact]
     public void Sites_that_share_the_noise_state_how_many_may_collude_and_groups_are_people()
     {
-        string said = Run($"{Confirmed} --set node.policy.colluders=1 --set data.csv.group=customer").Output;
+        string said = Run($"{Confirmed} --set node.policy.colluders=1 --set data.csv.group=customer_id").Output;
 
         Assert.All([said, Run("simulate study").Output.ReplaceLineEndings(" ")], text =>
             Assert.Matches("omitting +one +person's +rows.*help +of +1 +site", text));
@@ -117,12 +140,12 @@ public sealed class InitPrivacyTests : IDisposable
     private static IEnumerable<string> Draw(string site, int rows)
     {
         var random = new Random(site[0]);
-        yield return "customer,opened,income,town,paid";
+        yield return "customer_id,opened,income,town,paid";
         for (int row = 0; row < rows; row++)
         {
             double income = 10 + (80 * random.NextDouble());
             yield return FormattableString.Invariant(
-                $"{site}-{row / 2:0000},2024-03-{1 + (row % 28):00},{income:0.00},{(row % 3 == 0 ? "Köln" : "Ulm")},")
+                $"{site}-{row / 2:0000},2024-03-{1 + (row % 28):00},{income:0.0##},{(row % 3 == 0 ? "Köln" : "Ulm")},")
                 + (income + random.Next(-30, 30) > 50 ? "yes" : "no");
         }
     }

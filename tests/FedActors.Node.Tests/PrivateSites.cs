@@ -48,10 +48,13 @@ internal sealed class PrivateSites : IDisposable
     public string StateOfA => _directory["a"];
 
     /// <summary>A run that has <see cref="Measured"/> declares no bounds.</summary>
-    public static FederationOptions Run(string text, string name = "run") => FederationReader.ReadText(
-            $"name = {name}, run {{ sites = [a, b, c, d], uploads-min = 4 }}\n{Declarations}\n{(text.Contains(Measured) ? "" : Bounds)}\n{text}",
-            "run.conf")
+    public static FederationOptions Run(string text, string name = "run")
+    {
+        string declared = text.Contains(Measured) ? Declarations : $"{Declarations}\n{Bounds}";
+        return FederationReader.ReadText(
+            $"name = {name}, run {{ sites = [a, b, c, d], uploads-min = 4 }}\n{declared}\n{text}", "run.conf")
             .ForStudyOf(Names.Length) with { Methods = Methods };
+    }
 
     /// <summary>Gives every site the same 40 people, and more rows in front of them or behind them.</summary>
     public void Write(string more = "", bool isFirst = false)

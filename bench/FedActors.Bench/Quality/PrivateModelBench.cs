@@ -15,7 +15,7 @@ internal static class PrivateModelBench
     [
         Table("adult", 24_000, "tables/adult.data"),
         Table("diamonds", 24_000, "analyses/diamonds.csv") with { IsRegression = true },
-        Table("bank", 20_000, "tables/bank-full.csv"),
+        Table("bank", 10_000, "tables/bank-full.csv"),
         Table("visits", 12_000, "analyses/randhie.csv") with { IsRegression = true },
         Table("pollution", 16_000, "tables/pollution.csv") with { IsRegression = true },
     ];

@@ -86,7 +86,10 @@ def create(name: str, source: str | None, rows: int, is_series: bool, seed: int)
         every = every.dropna(subset="outcome").reset_index(drop=True)
         is_fresh = every.groupby("unit").time.rank(pct=True) > 0.8
         return every[~is_fresh].assign(site=every.unit), every[is_fresh]
-    every = read_table(name, source).sample(frac=1, random_state=seed) if source else makers[name](random, rows + tasks.FRESH_ROWS)
+    if source:
+        every = read_table(name, source).sample(frac=1, random_state=seed)
+    else:
+        every = makers[name](random, rows + tasks.FRESH_ROWS)
     every = every.reset_index(drop=True)
     sites = tasks.skewed("", every[:rows], 3, random)
     return every[:rows].assign(site=[f"s{site}" for site in sites]), every[rows:rows + tasks.FRESH_ROWS]

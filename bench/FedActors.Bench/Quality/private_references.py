@@ -38,9 +38,9 @@ def calibrate(epsilon: float, rate: float, steps: int) -> float:
 
 def bound_epsilon(multipliers: list[float], delta: float) -> float:
     """Returns a lower bound on the epsilon of Gaussian releases with these noise multipliers."""
-    losses = (dp_accounting.pld.privacy_loss_distribution.from_gaussian_mechanism(
-        noise, pessimistic_estimate=False, value_discretization_interval=1e-4, use_connect_dots=False).self_compose(len(list(same)))
-        for noise, same in itertools.groupby(sorted(multipliers)))
+    create = dp_accounting.pld.privacy_loss_distribution.from_gaussian_mechanism
+    losses = (create(noise, pessimistic_estimate=False, use_connect_dots=False).self_compose(len(list(same)))
+              for noise, same in itertools.groupby(sorted(multipliers)))
     return float(functools.reduce(lambda one, other: one.compose(other), losses).get_epsilon_for_delta(delta))
 
 

@@ -152,7 +152,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     private static bool WaitsForTrial(BoostState state) => IsSearching(state) && state.Training!.Iteration >= state.Choice!.Trees;
 
     /// <summary>A trial that is ahead waits for the others, because its next tree may not be needed.</summary>
-    private static bool IsDue(BoostState state, Trial trial) => IsSearching(state) && !SeedBooster.IsFinished(trial.Training!)
+    private static bool IsDue(BoostState state, FoldTrial trial) => IsSearching(state) && !SeedBooster.IsFinished(trial.Training!)
         && state.Trials!.All(other => other.Training!.Iteration >= trial.Training!.Iteration);
 
     /// <summary>Returns the name of a field of a trial model, or of the final model if there is no fold.</summary>
@@ -166,7 +166,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     private BoostState Begin(BoostState state, LabelCensus labels, SumReader total)
     {
-        Trial[]? trials = problem.Options.IsAutomatic ? _search.TrialsOf(labels, total) : null;
+        FoldTrial[]? trials = problem.Options.IsAutomatic ? _search.TrialsOf(labels, total) : null;
         return state with
         {
             Labels = labels, Trials = trials, Choice = trials is null ? null : _search.Start(labels, trials),
@@ -187,7 +187,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         if (next.Scored > state.Scored)
         {
             // All trials are scored in their first round.
-            IEnumerable<int> ClassesOf(Trial trial) =>
+            IEnumerable<int> ClassesOf(FoldTrial trial) =>
                 _metrics.ClassesIn(total.Span(Field(Sums, trial.Fold))[^_metrics.Length..].ToArray());
             next = next with
             {
@@ -200,7 +200,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             && training.Iteration >= choice.Trees ? next with { Training = BoosterOf(state).Stop(training) } : next;
     }
 
-    private SeedBooster BoosterOf(BoostState state, Trial trial) =>
+    private SeedBooster BoosterOf(BoostState state, FoldTrial trial) =>
         _trials[trial.Fold] ??= BoosterWith(BoosterOf(state).Setup, state, isTrial: true);
 
     private SeedBooster BoosterOf(BoostState state) => _booster ??= BoosterWith(
@@ -256,7 +256,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         setup = setup with { BaseMargins = Earlier?.BaseMargins ?? setup.BaseMargins };
         string key = _pages.Put(JsonSerializer.SerializeToUtf8Bytes(setup, BoostJson.Default.BoostSetup));
         TrainingState first = SeedBooster.Start(key, problem.Outputs);
-        Trial[]? trials = state.Trials?.Select(trial => trial with { Training = first }).ToArray();
+        FoldTrial[]? trials = state.Trials?.Select(trial => trial with { Training = first }).ToArray();
         return state with { Labels = labels, Searches = null, Training = first, Trials = trials };
     }
 }

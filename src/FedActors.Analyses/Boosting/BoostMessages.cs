@@ -18,7 +18,7 @@ internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? S
     public TreeChoice? Choice { get; init; }
 
     /// <summary>The trial models; null unless the run is automatic.</summary>
-    public Trial[]? Trials { get; init; }
+    public FoldTrial[]? Trials { get; init; }
 
     /// <summary>The number of validation losses that every trial has, counting the one before the first tree.</summary>
     [JsonIgnore]
@@ -30,7 +30,7 @@ internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? S
 /// <param name="Rows">The number of validation rows in that fold, at all sites.</param>
 /// <param name="Sites">The number of sites that score those rows.</param>
 /// <param name="Training">The model's progress, or null until the bin edges are known.</param>
-internal sealed record Trial(int Fold, long Rows, int Sites, TrainingState? Training = null);
+internal sealed record FoldTrial(int Fold, long Rows, int Sites, TrainingState? Training = null);
 
 internal sealed record TrialQuery(int Fold, LevelQuery Level);
 

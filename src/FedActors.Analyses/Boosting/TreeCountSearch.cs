@@ -33,12 +33,12 @@ internal sealed class TreeCountSearch(TreeProblem problem)
     }
 
     /// <summary>Takes folds whose scores may be disclosed, until they have enough rows or fill an answer.</summary>
-    public Trial[] TrialsOf(LabelCensus labels, SumReader total)
+    public FoldTrial[] TrialsOf(LabelCensus labels, SumReader total)
     {
         // A model needs room for two histograms, with up to three values in each bin.
         long length = 6L * problem.Features.Sum(feature => 1 + (feature.Levels?.Count ?? problem.Options.Bins));
         long trialsMax = Math.Max(1, (problem.Study.AnswerBudget / 2 / length) - 1);
-        List<Trial> trials = [];
+        List<FoldTrial> trials = [];
         foreach ((int fold, long[] sizes) in (HasTrial ? total.Integers(Sizes) : []).Chunk(3).Index())
         {
             (long rows, long people, long sites) = (sizes[0], sizes[1], sizes[2]);
@@ -55,7 +55,7 @@ internal sealed class TreeCountSearch(TreeProblem problem)
     }
 
     /// <summary>Begins the search, or falls back if there is no trial.</summary>
-    public TreeChoice Start(LabelCensus labels, Trial[] trials) =>
+    public TreeChoice Start(LabelCensus labels, FoldTrial[] trials) =>
         trials is [] ? FallBack(labels, HasTrial ? TreeStop.FewRows : TreeStop.OlderNode)
         : new(problem.Options.From is null ? 1 : 0, (long)trials.Average(trial => trial.Rows))
         {

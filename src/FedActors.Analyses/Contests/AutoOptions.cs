@@ -10,7 +10,9 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
     /// <summary>The families that compete.</summary>
     public IReadOnlyList<string> Candidates { get; init; } = [Linear, Trees];
 
-    /// <summary>How far ahead the model forecasts, as a <see cref="Period"/>; null if it reads each row's own cells.</summary>
+    /// <summary>
+    /// How far ahead the model forecasts, as a <see cref="ForecastSpan"/>; null if it reads each row's own cells.
+    /// </summary>
     public string? Horizon { get; init; }
 
     /// <summary>The column that tells a table's series apart; null to use its groups, if it has any.</summary>
@@ -52,9 +54,9 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
             return ("candidates", $"found [{string.Join(", ", Candidates)}]; expected {Linear}, {Trees} or both.");
         }
 
-        if (Horizon is not null && Period.Parse(Horizon) is null)
+        if (Horizon is not null && ForecastSpan.Parse(Horizon) is null)
         {
-            return ("horizon", $"found \"{Horizon}\"; {Period.Expected}");
+            return ("horizon", $"found \"{Horizon}\"; {ForecastSpan.Expected}");
         }
 
         if (TimeColumn is null && (Horizon ?? Series) is not null)

@@ -140,7 +140,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
     }
 
     /// <summary>Takes folds whose scores may be disclosed, until they have enough rows to tell the candidates apart.</summary>
-    private Trial[] ChooseFolds(ContestState state, long[] counts)
+    private FoldTrial[] ChooseFolds(ContestState state, long[] counts)
     {
         int foldsMax = Math.Max(1, FoldWeightsMax / problem.BasisOf(state).Width / problem.Raw.Outputs);
         int rowsWanted = ValidationRowsWanted;
@@ -149,7 +149,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
             (rowsWanted, foldsMax) = (ForecastRowsWanted, Math.Min(foldsMax, ForecastFolds));
         }
 
-        List<Trial> folds = [];
+        List<FoldTrial> folds = [];
         foreach ((int fold, long[] sizes) in counts.Chunk(3).Index())
         {
             (long rows, long people, long sites) = (sizes[0], sizes[1], sizes[2]);
@@ -158,7 +158,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
             bool isNeeded = folds.Sum(each => each.Rows) < rowsWanted && folds.Count < foldsMax;
             if (!isExposed && isNeeded && state.Labels!.Rows - rows >= Math.Max(RowsMin, problem.Raw.LeafRowsMin))
             {
-                folds.Add(new Trial(fold, rows, (int)sites));
+                folds.Add(new FoldTrial(fold, rows, (int)sites));
             }
         }
 

@@ -33,7 +33,7 @@ internal sealed record ContestState(ContestStage Stage, int Step)
     public LabelCensus? Labels { get; init; }
 
     /// <summary>The folds of validation rows; empty if no site may score any.</summary>
-    public Trial[]? Folds { get; init; }
+    public FoldTrial[]? Folds { get; init; }
 
     public EdgeSearch[]? Searches { get; init; }
 
@@ -83,7 +83,7 @@ internal sealed record PenaltyPath(Link Link, bool HasSplines, double Strength, 
 /// <summary>One kind of trees, for each fold or for all training rows.</summary>
 /// <param name="IsStacked">Whether the trees start from the linear model's margins.</param>
 /// <param name="Count">The number of iterations with the lowest validation loss so far, or the number to grow.</param>
-internal sealed record TreeEntry(bool IsStacked, Trial[] Trials, int Count)
+internal sealed record TreeEntry(bool IsStacked, FoldTrial[] Trials, int Count)
 {
     /// <summary>The validation loss after <see cref="Count"/> iterations; null before the first score.</summary>
     public double? Loss { get; init; }

@@ -86,7 +86,7 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
 
     private int CountHorizon(StudyColumn time, SeriesClock clock, double step)
     {
-        Period horizon = Period.Parse(problem.Options.Horizon!)!;
+        ForecastSpan horizon = ForecastSpan.Parse(problem.Options.Horizon!)!;
         if (time.IsDate != horizon.UnitSeconds is not null)
         {
             string needed =

@@ -21,11 +21,11 @@ internal sealed class TreeGrower(ContestProblem problem, bool isRefit)
         setup = setup with { BaseMargins = problem.CreateLinear(state, state.Link, []).BaseMargins,
             IsPoisson = state.Link == Link.Log };
         var first = SeedBooster.Start(problem.Store(setup, BoostJson.Default.BoostSetup), trees.Outputs);
-        Trial[] trials = isRefit ? [new Trial(ContestRows.NoFold, Rows: 0, Sites: 0)] : state.Folds!;
+        FoldTrial[] trials = isRefit ? [new FoldTrial(ContestRows.NoFold, Rows: 0, Sites: 0)] : state.Folds!;
         return new TreeEntry(isStacked, Array.ConvertAll(trials, trial => trial with { Training = first }), count);
     }
 
-    public SeedBooster FindBooster(ContestState state, TreeEntry entry, Trial trial) =>
+    public SeedBooster FindBooster(ContestState state, TreeEntry entry, FoldTrial trial) =>
         _boosters.GetOrAdd((entry.IsStacked, trial.Fold), _ =>
     {
         int count = isRefit ? entry.Count : TreeRecipe.CountMax;
@@ -60,7 +60,7 @@ internal sealed class TreeGrower(ContestProblem problem, bool isRefit)
             return start;
         }
 
-        Trial trial = entry.Trials.First(each => each.Fold == fold);
+        FoldTrial trial = entry.Trials.First(each => each.Fold == fold);
         return start with { Trees = FindBooster(state, entry, trial).Ensemble(trial.Training!, entry.Count) };
     }
 

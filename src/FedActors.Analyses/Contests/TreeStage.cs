@@ -70,7 +70,7 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
     public ContestState Update(ContestState state, SumReader total)
     {
         int asked = 0;
-        Trial Advance(TreeEntry entry, Trial trial)
+        FoldTrial Advance(TreeEntry entry, FoldTrial trial)
         {
             int at = asked++;
             SeedBooster booster = _grower.FindBooster(state, entry, trial);
@@ -93,7 +93,7 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
     private static string NameSums(int at) => $"{at} histograms";
 
     /// <summary>A fold that is ahead waits for the others, because its next tree may not be needed.</summary>
-    private static bool IsDue(TreeEntry entry, Trial trial) => entry.End is null && !SeedBooster.IsFinished(trial.Training!)
+    private static bool IsDue(TreeEntry entry, FoldTrial trial) => entry.End is null && !SeedBooster.IsFinished(trial.Training!)
         && entry.Trials.All(other => other.Training!.Iteration >= trial.Training!.Iteration);
 
     private static int CountScores(TreeEntry entry) =>

@@ -72,8 +72,8 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     /// <summary>Returns a length in words, such as "7 days".</summary>
     public string Describe(double steps) => Clock switch
     {
-        SeriesClock.Seconds => Period.Describe(steps * Step),
-        SeriesClock.Months => Period.Count(steps * MonthsPerStep, "month"),
+        SeriesClock.Seconds => ForecastSpan.Describe(steps * Step),
+        SeriesClock.Months => ForecastSpan.Count(steps * MonthsPerStep, "month"),
         _ => $"{steps * Step:G6} in {Time}",
     };
 

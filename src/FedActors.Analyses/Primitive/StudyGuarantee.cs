@@ -30,10 +30,10 @@ internal sealed record StudyGuarantee(double Epsilon, double Delta, int Colluder
             IsOfImages ? "The classes and the size of the images" : "The column names, and any declared levels and bounds,";
         double ratio = Math.Ceiling(100 * Math.Exp(Epsilon)) / 100;
         return string.Create(CultureInfo.InvariantCulture,
-            $"Noise was added so that including or omitting {DescribeUnit()} at {place} makes any result at most {ratio} times as "
-            + $"likely, apart from a chance of 1 in {1 / Delta:#,0} (differential privacy with epsilon {Epsilon}). On a "
-            + $"cluster, this holds against the researcher and the seed node, {DescribeOthers(sites)}. That chance is delta, "
-            + $"{Delta:0.##e0}. {declared} are public.");
+            $"Noise was added so that including or omitting {DescribeUnit()} at {place} makes any result at most {ratio} "
+            + $"times as likely, apart from a chance of 1 in {1 / Delta:#,0} (differential privacy with epsilon {Epsilon}). "
+            + $"On a cluster, this holds against the researcher and the seed node, {DescribeOthers(sites)}. "
+            + $"That chance is delta, {Delta:0.##e0}. {declared} are public.");
     }
 
     private string DescribeUnit() => this switch

@@ -19,7 +19,7 @@ internal static class DeclaredColumns
         if (known.GroupBy(Wording.Key).FirstOrDefault(same => same.Count() > 1) is { } twice)
         {
             throw new AnalysisException(
-                $"the column \"{twice.First()}\" is declared twice. Give it either bounds or levels, or list it in numbers, once.");
+                $"the column \"{twice.First()}\" is declared twice. Name it once, in numbers, bounds or levels.");
         }
 
         if (named.Concat(known).Any(StudyNeeds.IsSite))

@@ -33,7 +33,7 @@ internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, 
         + "another level, or with text in a bounded column, can be left out. The sites' logs have the details.";
 
     protected const string HiddenScore = "The noise hides the test score, so the model may be no better than a constant "
-        + $"prediction. Raise epsilon, or set data.test-share = 0 to train on all rows. {CheckAdvice}";
+        + $"prediction. {CheckAdvice} Otherwise raise epsilon, or set data.test-share = 0 to train on all rows.";
 
     protected const double Z = Distributions.Normal95;
 

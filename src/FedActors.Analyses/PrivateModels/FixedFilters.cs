@@ -7,7 +7,7 @@ namespace FedActors.Analyses.PrivateModels;
 /// The first layers of a private CNN: edge and line detectors (Gabor filters) and a blur of each channel, then ReLU and max
 /// pooling. They depend on no data, so the whole budget goes to the last layer.
 /// </summary>
-/// <remarks>F. Tramèr and D. Boneh, ICLR 2021, found fixed features better than learnt ones under differential privacy.</remarks>
+/// <remarks>F. Tramèr and D. Boneh, ICLR 2021, found fixed features better than learnt ones under noise.</remarks>
 internal sealed class FixedFilters
 {
     public const int Window = 5;

@@ -21,6 +21,7 @@ internal static class ModelCommand
 
     private static void Show(string path)
     {
+        path = Directory.Exists(path) ? SavedModel.FindFile(path) : path;
         IReadOnlyList<TensorSummary> tensors;
         Sha256Digest? model;
         IReadOnlyDictionary<string, string> notes;

@@ -75,7 +75,8 @@ internal static class InitCommand
             chosen = needsExample ? ["analysis.kind=describe"] : chosen;
             if (job.Epsilon is not null)
             {
-                (job, named) = InitPrivacy.Prepare(job, chosen, named, parsed.GetValue(InitPrivacy.Confirm));
+                (job, named) = InitPrivacy.Prepare(job, chosen, named,
+                    parsed.GetValue(InitPrivacy.Confirm), parsed.GetValue(InitClasses.Distinct));
             }
 
             var plan = new InitPlan(
@@ -102,7 +103,6 @@ internal static class InitCommand
     {
         if (plan.Run.PrivateStudy() is { } study)
         {
-            InitClasses.Agree(plan, hasDistinctClasses);
             return (InitPrivacy.Check(plan, study), null);
         }
 

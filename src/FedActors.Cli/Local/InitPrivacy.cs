@@ -15,7 +15,7 @@ internal static class InitPrivacy
     /// <param name="chosen">The settings that say what the job computes.</param>
     /// <exception cref="UsageException">The user has not confirmed the names.</exception>
     public static (RunJob Job, IReadOnlyList<InitSite> Sites) Prepare(
-        RunJob job, IReadOnlyList<string> chosen, IReadOnlyList<InitSite> sites, bool isConfirmed)
+        RunJob job, IReadOnlyList<string> chosen, IReadOnlyList<InitSite> sites, bool isConfirmed, bool hasDistinctClasses)
     {
         ILookup<bool, string> isOfNode = job.Overrides.Settings.ToLookup(each => InitPlan.IsOfNode(each, sites[0].HasImages));
         ConfigSection run = RemoteRun.Parse([.. chosen, .. job.CollectOverrides().Settings]),
@@ -24,7 +24,7 @@ internal static class InitPrivacy
         bool isDeclared = job.File is not null || stated.HasValue($"{PrivateJob.Section}.numbers");
         PublicNames found = isDeclared || given is [] || chosen is []
             ? PublicNames.None
-            : PublicNames.Find(given, [.. chosen, .. isOfNode[false]], [.. isOfNode[true]]);
+            : new NameFinder(given, [.. chosen, .. isOfNode[false]], [.. isOfNode[true]], hasDistinctClasses).Find();
         RequireConsent(found, isConfirmed);
 
         // The same person decides for the run and for the sites here, so a choice to share the noise applies to both.

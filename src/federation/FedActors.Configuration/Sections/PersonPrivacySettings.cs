@@ -38,8 +38,8 @@ internal static class PersonPrivacySettings
                 + "rows. Other numbers are clamped, later follow-up times are censored, and text and dates are missing. "
                 + "Columns that only data.where names need no declaration.")
         .Set("levels", TreeSettings.ByColumn(StudyReader.ReadLevels, Texts.Json), o => o.Levels,
-            "The levels of each category and binary outcome, such as { defaulted = [no, yes] }. Other values are missing. A model "
-                + "uses every declared column. The classes of images are the levels of \"class\".")
+            "The levels of each category and binary outcome, such as { defaulted = [no, yes] }. Other values are missing. "
+                + "A model uses every declared column. The classes of images are the levels of \"class\".")
         .Set("colluders", Colluders.OrNull(1), o => o.Colluders,
             "How many sites may collude with the seed node. The highest of this value and the sites' node.policy.colluders "
                 + "applies. In one process, null means 1. --epsilon sets all.")

@@ -5,9 +5,6 @@ namespace FedActors.Configuration.Validation;
 /// </summary>
 internal static class PrivacyReview
 {
-    // With more noise than this on each parameter of the mean update, in clipping norms, even a small model hardly learns.
-    private const double NoiseMax = 0.25;
-
     private const string Instead =
         "--epsilon, or person-privacy.epsilon in a run file, protects each person and derives the rest";
 
@@ -34,12 +31,14 @@ internal static class PrivacyReview
     private static IEnumerable<IneffectiveSetting> ListWarnings(ConfigSection root, FederationOptions options)
     {
         RunOptions run = options.Run;
-        if (run.Privacy is { } privacy && privacy.NoiseMultiplier / run.CohortSize is > NoiseMax and var noise)
+        if (run.Privacy is { } privacy
+            && privacy.NoiseMultiplier / run.CohortSize is > ClientPrivacy.UsefulNoiseMax and var noise)
         {
-            yield return new(
-                "privacy.mechanism", root.OriginOf("privacy.mechanism"), $"hides whole sites, which suits hundreds of "
-                + $"them. With {Figures.Count(run.CohortSize, "site")} in a round, the noise on each parameter is {noise:0.##} times "
-                + $"the length of a whole update, so the model will learn little or diverge, at any learning rate. {Instead}.");
+            string sites = Figures.Count(run.CohortSize, "site");
+            yield return new("privacy.mechanism", root.OriginOf("privacy.mechanism"),
+                $"hides whole sites, which suits hundreds of them. With {sites} in a round, the noise on each parameter is "
+                + $"{noise:0.##} times the length of a whole update, so the model will learn little or diverge, at any "
+                + $"learning rate. {Instead}.");
         }
 
         bool isPrivate = run is not { Privacy: null, Local.ExamplePrivacy: null };

@@ -14,6 +14,11 @@ internal static class Approximation
             return null;
         }
 
+        if (card.Privacy is not null)
+        {
+            return "the coefficients include privacy noise. For intervals that allow for it, use --analysis glm with --epsilon";
+        }
+
         const string Cause =
             "this model is approximate: it is trained to predict, so its coefficients can differ from those of one "
             + "unpenalised regression over all rows.";

@@ -39,11 +39,11 @@ internal static class PrivateJob
     {
         PrivateStudy study = run.PrivateStudy()!;
         string kinds = string.Join(", ", study.Plan.Analyses.Select(analysis => analysis.Kind).Distinct());
-        yield return $"Each site needs enough budget in node.example-privacy.epsilon-max, this run in node.policy.runs, and {kinds} "
-            + "in node.policy.analyses. If one declines, none is charged.";
+        yield return "Each site needs enough budget in node.example-privacy.epsilon-max, this run in node.policy.runs, and "
+            + $"{kinds} in node.policy.analyses. If one declines, none is charged.";
         Study agreed = study.For(new string[Math.Max(1, sites)], run.ForStudyOf(sites).Run.Encryption is not null, colluders: 0);
-        yield return $"With fewer than about {NoiseOutlook.CountPeopleNeeded(study, agreed):#,0} people over all sites, the noise "
-            + "will drown the signal.";
+        long needed = NoiseOutlook.CountPeopleNeeded(study, agreed);
+        yield return $"With fewer than about {needed:#,0} people over all sites, the noise will drown the signal.";
     }
 
     private static void RequireProtectable(RunJob job, double epsilon)

@@ -52,14 +52,19 @@ internal static class RequestSummary
         .. StudyRequestSummary.Analyses(request),
         (ProtectionHeading, $"differential privacy for each person at up to {Figures.Count(privacy.SitesPerPerson, "site")}, "
             + $"epsilon {privacy.Epsilon} at delta {privacy.Delta:0.##e0}; "
-            + (request.Description.Protection.IsMasked
-                ? "answers are masked, and the sites share the noise as far as node.policy.colluders and the run allow"
-                : "answers are not masked, so this site adds all of the noise")),
+            + DescribeSharing(request.Description.Protection.IsMasked, privacy)),
         .. request.Guarantee is { } statement
         ? [("Guarantee", $"the result will state: {statement}")]
         : Array.Empty<(string, string)>(),
         (LeavingHeading, "sums with noise; whether the site offers these columns; the state of its privacy budget"),
     ];
+
+    private static string DescribeSharing(bool isMasked, PersonPrivacy privacy) => (isMasked, privacy.Colluders) switch
+    {
+        (false, _) => "answers are not masked, so this site adds all of the noise",
+        (true, PersonPrivacy.AllSites) => "answers are masked, and this site adds all of the noise",
+        _ => "answers are masked, and the sites share the noise (node.policy.colluders)",
+    };
 
     private static (string Heading, string Text)[] OfTraining(SiteRequest request)
     {

@@ -37,7 +37,7 @@ internal static class StudyRequestSummary
 
     public static string Rows(SiteRequest request) =>
         (request.Description.Data.Where is { } filter ? $"rows where {filter}" : "all rows")
-        + ", excluding rows that lack a value in a needed column"
+        + $", excluding rows that lack {(request.Description.Study!.TrainsModel ? "the label" : "a value in a needed column")}"
         + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "")
         + (request.Description.Data.TimeColumn is { } time ? $"; the latest rows by {time} are held out" : "")
         + (request.Description.Data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "");

@@ -8,6 +8,11 @@ namespace FedActors.Core.Privacy;
 /// <remarks>B. McMahan, D. Ramage, K. Talwar, L. Zhang, "Learning differentially private recurrent language models", ICLR 2018.</remarks>
 public sealed record ClientPrivacy
 {
+    /// <summary>
+    /// With more noise on each parameter of the mean update, in clipping norms, even a small model hardly learns.
+    /// </summary>
+    internal const double UsefulNoiseMax = 0.25;
+
     public PrivacyMechanism Mechanism { get; init; } = PrivacyMechanism.Central;
 
     public NoiseKind Noise { get; init; }

@@ -167,7 +167,11 @@ internal sealed class RoundSlots
         string late = names.Length == 0 ? ""
             : $" {(isSecret ? "Some sites" : names)} missed the deadline; if training needs more time, raise run.deadline"
                 + (plan.Pace is null ? " or set it to auto." : "-max.");
-        return $"Slots: {string.Join(", ", counts)}.{late}{first}";
+        string noise = declined >= 0 && plan.Privacy?.SumMultiplier / _slots.Length > ClientPrivacy.UsefulNoiseMax
+            ? " If training diverged, the cause is the privacy noise, which so few sites cannot average out. No learning rate "
+                + "helps; protect people with --epsilon instead."
+            : "";
+        return $"Slots: {string.Join(", ", counts)}.{late}{first}{noise}";
     }
 
     private static string Word(SlotOutcome outcome) => outcome switch

@@ -2,7 +2,7 @@ namespace FedActors.Analyses.Features;
 
 /// <summary>A length of time as a user writes it, such as 7d.</summary>
 /// <param name="UnitSeconds">The length of the unit; null for a bare number, which is in the time column's own unit.</param>
-internal sealed record Period(double Amount, double? UnitSeconds)
+internal sealed record ForecastSpan(double Amount, double? UnitSeconds)
 {
     public const string Expected = "expected a positive length of time, such as 30min, 6h, 7d, 2w or 3mo, or a bare number if "
         + "the time column holds numbers.";
@@ -15,7 +15,7 @@ internal sealed record Period(double Amount, double? UnitSeconds)
     ];
 
     /// <summary>Returns null if the text is no positive length. The unit m is refused, because it has two meanings.</summary>
-    public static Period? Parse(string text)
+    public static ForecastSpan? Parse(string text)
     {
         string unit = string.Concat(text.SkipWhile(letter => !char.IsLetter(letter))).Trim().ToLowerInvariant();
         string number = string.Concat(text.TakeWhile(letter => !char.IsLetter(letter))).Trim();
@@ -27,11 +27,11 @@ internal sealed record Period(double Amount, double? UnitSeconds)
 
         if (unit is "")
         {
-            return new Period(amount, null);
+            return new ForecastSpan(amount, null);
         }
 
         return Units.Where(each => unit == each.Short || unit == each.Name || unit == $"{each.Name}s")
-            .Select(each => new Period(amount, each.Seconds)).FirstOrDefault();
+            .Select(each => new ForecastSpan(amount, each.Seconds)).FirstOrDefault();
     }
 
     /// <summary>Uses the largest unit from days down that divides the length.</summary>

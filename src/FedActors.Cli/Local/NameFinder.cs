@@ -1,0 +1,161 @@
+using FedActors.Analyses.PrivateMethods;
+using FedActors.Data.Images;
+
+namespace FedActors.Cli.Local;
+
+/// <summary>
+/// Finds the <see cref="PublicNames"/> on which an exact run would agree, so none is rarer than <c>node.policy.cell-min</c>. It
+/// also says what that run would notice, because a private one cannot.
+/// </summary>
+/// <param name="settings">The run's settings. The columns that they declare are left out.</param>
+internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] settings, string[] nodeSettings, bool hasDistinctClasses)
+{
+    private readonly NodeOptions[] _nodes = [.. sites.Select(site => InitPlan.ReadNode(site, nodeSettings))];
+    private readonly ConfigSection _stated = RemoteRun.Parse(settings);
+    private readonly Dictionary<string, string> _skipped = [];
+    private readonly Dictionary<string, string[]> _formats = [];
+
+    public PublicNames Find()
+    {
+        try
+        {
+            return sites[0].HasImages ? FindInImages() : FindInTables();
+        }
+        catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
+        {
+            throw new UsageException($"{error.Message} To set it, add --regression.");
+        }
+        catch (AgreementException error)
+        {
+            throw new MalformedInputException("the sites' data", error.Message);
+        }
+    }
+
+    private static string? FindObstacle(StudyColumn column) => column switch
+    {
+        { IsDate: true } => "a private run cannot read dates",
+        { Levels.Count: < 2 or > PersonPrivacy.CountMax } => $"a private run needs 2 to {PersonPrivacy.CountMax} common levels",
+        _ => null,
+    };
+
+    private static IEnumerable<string> DescribeFormat(Table table)
+    {
+        if (table.Profile.LegacyEncoding is { } encoding)
+        {
+            yield return $"data.csv.encoding={HoconText.Quoted(encoding)}";
+        }
+
+        if (table.Options.Decimal is null && table.Readings.Any(column => column.OpenDecimal == ','))
+        {
+            yield return "data.csv.decimal=\",\"";
+        }
+    }
+
+    private bool IsDeclared(string column) => ((string[])["bounds", "levels"])
+        .Any(name => DataRequest.Names(_stated.Section(PrivateJob.Section).Section(name).Value.Fields.Keys, column));
+
+    private PublicNames FindInTables()
+    {
+        FederationOptions run = ReadExactRun();
+        AnalysisNeeds needs = StudyNeeds.Of(run.Study!, run.Methods);
+        string[] outcomes = [.. run.Study!.Analyses.SelectMany(PrivateCatalogue.Outcomes)];
+        needs = needs with { Categorical = [.. needs.Categorical.Union(outcomes)] };
+        (string Site, SiteTable Table)[] tables =
+            [.. sites.Zip(_nodes, (site, node) => (site.Name, Describe(site, node, run, needs)))];
+        if (run.Study.TrainsModel && !run.Data.IsRegression && !IsDeclared(needs.Outcome!))
+        {
+            RequireCommonClasses(node =>
+            {
+                using SiteRows rows = SiteRows.Open(node.Federation.Data, run.Data.RequestForSites);
+                return SiteTable.Of(rows, node.Rules.CellMin);
+            });
+        }
+
+        Study agreed = StudyMerge.Run(run.Study, needs, tables);
+        foreach (string name in tables.SelectMany(each => each.Table.Columns).Select(column => column.Name))
+        {
+            if ((agreed.Find(name) is { } column ? FindObstacle(column) : "the sites do not all have it") is { } reason)
+            {
+                _skipped.TryAdd(name, reason);
+            }
+        }
+
+        ErrorLine.Warn(_skipped.Select(each => $"column \"{each.Key}\" is skipped: {each.Value}."));
+        ErrorLine.Warn((agreed.Findings ?? []).Select(finding => finding.Describe()));
+        StudyColumn[] used =
+            [.. agreed.Columns.Where(column => !column.IsAuxiliary && !IsDeclared(column.Name) && FindObstacle(column) is null)];
+        return PublicNames.OfColumns(used) with { Formats = _formats };
+    }
+
+    /// <summary>Exact trees use the same columns as any private model.</summary>
+    private FederationOptions ReadExactRun()
+    {
+        string[] sections = ["data.", StudySettings.One, StudySettings.Several];
+        string[] exact = Array.FindAll(settings, each => sections.Any(name => each.StartsWith(name, StringComparison.Ordinal)));
+        return FederationReader.ReadAlone(RemoteRun.Parse(StudySettings.AreIn(_stated) ? exact : [.. exact, "model.kind=trees"]));
+    }
+
+    private SiteTable Describe(InitSite site, NodeOptions node, FederationOptions run, AnalysisNeeds needs)
+    {
+        DataOptions data = node.Federation.Data.WithFactors(StudyNeeds.Factors(run.Study!, needs));
+        using SiteRows rows = SiteRows.OpenForStudy(data, run.Data.RequestForSites, needs.Columns, needs.UsesFeatures);
+        InitTables.RequireKindOfLabel(run.Data.RequestForSites, rows.Table, data);
+        if (rows.Table.Options.Group is null
+            && rows.Table.Profile.Columns.FirstOrDefault(each => each.RepeatsPersons) is { } person)
+        {
+            ErrorLine.Warn([$"{site.File}: several rows have the same \"{person.Name}\", but the guarantee covers only a person "
+                + $"with one row. To protect whole people, add --set 'data.csv.group={HoconText.Quoted(person.Name)}'."]);
+        }
+
+        var table = StudyTable.Read(rows, run.Study!, needs);
+        _formats[site.Name] = [.. DescribeFormat(rows.Table)];
+        table.Skipped.ToList().ForEach(column => _skipped.TryAdd(column.Name, column.Reason));
+        return StudyDescription.Of(table, node.Rules.CellMin);
+    }
+
+    private PublicNames FindInImages()
+    {
+        ImageOptions options = _nodes[0].Federation.Data.Pictures;
+        options =
+            options.Size is [] ? options with { Size = InitImages.ChooseSize(sites, options, keepsSingleSize: false) } : options;
+        SiteTable Look(NodeOptions node)
+        {
+            string folder = node.Federation.Data.Pictures.Directory!;
+            return SiteTable.Of(
+                LabelledImages.Look(folder, options), LabelledImages.CountByClass(folder, options), node.Rules.CellMin);
+        }
+
+        PublicNames names = PublicNames.None;
+        if (!IsDeclared(LabelledImages.Label))
+        {
+            IEnumerable<string> classes = RequireCommonClasses(Look).SelectMany(table => table.Classes ?? []);
+            names = PublicNames.OfColumns(
+                [new StudyColumn(LabelledImages.Label, [.. classes.DistinctBy(CategoryKey.Of).Order(StringComparer.Ordinal)])]);
+        }
+
+        return _stated.HasValue("data.declared.picture") || options.Size is not [var height, var width]
+            ? names
+            : names.With(new PictureShape(options.Grey ? 1 : 3, height, width));
+    }
+
+    /// <exception cref="MalformedInputException">The sites seem to spell the same classes differently.</exception>
+    private SiteTable[] RequireCommonClasses(Func<NodeOptions, SiteTable> describe)
+    {
+        SiteTable[] tables = Array.ConvertAll(_nodes, node => describe(node));
+        try
+        {
+            _ = new SchemaMerge([.. sites.Zip(tables, (site, table) => (site.Name, table))], null).Run();
+        }
+        catch (AgreementException doubt) when (doubt.DistinctLabel is not null && !hasDistinctClasses)
+        {
+            throw new MalformedInputException("the sites' data", $"{doubt.Message} With init, add {InitClasses.Distinct.Name} to "
+                + "declare them, or map their names with --set 'SETTING=VALUE'.");
+        }
+        catch (AgreementException doubt) when (doubt.DistinctLabel is not null)
+        {
+            // The user has confirmed that the classes differ.
+        }
+
+        return tables;
+    }
+}
