@@ -12,14 +12,14 @@ public sealed partial class PointerPageTests
         .. new[]
         {
             "ANALYSES", "CERTIFICATES", "CLUSTER", "COMBINATIONS", "DATA-PROTECTION", "DATA-SETS", "EVALUATION", "FINE-TUNING",
-            "FLOWER-AND-NVFLARE", "INSTALLING", "MONITORING", "OPERATIONS", "PACING", "PREDICTIONS", "PRIVACY", "PROJECTS",
+            "FLOWER-AND-NVFLARE", "INSTALLING", "MONITORING", "OPERATIONS", "PACING", "PREDICTIONS", "PROJECTS",
             "PROTOCOL", "PYTHON", "SANDBOX", "SITES", "SLOW-LINKS", "STRATEGIES", "TABLES", "TRAINERS", "TRAINING", "TREES",
         }.Select(name => $"docs/{name}.md"),
     ];
 
     [Fact]
-    public void The_top_folder_has_only_the_index_and_the_pointer_pages() => Assert.Equal(
-        PointerPages.Append("docs/README.md").Order(StringComparer.Ordinal),
+    public void The_top_folder_has_only_the_index_the_privacy_guide_and_the_pointer_pages() => Assert.Equal(
+        PointerPages.Concat(["docs/README.md", "docs/PRIVACY.md"]).Order(StringComparer.Ordinal),
         SourceTree.Paths().Where(path => FolderOf(path) == "docs"));
 
     [Fact]

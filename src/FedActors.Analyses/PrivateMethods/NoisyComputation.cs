@@ -37,7 +37,9 @@ internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, 
 
     protected const double Z = Distributions.Normal95;
 
-    public PrivateAnalysis ToAnalysis() => new(Computation.Of(this, NoisyJson.Default), this);
+    protected virtual JsonSerializerContext Json => NoisyJson.Default;
+
+    public PrivateAnalysis ToAnalysis() => new(Computation.Of(this, Json), this);
 
     public abstract TState Start();
 
@@ -47,7 +49,7 @@ internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, 
 
     public virtual double[] Encode(double[] row) => row;
 
-    public RowAnswer Answer(JsonElement query) => Answer(query.Deserialize<TQuery>(NoisyJson.Default.Options)!);
+    public RowAnswer Answer(JsonElement query) => Answer(query.Deserialize<TQuery>(Json.Options)!);
 
     public void Answer(TQuery query, ISiteData data, SumWriter sum) =>
         throw new InvariantBrokenException("A private method never sees a whole table.");
@@ -89,5 +91,4 @@ internal abstract class SingleRelease : NoisyComputation<NoisySums, string>
 [JsonSerializable(typeof(NoisySums))]
 [JsonSerializable(typeof(RegressionState))]
 [JsonSerializable(typeof(BoostingState))]
-[JsonSerializable(typeof(PrivateModels.DescentState))]
 internal sealed partial class NoisyJson : JsonSerializerContext;

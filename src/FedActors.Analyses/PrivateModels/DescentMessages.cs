@@ -26,3 +26,6 @@ internal sealed record DescentQuery(DescentStage Stage)
 /// <param name="Rows">The noisy number of people who train.</param>
 internal sealed record DescentState(
     DescentQuery Query, int Step = 0, double Rows = 0, AdamState? Adam = null, NoisySums? Test = null);
+
+[JsonSerializable(typeof(DescentState))]
+internal sealed partial class DescentJson : JsonSerializerContext;

@@ -82,7 +82,7 @@ internal sealed class ModelLayers
             return "The model is a CNN with fixed filters, of which only the last layer was trained.";
         }
 
-        string model = recipe.HasHiddenLayers ? $"a network with {string.Join(" and ", _hidden)} hidden units" : "linear";
+        string model = recipe.HasHiddenLayers ? $"a network with {InvariantText.Join(" and ", _hidden)} hidden units" : "linear";
         return $"The model is {model}{(_isChosen ? ", which a rule chose from the noisy number of rows" : "")}.";
     }
 }

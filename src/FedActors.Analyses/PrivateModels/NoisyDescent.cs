@@ -52,6 +52,8 @@ internal sealed class NoisyDescent : NoisyComputation<DescentState, DescentQuery
 
     private int Counts => 1 + _classes;
 
+    protected override JsonSerializerContext Json => DescentJson.Default;
+
     public override DescentState Start() => new(new DescentQuery(DescentStage.Moments));
 
     public override DescentQuery? Ask(DescentState state) => state.Query.Stage == DescentStage.Done ? null : state.Query;

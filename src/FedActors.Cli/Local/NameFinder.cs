@@ -1,4 +1,4 @@
-using FedActors.Analyses.PrivateMethods;
+using FedActors.Analyses.Privacy;
 using FedActors.Data.Images;
 
 namespace FedActors.Cli.Local;

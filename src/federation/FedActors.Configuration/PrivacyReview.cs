@@ -1,4 +1,4 @@
-namespace FedActors.Configuration.Validation;
+namespace FedActors.Configuration;
 
 /// <summary>
 /// Checks before a training run begins that the privacy it asks for is applied, and that its model will be of use.

@@ -1,17 +1,8 @@
 using FedActors.Analyses.Formulas;
-using FedActors.Analyses.Numerics;
+using FedActors.Analyses.PrivateMethods;
+using FedActors.Analyses.PrivateModels;
 
-namespace FedActors.Analyses.PrivateMethods;
-
-/// <summary>An analysis of a private study: its queries, and how one row answers them.</summary>
-internal sealed record PrivateAnalysis(Computation Steps, IAnswersByRow Rows)
-{
-    /// <inheritdoc cref="IPredictsError.Errors"/>
-    public IEnumerable<(string Figure, double Margin)> Errors(double people, Func<SumLayout, double> deviationOf) =>
-        Rows is IPredictsError known ? known.Errors(people, deviationOf)
-        : [("each total of the first query",
-            Distributions.Normal95 * deviationOf(Steps.Layout(Steps.Ask(Steps.Start())!.Value)))];
-}
+namespace FedActors.Analyses.Privacy;
 
 /// <summary>Chooses the private form of each method.</summary>
 internal static class PrivateCatalogue
@@ -26,7 +17,7 @@ internal static class PrivateCatalogue
         {
             StudyPlan.CountKind => new NoisyCount().ToAnalysis(),
             StudyPlan.TreesKind => new NoisyBoosting(settings, study, testsAtEnd: privacy.Numbers is not null).ToAnalysis(),
-            StudyPlan.PrivateModelKind => new PrivateModels.NoisyDescent(settings, study).ToAnalysis(),
+            StudyPlan.PrivateModelKind => new NoisyDescent(settings, study).ToAnalysis(),
             "describe" => new NoisyDescription(settings, study, privacy.Bins).ToAnalysis(),
             "kaplan-meier" => new NoisyCurves(settings, study, privacy.Bins).ToAnalysis(),
             "glm" => new NoisyRegression(settings, study).ToAnalysis(),
