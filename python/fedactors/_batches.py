@@ -4,9 +4,20 @@ from __future__ import annotations
 
 import random
 import sys
-from typing import Any, Callable, Iterator, Mapping
+from typing import Any, Callable, Iterator, Mapping, NamedTuple
+
+from . import _session as session
+from ._errors import ShareableError
 
 LABEL_KEYS = ("labels", "label", "y", "target", "targets")
+
+
+class Step(NamedTuple):
+    """This rank's part of a batch. `rows` counts the examples of all ranks, and `share` is 1 if their parts are equal."""
+
+    batch: Any
+    rows: int | None
+    share: float = 1.0
 
 
 class Batches:
@@ -51,21 +62,23 @@ class SiteData:
         is_fixed = isinstance(self.data, list) or _is_torch(getattr(self.data, "sampler", None), "SequentialSampler")
         return is_fixed and (_length(self.data) or 0) > 1
 
-    def one_pass(self, model: Any, batch_size: int, seed: int) -> Iterator[Any]:
+    def one_pass(self, model: Any, batch_size: int, seed: int) -> Iterator[Step]:
         if self.data is None:
             raise ValueError("task.batches() needs data: pass it to fedactors.tasks(model, data=...), or set data.source")
         if self.has_rows:
             order = list(range(self.size or 0))
             random.Random(seed).shuffle(order)
             size = batch_size or len(order) or 1
-            return (self._take(model, order[at : at + size]) for at in range(0, len(order), size))
+            return (self._divide(model, order[at : at + size]) for at in range(0, len(order), size))
+        if session.rank_count > 1:
+            return self._follow_sampler(seed)
         if isinstance(self.data, Iterator):
             if self.data is self._source:
                 raise ValueError("data is a generator, which can be iterated only once. Pass data=lambda site: generator()")
             if self._is_used:
                 self.data = of_site(self._source, self._centre)
             self._is_used = True
-        return iter(self.data)
+        return (Step(batch, rows_of(batch)) for batch in self.data)
 
     def count(self) -> int | None:
         """Counts the examples by iterating over the data. Returns None if the iteration might not end."""
@@ -87,6 +100,8 @@ class SiteData:
             if len(sizes) != 1:
                 raise ValueError(f"the arrays in data must have one row for each example; they have {sizes} rows")
             return sizes[0]
+        if session.ranks is not None and is_distributed(data):
+            return len(data.dataset)
         if _is_torch(data, "DataLoader"):
             batches = data.batch_sampler
             if type(batches) is not sys.modules["torch"].utils.data.BatchSampler or _is_torch(data.dataset, "IterableDataset"):
@@ -95,11 +110,32 @@ class SiteData:
             return size - size % batches.batch_size if size is not None and batches.drop_last else size
         return _total(data) if isinstance(data, list) else _length(getattr(data, "dataset", None))
 
+    def _divide(self, model: Any, chosen: list[int]) -> Step:
+        own = chosen[session.rank :: session.rank_count]
+        # A rank without a row must still take part in the step.
+        return Step(self._take(model, own or chosen[:1]), len(chosen), len(own) * session.rank_count / len(chosen))
+
+    def _follow_sampler(self, seed: int) -> Iterator[Step]:
+        if not is_distributed(self.data):
+            raise ShareableError(
+                "with trainer.torchrun, ready-made batches cannot be divided among the ranks. Pass arrays, a Dataset, or a "
+                "data loader with a DistributedSampler"
+            )
+        self.data.sampler.set_epoch(seed)
+        for batch in self.data:
+            rows = rows_of(batch)
+            yield Step(batch, None if rows is None else rows * session.rank_count)
+
     def _take(self, model: Any, chosen: list[int]) -> Any:
         if not self._is_dataset:
             return _map(self.data, lambda rows: _select(model, rows, chosen))
         batch = __import__("torch").utils.data.default_collate([self.data[row] for row in chosen])
         return _map(batch, lambda rows: _select(model, rows, list(range(len(chosen)))) if hasattr(rows, "device") else rows, list)
+
+
+def is_distributed(data: Any) -> bool:
+    """Whether the data is a loader that gives each rank a part of the examples."""
+    return _is_torch(getattr(data, "sampler", None), "DistributedSampler")
 
 
 def of_site(source: Any, centre: int) -> Any:

@@ -10,7 +10,7 @@ import queue
 import struct
 import sys
 import threading
-from typing import Any, Callable, Iterable, NamedTuple
+from typing import Any, Callable, Dict, Iterable, NamedTuple, Tuple
 
 PROTOCOL = 1
 START, READY, EXAMPLES, TAKEN, TRAIN, PROGRESS, TRAINED, EVALUATE, EVALUATED, STOP, FAILED, PART = range(1, 13)
@@ -65,29 +65,47 @@ class Incoming:
             self.read(min(self.size, BUFFERED_BYTES_MAX))
 
 
+#: A frame's kind, text and payload, and the place where a later request to stop appears.
+Request = Tuple[int, Dict[str, Any], Incoming, Dict[str, Any]]
+
+
+def die_with_parent() -> None:
+    """Sets PR_SET_PDEATHSIG to SIGKILL: a library that holds the GIL would keep a thread from seeing the parent exit."""
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(1, 9, 0, 0, 0)
+
+
+def release_standard_streams() -> None:
+    """Redirects prints to standard error, and keeps data loader workers from holding the pipe open."""
+    os.dup2(2, 1)
+    with open(os.devnull, "rb") as nothing:
+        os.dup2(nothing.fileno(), 0)
+
+
 class Pipe:
     """Frames to and from FedActors. A reader thread detects a cancelled task or a dead parent even in the middle of a batch."""
 
     def __init__(self) -> None:
+        die_with_parent()
         if sys.platform == "linux":
-            # PR_SET_PDEATHSIG with SIGKILL: a library that holds the GIL would keep the reader thread from seeing the parent
-            # exit.
-            ctypes.CDLL(None).prctl(1, 9, 0, 0, 0)
             # F_SETPIPE_SZ: a larger pipe means fewer wake-ups while a model is transferred.
             for file in (0, 1):
                 ctypes.CDLL(None).fcntl(file, 1031, 1 << 20)
-        # Redirect prints to standard error, and keep data loader workers from holding the pipe open.
         self._in, self._out = os.dup(0), os.dup(1)
-        os.dup2(2, 1)
-        with open(os.devnull, "rb") as nothing:
-            os.dup2(nothing.fileno(), 0)
+        release_standard_streams()
+        #: The process's exit code if FedActors closes the pipe.
+        self.exit_code = 0
         if hasattr(os, "register_at_fork"):
             os.register_at_fork(after_in_child=self._close)
         self._unread = Incoming.of(b"")
         self._drained = threading.Semaphore(0)
         self.start = self._read_head()[1]
-        self.questions: queue.Queue[tuple[int, dict[str, Any], Incoming, dict[str, Any]]] = queue.Queue()
+        self._requests: queue.Queue[Request] = queue.Queue()
         threading.Thread(target=self._listen, daemon=True).start()
+
+    def receive(self) -> Request:
+        """Waits for the next request."""
+        return self._requests.get()
 
     def write(self, kind: int, text: dict[str, Any], numbers: Any = b"") -> None:
         """Writes a frame whose payload is a buffer or an Outgoing. A response first discards the request's unread payload."""
@@ -132,10 +150,10 @@ class Pipe:
                 continue
             turn = {}
             if size <= BUFFERED_BYTES_MAX:
-                self.questions.put((kind, text, Incoming.of(self._read(size)), turn))
+                self._requests.put((kind, text, Incoming.of(self._read(size)), turn))
             else:
                 self._unread = Incoming(size, self._fill, self._drained.release)
-                self.questions.put((kind, text, self._unread, turn))
+                self._requests.put((kind, text, self._unread, turn))
                 self._drained.acquire()
 
     def _read_head(self) -> tuple[int, dict[str, Any], int]:
@@ -156,5 +174,5 @@ class Pipe:
                 count = len(part)
                 left[:count] = part
             if not count:
-                os._exit(0)
+                os._exit(self.exit_code)
             left = left[count:]

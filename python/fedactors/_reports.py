@@ -21,7 +21,7 @@ class Reports:
             if not isinstance(value, (Metric, tuple)):
                 self._plain.add(name)
 
-    def answer(self, examples: int) -> dict[str, Any]:
+    def answer(self, examples: float) -> dict[str, Any]:
         """Returns the fields of the `trained` frame. Across sites, a plain number is weighted by the site's examples."""
         for name, metric in self._found.metrics.items():
             if name in self._plain and metric.count:

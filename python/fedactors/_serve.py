@@ -48,6 +48,8 @@ def tasks(
     outputs  what the model returns, for the built-in evaluation: "logits", "probabilities", "values", ...
              (docs/models/evaluation.md).
     """
+    if session.ranks is not None:
+        model = session.ranks.adopt(model)
     trained = _wrap(model, data, labels, predict)
     evaluator = Evaluator(trained, evaluate, outputs)
     if session.pipe is None:
@@ -74,7 +76,7 @@ def tasks(
     stored = None
     while True:
         pipe = session.pipe
-        kind, text, numbers, turn = pipe.questions.get()
+        kind, text, numbers, turn = pipe.receive()
         if kind == FINISH:
             return
         try:
@@ -91,7 +93,7 @@ def tasks(
             elif kind == TRAIN:
                 before, stored = stored, None
                 session.enter(text)
-                seed_task(text["seed"])
+                seed_task((text["seed"] + session.rank) % 2**32)
                 task = Task(trained, text, SiteData(sets.get(text["set"], data), text["centre"]), turn, pipe)
                 task._begin(numbers)
                 session.state = task.state = {} if before is None else _state.load(before, model)

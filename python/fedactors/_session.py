@@ -8,8 +8,13 @@ from typing import Any, Iterator
 
 from ._frameworks import SeedAtImport, seed_all
 from ._pipe import Pipe
+from ._ranks import Ranks
 
-pipe: Pipe | None = Pipe() if os.environ.pop("FEDACTORS_TRAINER", None) else None
+_is_at_node = bool(os.environ.pop("FEDACTORS_TRAINER", None))
+#: None unless the site runs the script through torchrun.
+ranks: Ranks | None = Ranks(_is_at_node) if os.environ.pop("FEDACTORS_RANKS", None) else None
+rank, rank_count = (0, 1) if ranks is None else (ranks.rank, ranks.count)
+pipe: Pipe | Ranks | None = Pipe() if _is_at_node and ranks is None else ranks
 start: dict[str, Any] = pipe.start if pipe is not None else {}
 
 features: int = start.get("features", 0)

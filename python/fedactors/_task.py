@@ -10,10 +10,11 @@ from typing import Any, Iterator, Mapping
 
 from . import _session as session
 from . import _steps
-from ._batches import Batches, SiteData, rows_of
+from ._batches import Batches, SiteData
 from ._errors import ShareableError, warn_once
 from ._ignored import check_settings
 from ._pipe import PROGRESS, Incoming, Pipe
+from ._ranks import Ranks
 from ._reports import Reports
 from ._single_rows import SingleRows
 from ._tensor_stream import checksums
@@ -34,7 +35,9 @@ class Task:
     class_weights, beta1, beta2, epsilon and steps_max.
     """
 
-    def __init__(self, model: Any, options: dict[str, Any], data: SiteData, turn: dict[str, Any], pipe: Pipe | None) -> None:
+    def __init__(
+        self, model: Any, options: dict[str, Any], data: SiteData, turn: dict[str, Any], pipe: Pipe | Ranks | None
+    ) -> None:
         self._model, self._options, self._data, self._turn, self._pipe = model, options, data, turn, pipe
         self._read: set[str] = set()
         self._training = Training(model, options, lambda: self.progress(self._steps_taken()))
@@ -48,6 +51,8 @@ class Task:
         # The start of the task, the end of its first batch, and the response fields that say whether it was stopped.
         self._began = self._warmed_up = self._told
         self._stopped: dict[str, Any] = {"stopped": False}
+        # The factor on this rank's loss that makes the mean over the ranks the loss of the whole batch.
+        self._share = 1.0
         self._last_step: int | None = None
         self._start: list[int] | None = None
         self.flaw: str | None = None
@@ -77,7 +82,7 @@ class Task:
         """Calls `loss.backward()` and reports the loss. With gradient accumulation, the parts of the loss are summed."""
         training = self._training
         with training.around_backward():
-            loss.backward()
+            (loss if self._share == 1 else loss * self._share).backward()
         step = self._batches if self._options["gradient_only"] else training.gradients
         self._add_loss(float(loss.detach()) / training.scale, is_new=step != self._last_step)
         self._last_step = step
@@ -113,7 +118,7 @@ class Task:
 
     def _add_loss(self, loss: float, is_new: bool) -> None:
         self._losses += is_new
-        self._loss += loss
+        self._loss += loss * self._share
         if not math.isfinite(loss) and self.flaw is None:
             self.flaw = (
                 f"the loss is {loss} in step {self._losses}. Lower the learning rate ({self._options['learning_rate']} now) "
@@ -133,10 +138,10 @@ class Task:
             self._start = checksums(tensor for _, tensor in self._model.tensors)
         for epoch in range(self._epochs()):
             self._passes += 1
-            for batch in self._data.one_pass(self._model, options["batch_size"], options["seed"] + epoch):
-                rows = self._training.rows = rows_of(batch)
-                if rows == 1 and single.would_fail():
-                    self._rows_skipped += self._passes == 1
+            for batch, rows, share in self._data.one_pass(self._model, options["batch_size"], options["seed"] + epoch):
+                self._training.rows, self._share = rows, share
+                if rows and rows < 2 * session.rank_count and single.would_fail():
+                    self._rows_skipped += rows if self._passes == 1 else 0
                     continue
                 self._rows_seen = None if rows is None or self._rows_seen is None else self._rows_seen + rows
                 self._rows_of_pass = self._rows_seen if self._passes == 1 else self._rows_of_pass
@@ -148,8 +153,13 @@ class Task:
                     self._warmed_up = time.monotonic()
                 if "keep" in self._turn:
                     self._stopped = {"stopped": True, "seconds_left": self._seconds_left()}
-                if self.flaw or self._training.flaw or "keep" in self._turn or 0 < options["steps_max"] <= self._batches:
+                if self._must_stop():
                     return
+
+    def _must_stop(self) -> bool:
+        is_over = "keep" in self._turn or 0 < self._options["steps_max"] <= self._batches
+        stops = bool(is_over or self.flaw or self._training.flaw)
+        return stops if session.ranks is None else session.ranks.holds_anywhere(stops)
 
     def _seconds_left(self) -> float | None:
         """Estimates the time for the remaining batches. The slow first batch is used only if there is no other."""
@@ -204,4 +214,5 @@ class Task:
                     "parameters?"
                 )
         weight, loss = self._weight(), self._loss / self._losses if self._losses else None
-        return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **self._reports.answer(weight)}, numbers
+        reports = self._reports.answer(weight / session.rank_count)
+        return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **reports}, numbers

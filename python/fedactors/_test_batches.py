@@ -5,7 +5,8 @@ from __future__ import annotations
 import sys
 from typing import Any, Callable, Iterator, Mapping
 
-from ._batches import SiteData, rows_of
+from . import _session as session
+from ._batches import SiteData, is_distributed, rows_of
 from ._errors import ShareableError
 
 #: The batch size for arrays, and for a data set without a loader.
@@ -34,6 +35,9 @@ class TestBatches:
         #: The number of examples in the longest pass so far.
         self.examples = 0
         torch = sys.modules.get("torch")
+        if session.rank_count > 1 and is_distributed(data):
+            # Only the scores of rank 0 count, so it needs all examples.
+            data = sys.modules["torch"].utils.data.DataLoader(data.dataset, data.batch_size, collate_fn=data.collate_fn)
         if torch is not None and (isinstance(data, torch.utils.data.Dataset) or hasattr(data, "column_names")):
             data = torch.utils.data.DataLoader(data, batch_size=DATASET_BATCH_SIZE)
         self._rows = SiteData(data, centre).size if isinstance(data, (tuple, Mapping)) else None

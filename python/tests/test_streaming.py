@@ -19,7 +19,7 @@ from fedactors import _pipe
 _pipe.BUFFERED_BYTES_MAX, _pipe.WRITE_BYTES_MIN = 64, 100
 pipe = _pipe.Pipe()
 while True:
-    _, text, numbers, _ = pipe.questions.get()
+    _, text, numbers, _ = pipe.receive()
     part = numbers.read(text["take"])
     pipe.write(_pipe.TRAINED, {}, _pipe.Outgoing(len(part) * text["times"], (part for _ in range(text["times"]))))
 """

@@ -177,6 +177,9 @@ internal sealed record TrainerOptions
 
     public int Threads { get; init; } = 1;
 
+    /// <summary>The options with which torchrun starts an installed script; empty for a single process.</summary>
+    public IReadOnlyList<string> Torchrun { get; init; } = [];
+
     public int WeightScale { get; init; } = 1;
 
     /// <summary>The trainer of a program that runs its own network in its own process. This is not a setting.</summary>

@@ -259,6 +259,10 @@ internal static class TrainerSettings
             "The number of CPU threads of each trainer process. With more than one, the last digits of the model can depend on "
             + "this number.")
             .In(OrAnyNode(Process))
+        .Set("torchrun", Texts, o => o.Torchrun,
+            "The options with which PyTorch's torchrun starts this site's installed script as several processes, such as "
+            + "[--standalone, \"--nproc-per-node=4\"]. They count as one site. Code that a run brings stays a single process.")
+            .OmittedIfUsual().In(Trainers & Model(ModelKind.Python))
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax,
             "If the trainer process neither completes a step nor responds for this long, the process is terminated and the "
             + "site declines the task. The default is 24 h for Flower and NVFlare clients, which report no steps.")

@@ -80,7 +80,7 @@ internal static class ProcessTask
                 DataLines =
                 [
                     .. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains",
-                    .. ValidationSplit.NotesOn(options, examples),
+                    .. TorchrunCommand.Describe(options), .. ValidationSplit.NotesOn(options, examples),
                 ],
                 Processes = processes,
                 SeriesColumn = examples?.SeriesColumn,
@@ -262,7 +262,14 @@ internal static class ProcessTask
             environment[variable] = $"{options.Trainer.Threads}";
         }
 
-        return new TrainerCommand { Program = options.Trainer.Interpreter, Arguments = [Path.Combine(library, "fedactors", "__main__.py"), script], Directory = Path.GetDirectoryName(script), Environment = environment };
+        var command = new TrainerCommand
+        {
+            Program = options.Trainer.Interpreter,
+            Arguments = [Path.Combine(library, "fedactors", "__main__.py"), script],
+            Directory = Path.GetDirectoryName(script),
+            Environment = environment,
+        };
+        return TorchrunCommand.Wrap(command, options);
     }
 }
 
