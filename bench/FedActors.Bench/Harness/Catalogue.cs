@@ -64,6 +64,7 @@ internal static class Catalogue
         new("auto-scale", "the time and memory of model.kind = auto for ten times the rows, with text", AutoLimitsBench.Scale),
         new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
         new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
+        new("time-to-model", "from up to predictions, beside scikit-learn on the pooled rows", TimeToModelBench.Run),
         new("churn", "accuracy on fresh rows if sites die, join late, work in shifts or send noise", ChurnBench.Run),
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },

@@ -67,6 +67,8 @@ internal static class QualityBench
         report.Ours("over the pooled model, worst task and split", worst.Average(trial => trial.Ratio), "times",
             atMost: ratioMax, note: worst.Key);
         report.Ours("over the pooled model, worst run", single.Ratio, "times", note: $"{single.Name}, seed {single.Seed}");
+        report.Ours("rounds, median", all.Select(trial => trial.Rounds).Order().ElementAt(all.Count / 2), "rounds",
+            atMost: family == "linear" && !report.IsQuick ? 25 : null, note: $"at most {all.Max(trial => trial.Rounds)}");
         report.Ours("loss above a constant's, worst run", weakest.Scores.ErrorsAboveConstant, "standard errors", atMost: 1.96,
             note: $"{weakest.Name}, seed {weakest.Seed}");
     }

@@ -25,13 +25,16 @@ class Table:
         # The splits of a task have the same test rows, so they share a fit.
         self.fits: dict[tuple[str, bytes], Array] = {}
 
-    def score(self, predictions: pandas.DataFrame, family: str, test_rows: list[int]) -> Scores:
-        train = numpy.setdiff1d(numpy.arange(self.rows), test_rows)
+    def score(self, predictions: pandas.DataFrame, family: str | None = None, test_rows: list[int] | None = None) -> Scores:
+        """Without a family, no reference is trained."""
+        ours = predictions[[f"P({name})" for name in self.classes] or "prediction"].to_numpy(float)
+        if family is None:
+            return {"ours": float(self.losses(ours).mean() ** (1 if self.classes else 0.5))}
+        train = numpy.setdiff1d(numpy.arange(self.rows), test_rows or [])
         if (key := (family, train.tobytes())) not in self.fits:
             self.fits[key] = self.fit(family, train)
         known, count = self.labels[train], len(predictions)
         mean = numpy.tile(numpy.bincount(known) / len(known), (count, 1)) if self.classes else known.mean()
-        ours = predictions[[f"P({name})" for name in self.classes] or "prediction"].to_numpy(float)
         losses = {"ours": self.losses(ours), "pooled": self.losses(self.fits[key]), "constant": self.losses(mean)}
         excess = losses["ours"] - losses["constant"]
         scores = {name: float(loss.mean() ** (1 if self.classes else 0.5)) for name, loss in losses.items()}

@@ -9,8 +9,9 @@ namespace FedActors.Core.Strategies;
 /// hidden model's lead over the average. Decision record 41 gives the reasons for the constants.
 /// </remarks>
 /// <param name="isAdaptive">False to keep the scale of the sites' updates, which the user's learning rate has set.</param>
+/// <param name="isConvex">Whether the server's vectors also hold a <see cref="CurvatureMemory"/>.</param>
 /// <param name="terms">The values of one round; null for the instance that only describes the strategy.</param>
-internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = null) : Strategy
+internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, AveragedAdam.Terms? terms = null) : Strategy
 {
     private const double Epsilon = 1e-6, NormalisedMax = 4, GainMin = 0.5, GainMax = 3;
 
@@ -20,7 +21,9 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
     public override string Name => "automatic";
 
     public override IReadOnlyList<(string Name, float Initial)> ServerVectors { get; } =
-        isAdaptive ? [("lead", 0), ("second-moment", 0)] : [("lead", 0)];
+        [.. NameVectors(isAdaptive, isConvex).Select(name => (name, 0f))];
+
+    public static CurvatureMemory OpenMemory(Span<float> own, int dimension) => new(own[(2 * dimension)..], dimension);
 
     /// <summary>Raises the gain while the updates continue the server's course, and lowers it when they turn back.</summary>
     /// <param name="own">The server's vectors.</param>
@@ -47,7 +50,7 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
         return Math.Clamp(cosine < 0 ? gain / (1 - cosine) : gain * (1 + cosine), GainMin, GainMax);
     }
 
-    public AveragedAdam With(Terms round) => new(isAdaptive, round);
+    public AveragedAdam With(Terms round) => new(isAdaptive, isConvex, round);
 
     public override void Step(in ServerSlice slice)
     {
@@ -66,6 +69,13 @@ internal sealed class AveragedAdam(bool isAdaptive, AveragedAdam.Terms? terms = 
             }
         }
     }
+
+    private static string[] NameVectors(bool isAdaptive, bool isConvex) => (isAdaptive, isConvex) switch
+    {
+        (false, _) => ["lead"],
+        (true, false) => ["lead", "second-moment"],
+        (true, true) => ["lead", "second-moment", .. CurvatureMemory.Names],
+    };
 
     private void Step(in ServerSlice slice, Range range, Terms round, double rate, double decay)
     {

@@ -73,6 +73,27 @@ internal static class SharedLayout
         ? null
         : ModelShape.Of([.. strategy.ServerVectors.Select(vector => ($"{Prefix}{vector.Name}", new[] { modelLength }))]);
 
+    /// <summary>Arranges stored server-only vectors as the strategy has them. An earlier release may have stored fewer.</summary>
+    internal static ModelVector CompleteServer(ModelVector stored, int modelLength, Strategy strategy)
+    {
+        if (stored.Shape.Equals(ServerOf(modelLength, strategy)))
+        {
+            return stored;
+        }
+
+        ModelVector vectors = InitialServer(modelLength, strategy)!;
+        foreach (TensorShape tensor in stored.Shape.Tensors)
+        {
+            TensorShape place =
+                vectors.Shape.Tensors.FirstOrDefault(own => own.Name == tensor.Name && own.Length == tensor.Length)
+                ?? throw new MalformedInputException($"strategy.name = {strategy.Name}",
+                    $"the stored vector {tensor.Name} does not belong to this strategy and model. Restore the run's settings.");
+            stored[tensor].CopyTo(vectors[place]);
+        }
+
+        return vectors;
+    }
+
     /// <summary>Returns the initial values of the strategy's server-only vectors, or null if it has none.</summary>
     public static ModelVector? InitialServer(int modelLength, Strategy strategy)
     {

@@ -64,6 +64,9 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     /// <summary>Each shift pulls the model its own way, so ever shorter steps average over the shifts.</summary>
     private double ShiftRate => (Protection?.Share ?? 1) / (control.Missing is null ? 1 : control.Handovers ?? 1);
 
+    /// <summary>The number of this round among those of <see cref="AveragedAdam"/>.</summary>
+    private int Age => round - (control.Convex?.Fallback?.After ?? 0);
+
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 
     private int Steps => !_may.ChoosesSteps ? options.Local.StepsOn(control.SiteRows)
@@ -83,7 +86,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         double decay = _may.ChoosesDecay && Protection?.Classes is null ? control.Decay * PriorOf(shape) / control.Rows : 0;
         int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
         return SumsGradients && _may.IsLinear
-            ? new(shape, round, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
+            ? new(shape, Age, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
             : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : 0.9, 0.01,
                 inputs => NetworkRate(inputs, layers), SumsGradients ? 0 : gain, decay);
     }
@@ -95,7 +98,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         return WarmUp(3) * Math.Clamp(9.0 / Math.Max(1, layers * layers * layers), 0.25, 2) / (root * Math.Sqrt(root));
     }
 
-    private double WarmUp(int rounds) => Math.Min(1, (double)round / rounds);
+    private double WarmUp(int rounds) => Math.Min(1, (double)Age / rounds);
 
     /// <summary>
     /// The precision of the Gaussian prior on the weights. A linear model's coefficients have unit variance; two softmax

@@ -39,6 +39,9 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
 
     public bool IsLinear => Family is ModelFamily.LinearRegression or ModelFamily.LinearClassifier;
 
+    /// <summary>Whether the loss is strictly convex, its gradient exact, and the run free to end at the optimum.</summary>
+    public bool FitsConvex => IsLinear && SumsGradients && ChoosesDecay && ChoosesServerRate && ChoosesEnd;
+
     /// <summary>Whether the run preserves what absent sites have taught. The benchmark turns it off for comparison.</summary>
 #if FEDACTORS_PLANTED_BUG
     public bool Protects { get => field && PlantedBugs.Selected != PlantedBug.DepartedSiteForgotten; init; } = true;

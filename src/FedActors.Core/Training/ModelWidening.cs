@@ -19,6 +19,7 @@ internal sealed class ModelWidening(ModelShape narrow, ModelShape wide, int[] so
     /// <summary>Widens the optimiser's vectors alike, so that a new weight begins with steps of the usual size.</summary>
     public ModelVector WidenServerVectors(ModelVector vectors, Strategy strategy)
     {
+        vectors = SharedLayout.CompleteServer(vectors, narrow.Dimension, strategy);
         var widened = new ModelVector(SharedLayout.ServerOf(wide.Dimension, strategy)!);
         foreach ((TensorShape from, TensorShape to) in vectors.Shape.Tensors.Zip(widened.Shape.Tensors))
         {

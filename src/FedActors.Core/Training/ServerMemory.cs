@@ -18,11 +18,13 @@ internal sealed class ServerMemory(AggregatorPorts ports)
             return;
         }
 
-        _present = last.ServerVectors is { } digest && Store().Find(digest) is { } found ? found : throw new MalformedInputException(
+        ModelVector stored =
+            last.ServerVectors is { } digest && Store().Find(digest) is { } found ? found : throw new MalformedInputException(
             $"run {last.RunId}",
             $"round {last.Round} is committed, but the server state of its strategy {ports.Strategy.Name} "
             + $"({last.ServerVectors?.Short ?? "no digest recorded"}) is not in the store. Restore the store from a backup that "
             + "contains this state.");
+        _present = SharedLayout.CompleteServer(stored, SharedLayout.ModelLength(sharedLength, ports.Strategy), ports.Strategy);
         Store().Keep(last.ServerVectors.Value);
     }
 

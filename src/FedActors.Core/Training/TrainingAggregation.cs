@@ -75,7 +75,8 @@ internal sealed class TrainingAggregation : IAggregation
         _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain;
         ModelVector next = _isModelOverwritten ? model
             : _spare ?? new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
-        (double norm, double? gain) = Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
+        (double norm, double? gain, ConvexFit? convex) =
+            Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
         double rounded = norm;
         CodedUpdate? step = download.IsPlain ? null
             : ModelStep.Round(download, model, next, _options.Seed, plan.Round, out rounded, Ranges);
@@ -93,18 +94,24 @@ internal sealed class TrainingAggregation : IAggregation
             MetricSums = (sum as IOpenedSum)?.MetricSums ?? (sum as UnpackedSum)?.MetricSums,
             Spreads = (sum as UnpackedSum)?.Spreads,
             Gain = gain,
+            Convex = convex,
             Dimension = Dimension,
         };
     }
 
     /// <summary>
-    /// Takes the server's step. Returns its norm and, if automatic training has chosen the optimiser, its gain.
+    /// Takes the server's step. Returns its norm and, if automatic training has chosen the optimiser, its state.
     /// </summary>
     /// <param name="own">The strategy's server vectors, which are updated in place.</param>
-    public static (double Norm, double? Gain) Step(
+    public static (double Norm, double? Gain, ConvexFit? Convex) Step(
         RunOptions options, Strategy strategy, RoundPlan plan, IClosedSum sum, ModelVector model, Span<float> next,
         Span<float> own)
     {
+        if (plan.Control is { TakesConvexSteps: true })
+        {
+            return StepConvex(options, plan, sum, model, next, own);
+        }
+
         ServerRound round = options.ServerRoundOf(plan.Round, sum.Count);
         double? gain = null;
         if (plan.Control is { } control)
@@ -122,7 +129,7 @@ internal sealed class TrainingAggregation : IAggregation
         double? damping = options.Rule is null ? UpdateWatch.ComputeDamping(plan, sum) : null;
         double? denominator = damping is null ? plan.Denominator : damping * strategy.DivisorOf(sum.TotalWeight);
         return (RoundClose.Run(
-            strategy, sum, model.Values, next, denominator, round, own, plan.Local.SendsModel, model.Shape), gain);
+            strategy, sum, model.Values, next, denominator, round, own, plan.Local.SendsModel, model.Shape), gain, null);
     }
 
     public void Keep(RoundRecord committed)
@@ -140,6 +147,21 @@ internal sealed class TrainingAggregation : IAggregation
         (_model, _next, _isModelOverwritten) = (_next!, null, false);
         _memory.Commit();
         _ruled?.Before = committed.Model;
+    }
+
+    private static (double Norm, double? Gain, ConvexFit? Convex) StepConvex(
+        RunOptions options, RoundPlan plan, IClosedSum sum, ModelVector model, Span<float> next, Span<float> own)
+    {
+        TrainingControl control = plan.Control!;
+        float[] before = model.Values.ToArray();
+        var round = new AutomaticRound(options, control, plan.Round.Value);
+        var step = new ConvexStep(control, round.ServerTerms(model.Shape, gain: 0));
+        CurvatureMemory memory = AveragedAdam.OpenMemory(own, before.Length);
+
+        // A sum that may lack a class, or that holds a huge update, would mislead the step.
+        bool isMisleading = sum.Count < control.CoastsBelow || UpdateWatch.ComputeDamping(plan, sum) is not null;
+        ConvexFit fit = isMisleading ? step.Coast(before, next, memory) : step.Take(sum, before, next, memory);
+        return (Math.Sqrt(Reductions.ChangeSquared(before, next)), Gain: null, fit);
     }
 
     /// <summary>Returns the round's starting model, reloading it if an uncommitted attempt has overwritten it.</summary>

@@ -33,8 +33,12 @@ internal sealed class TrainingController
     /// <summary>Gives the round its tasks.</summary>
     public RoundPlan Plan(RoundPlan plan, TrainingControl? before)
     {
-        before ??= new TrainingControl(0, 0, []) { AnnealsAfter = _may.WhyNotValidated is null ? null : 0 };
+        before ??= new TrainingControl(0, 0, [])
+        {
+            AnnealsAfter = _may.WhyNotValidated is null ? null : 0, Convex = ConvexCourse.Begin(_options),
+        };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
+        control = ConvexCourse.Plan(control, plan.Round.Value, _attendance.AsksAll(control));
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
@@ -54,6 +58,7 @@ internal sealed class TrainingController
     {
         int round = plan.Round.Value;
         TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
+        control = ConvexCourse.Record(control, result.Convex, record, plan);
 
         // A model that was widened since its validation knows none of the new words. It only stands in until the next loss.
         BestModel? standIn = best?.Round.Value == record.Added?[^1].Round ? best : null;
@@ -78,14 +83,23 @@ internal sealed class TrainingController
         }
 
         string kept = record.Best is { } best ? $"; the model of round {best.Round} is the best" : "";
+        kept += ConvexCourse.DescribeFallback(control);
         return control.PhaseIn(record.Round.Value) switch
         {
+            AutomaticPhase.Done when control.TakesConvexSteps =>
+                (RunEndReason.NoImprovement, $"the fit has converged{kept}"),
+            AutomaticPhase.Annealing when control.TakesConvexSteps => EndConvexFit(control, kept),
             AutomaticPhase.Done =>
                 (RunEndReason.NoImprovement, $"the validation loss has stopped falling, also at lower learning rates{kept}"),
             AutomaticPhase.Annealing => EndAnnealing(control, record.Round.Value, kept),
             _ => null,
         };
     }
+
+    private static (RunEndReason, string)? EndConvexFit(TrainingControl control, string kept) =>
+        control.Convex is { Source.Validates: false } fit && fit.HasConverged
+            ? (RunEndReason.NoImprovement, $"the fit has converged on all training rows{kept}")
+            : null;
 
     private (RunEndReason, string)? EndAnnealing(TrainingControl control, int round, string kept)
     {
@@ -222,6 +236,10 @@ internal sealed class TrainingController
         ValidationHistory past = control.History!;
         bool hasFallen = HasFallen(control, loss, round), overfits = Overfits(control, loss, dimension);
         control = control with { History = past with { Last = loss, Weight = sum.Weight, Mark = hasFallen ? loss : past.Mark } };
+        if (control.TakesConvexSteps)
+        {
+            return FollowConvexFit(state with { Control = hasFallen ? control.Improve(round) : control }, round, overfits);
+        }
 
         // A lower rate shows its effect at once, whereas noise can hide slow progress at the full rate for long.
         int patience = Math.Max(Math.Max(PatienceMin, 3 * sum.Rounds), control.WaitsSince / (control.Rate < 1 ? 8 : 2));
@@ -243,6 +261,19 @@ internal sealed class TrainingController
 
         bool diverges = loss > Diverged * Math.Max(past.First, past.Best) && loss > Overfit * past.Last;
         return state with { Control = diverges ? control.HalveRate() : control };
+    }
+
+    /// <summary>Near the optimum, the validation rows join the training, unless an earlier model may be better.</summary>
+    private State FollowConvexFit(State state, int round, bool overfits)
+    {
+        TrainingControl control = state.Control;
+        if (MayFitAllRows(control) && !overfits && control.Convex!.IsNearOptimum)
+        {
+            return state with { Control = control.Anneal(round), Best = null };
+        }
+
+        bool isDone = control.Convex!.HasConverged || (overfits && round - control.WaitsSince >= PatienceMin);
+        return isDone ? state with { Control = control with { Plateaus = AutomaticPhases.PlateausMax } } : state;
     }
 
     private bool HasFallen(TrainingControl control, double loss, int round)
@@ -305,7 +336,8 @@ internal sealed class TrainingController
     private TrainingControl AwaitSlowSites(TrainingControl control, int round)
     {
         bool failedToImprove = control.Pending is null && control.WaitsSince < round;
-        return _may.ChoosesWaiting && (control.HasStalled || failedToImprove) ? control with { AwaitsAll = true } : control;
+        bool needsAll = control.TakesConvexSteps || control.HasStalled || failedToImprove;
+        return _may.ChoosesWaiting && needsAll ? control with { AwaitsAll = true } : control;
     }
 
     /// <summary>Returns the model to export; null for the last one. The run's own goal or target overrules validation.</summary>

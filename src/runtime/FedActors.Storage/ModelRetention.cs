@@ -40,7 +40,10 @@ internal sealed class ModelRetention(FederationStore store)
             kept.Commit(digest);
         }
 
-        return new BlobModels(OwnersIn(epoch).For(BlobOwners.VectorsOf(runId), Sparing(blobs)), shape, kept);
+        return new BlobModels(OwnersIn(epoch).For(BlobOwners.VectorsOf(runId), Sparing(blobs)), shape, kept)
+        {
+            FindsAnyShape = true,
+        };
     }
 
     /// <summary>Protects a blob from deletion until the run registry references it.</summary>

@@ -15,7 +15,7 @@ public sealed class AutomaticTrainingTests : IDisposable
 {
     private const string Network = "model={ kind = mlp, hidden = [64, 64] }";
     private const string Masks = "aggregation.encryption=secagg", Clipped = "training.clip-norm=10";
-    private const string Failover = "faults.script=[{ at = 3s, kind = aggregator-crash, duration = 2s }, "
+    private const string Failover = "faults.script=[{ at = 1s, kind = aggregator-crash, duration = 2s }, "
         + "{ at = 25s, kind = aggregator-crash, duration = 2s }]";
 
     private static readonly double[] Shares = [0.05, 0.1, 0.2, 0.4, 0.8];
@@ -52,7 +52,7 @@ public sealed class AutomaticTrainingTests : IDisposable
     [InlineData("faults.vanish={ probability = 0.2, returns-after = 1s }")]
     [InlineData("fleet.sites=[{ name = s4, speed = 50 }]")]
     [InlineData("fleet.sites=[{ name = s4, upload = 200 }]")]
-    [InlineData("fleet.sites=[{ name = s4, joins = 20s }]", "run.members-min=4")]
+    [InlineData("fleet.sites=[{ name = s4, joins = 1s }]", "run.members-min=4")]
     public void A_run_stops_by_itself_near_the_true_model(params string[] settings)
     {
         RunSummary run = Play(settings).Summary;

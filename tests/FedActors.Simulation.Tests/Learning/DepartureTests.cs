@@ -32,7 +32,8 @@ public sealed class DepartureTests : IDisposable
 
     [Theory]
     [InlineData(6, Linear)]
-    [InlineData(70, Linear)]
+    [InlineData(14, Linear)]
+    [InlineData(70, Linear, "run.rounds=160")]
     [InlineData(6, Network)]
     [InlineData(25, Network)]
     [InlineData(25, Network, Masks)]
@@ -60,17 +61,17 @@ public sealed class DepartureTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Linear)]
-    [InlineData(Network)]
-    [InlineData(Network, Masks)]
-    public void A_newcomers_class_is_learnt_while_a_dead_sites_class_is_kept(params string[] settings)
+    [InlineData(10, Linear)]
+    [InlineData(20, Network)]
+    [InlineData(20, Network, Masks)]
+    public void A_newcomers_class_is_learnt_while_a_dead_sites_class_is_kept(int round, params string[] settings)
     {
-        double death = Play(settings).Log.Rows[20].StartedSeconds;
+        double death = Play(settings).Log.Rows[round].StartedSeconds;
         string WriteFleet(double join) =>
             $"fleet.sites=[{{ name = s3, outages = [\"{death:0.000}s..\"] }}, {{ name = s4, joins = {join:0.000}s }}]";
         RunLog without = Play([.. settings, "run.members-min=4", WriteFleet(9999)]).Log;
 
-        RunSummary run = Play([.. settings, "run.members-min=4", WriteFleet(without.Rows[40].StartedSeconds)]).Summary;
+        RunSummary run = Play([.. settings, "run.members-min=4", WriteFleet(without.Rows[2 * round].StartedSeconds)]).Summary;
 
         Assert.All(run.Metrics!.Classes!, each => Assert.InRange(each.Recall!.Value, 0.5, 1));
     }

@@ -184,8 +184,9 @@ internal static class FederatedTaskFactory
 
     public static Strategy StrategyFor(FederationOptions options, ModelShape model)
     {
-        Strategy strategy = options.Run.Automatic is { ChoosesOptimizer: true, ChoosesLocalRate: var isFree }
-            ? new AveragedAdam(isAdaptive: isFree) : options.Strategy.Create(options.Run.Local);
+        Strategy strategy = options.Run.Automatic is { ChoosesOptimizer: true } may
+            ? new AveragedAdam(isAdaptive: may.ChoosesLocalRate, isConvex: may.FitsConvex)
+            : options.Strategy.Create(options.Run.Local);
         return (strategy.Flaw(model) ?? SharedLayout.SizeFlaw(model, strategy)) is { } flaw
             ? throw new MalformedInputException($"strategy.name = {options.Strategy.Name}", $"{flaw}. Choose another strategy, or another model.")
             : strategy;

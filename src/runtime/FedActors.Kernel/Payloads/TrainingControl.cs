@@ -37,6 +37,13 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UpdateHistory? Updates { get; init; }
 
+    /// <summary>Null unless the run has begun with quasi-Newton steps.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ConvexFit? Convex { get; init; }
+
+    [JsonIgnore]
+    public bool TakesConvexSteps => Convex is { Fallback: null };
+
     /// <summary>The validation losses that are being collected; null if there are none.</summary>
     public ValidationSum? Pending { get; init; }
 

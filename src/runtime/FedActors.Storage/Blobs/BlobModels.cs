@@ -26,6 +26,11 @@ internal sealed class BlobModels : IModelStore
     /// <param name="shape">The tensors of every model; null for a computation's blobs, which vary in length.</param>
     internal BlobModels(IBlobStore blobs, ModelShape? shape, RecentModels recent) => (_blobs, _shape, _recent) = (blobs, shape, recent);
 
+    /// <summary>
+    /// Whether the caller checks the tensors of what it finds, because an earlier release may have stored others.
+    /// </summary>
+    internal bool FindsAnyShape { get; init; }
+
     public Sha256Digest Put(ModelVector model)
     {
         if (_shape is not null && !model.Shape.Equals(_shape))
@@ -73,7 +78,9 @@ internal sealed class BlobModels : IModelStore
         }
 
         string path = file.Name;
-        ModelVector model = _shape is null ? SafetensorsReader.ReadModel(file, path) : SafetensorsReader.ReadModel(file, _shape, path);
+        ModelVector model = _shape is null || FindsAnyShape
+            ? SafetensorsReader.ReadModel(file, path)
+            : SafetensorsReader.ReadModel(file, _shape, path);
         Sha256Digest found = ModelFile.Digest(model);
         return found == digest
             ? model

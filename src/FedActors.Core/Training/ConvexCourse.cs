@@ -1,0 +1,106 @@
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Decides when a linear model's quasi-Newton steps have converged, and when they give way to <see cref="AveragedAdam"/>, whose
+/// small steps tolerate gradients of other rows in every round. Decision record 41 gives the reasons for the constants.
+/// </summary>
+internal static class ConvexCourse
+{
+    /// <summary>Below these values of <see cref="ConvexFit.Promise"/>, a model is near its optimum, or at it.</summary>
+    public const double NearPromise = 1e-3, ConvergedPromise = 1e-4;
+
+    private const int IdleStepsToConverge = 2, InterruptionsMax = 6, RejectionsMax = 5, StepsMax = 150;
+
+    // The least share of its reported rows that a whole task covers, with and without validation rows.
+    private const double TrainedShareMin = 0.7, CountedShareMin = 0.95;
+
+    extension(ConvexFit fit)
+    {
+        public bool HasConverged => fit.IdleSteps >= IdleStepsToConverge;
+
+        public bool IsNearOptimum => fit is { Rejections: 0, Promise: < NearPromise };
+
+        /// <summary>Counts a round whose gradient is not that of all its sites' rows.</summary>
+        public ConvexFit Interrupt() => fit with { Interruptions = fit.Interruptions + 1, IdleSteps = 0 };
+    }
+
+    /// <summary>Returns the fit of a new run; null if the run cannot take quasi-Newton steps.</summary>
+    public static ConvexFit? Begin(RunOptions options)
+    {
+        bool isExact = options.Local.Compression.IsNone && options.Download.IsNone;
+        return options.Automatic!.FitsConvex && isExact && !options.BeginsInShifts ? new ConvexFit() : null;
+    }
+
+    /// <summary>Checks before a round that its gradient can be used.</summary>
+    /// <param name="asksAll">Whether the round asks all sites instead of a sample.</param>
+    public static TrainingControl Plan(TrainingControl control, int round, bool asksAll)
+    {
+        if (!control.TakesConvexSteps)
+        {
+            return control;
+        }
+
+        if (!asksAll)
+        {
+            return round == 1 ? control with { Convex = null } : FallBack(control, round - 1, FallbackCause.ChangingRows);
+        }
+
+        return control is { Protection: null, Handovers: null }
+            ? control
+            : FallBack(control, round - 1, FallbackCause.AbsentSites);
+    }
+
+    /// <summary>Adds the outcome of a round's step to the decisions.</summary>
+    public static TrainingControl Record(TrainingControl control, ConvexFit? stepped, RoundRecord record, RoundPlan plan)
+    {
+        if (stepped is null)
+        {
+            return control;
+        }
+
+        bool isPartial = plan.Notes.Any(note => IsCutShort(note, plan.Local))
+            || record.Accepted.Any(update => update.Key.Round != record.Round);
+        control = control with { Convex = isPartial ? stepped.Interrupt() : stepped };
+        return FindObstacle(control) is { } cause ? FallBack(control, record.Round.Value, cause) : control;
+    }
+
+    /// <summary>Returns a clause for the run's closing line; empty unless the run has fallen back.</summary>
+    public static string DescribeFallback(TrainingControl control)
+    {
+        if (control.Convex?.Fallback is not { } fallback)
+        {
+            return "";
+        }
+
+        string cause = fallback.Cause switch
+        {
+            FallbackCause.ChangingRows => "sites were often late, absent or short of time",
+            FallbackCause.AbsentSites => "it had to preserve what absent sites had taught",
+            FallbackCause.InexactUpdates => "a site's updates were faulty",
+            _ => "its line search had failed",
+        };
+        return $"; from round {fallback.After + 1} on, the run took small steps instead of quasi-Newton steps, because {cause}";
+    }
+
+    /// <summary>A site that runs out of time sends the gradient of some batches. It does not say how many it holds out.</summary>
+    private static bool IsCutShort(UpdateNote note, LocalTraining local)
+    {
+        double rowsMin = note.Examples * (local.Automatic!.Validates ? TrainedShareMin : CountedShareMin);
+        return note is { Region: null, Steps: > 0 } && note.Steps < local.StepsPerPass((long)rowsMin);
+    }
+
+    private static FallbackCause? FindObstacle(TrainingControl control) => control switch
+    {
+        { Updates.Suspects.Count: > 0 } => FallbackCause.InexactUpdates,
+        { Convex.Interruptions: >= InterruptionsMax } => FallbackCause.ChangingRows,
+        { Convex: { Rejections: >= RejectionsMax } or { Steps: >= StepsMax } } => FallbackCause.FailedSearch,
+        _ => null,
+    };
+
+    /// <summary>The small steps get as long as in a new run.</summary>
+    private static TrainingControl FallBack(TrainingControl control, int round, FallbackCause cause)
+    {
+        control = control with { Convex = control.Convex! with { Fallback = new ConvexFallback(round, cause) } };
+        return control.AnnealsAfter is null ? control.Improve(round) : control.Anneal(round);
+    }
+}

@@ -1,0 +1,123 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// The server's L-BFGS step for a linear model. It reads only the sum of the sites' gradients, because a masked round discloses
+/// no training loss. Decision record 41 gives the reasons for the constants.
+/// </summary>
+internal sealed class ConvexStep(TrainingControl control, AveragedAdam.Terms terms)
+{
+    // A step is taken back if the loss rises at its end almost as steeply as it fell at its start.
+    private const double SlopeRatioMax = 0.8;
+
+    // After a step that promised less, the change of the gradient is mostly rounding.
+    private const double PromiseMin = 1e-6;
+
+    // The share by which the last step is extended if the round's sum cannot be used.
+    private const float CoastingShare = 1f / 16;
+
+    // The loss of separable classes tends to zero, so a fall is measured against at least this share of the first loss.
+    private const double LossShareMin = 0.01;
+
+    // The loss that is assumed if no site reports one.
+    private const double LossUnknown = 0.1;
+
+    private readonly double[] _penalty = [.. terms.Shape.Tensors.SelectMany(tensor =>
+        Enumerable.Repeat(tensor.Dimensions.Count > 1 ? terms.Decay : 0, tensor.Length))];
+
+    private double Loss => control.History is { First: > 0 } losses
+        ? Math.Max(losses.Best, LossShareMin * losses.First)
+        : LossUnknown;
+
+    /// <summary>Writes the next model, and returns the fit's new state.</summary>
+    public ConvexFit Take(IClosedSum sum, ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory)
+    {
+        ConvexFit fit = control.Convex!;
+        var source = new GradientSource(sum.Count, sum.TotalWeight, Validates: control.AnnealsAfter is null, model.Length);
+        float[] gradient = ReadGradient(sum);
+        fit = source == fit.Source ? Judge(fit, model, gradient, memory) : Restart(fit, source);
+        if (fit.Rejections == 0)
+        {
+            model.CopyTo(memory.Model);
+            gradient.CopyTo(memory.Gradient);
+        }
+
+        double promise = Propose(memory, fit.Pairs, next) / Loss;
+        bool isIdle = fit.Rejections == 0 && promise < ConvexCourse.ConvergedPromise;
+        return fit with { Steps = fit.Steps + 1, Promise = promise, IdleSteps = isIdle ? fit.IdleSteps + 1 : 0 };
+    }
+
+    /// <summary>
+    /// Ignores the round's sum. The model still moves, because two sums of different sites for one model would reveal an update.
+    /// </summary>
+    public ConvexFit Coast(ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory)
+    {
+        for (int i = 0; i < next.Length; i++)
+        {
+            next[i] = model[i] + (CoastingShare * (model[i] - memory.Model[i]));
+        }
+
+        return control.Convex!.Interrupt();
+    }
+
+    /// <summary>Other rows have another gradient, but nearly the same curvature.</summary>
+    private static ConvexFit Restart(ConvexFit fit, GradientSource source)
+    {
+        bool isPlanned = fit.Source is null || fit.Source with { Validates = source.Validates } == source;
+        return new ConvexFit
+        {
+            Source = source,
+            Pairs = source.Dimension == fit.Source?.Dimension ? fit.Pairs : 0,
+            Interruptions = fit.Interruptions + (isPlanned ? 0 : 1),
+        };
+    }
+
+    private float[] ReadGradient(IClosedSum sum)
+    {
+        var mean = new double[sum.Dimension];
+        sum.MeanInto(mean, 0, sum.TotalWeight);
+        return Array.ConvertAll(mean, update => (float)(-update / terms.Work));
+    }
+
+    /// <summary>Decides whether the last step stands. Even one that went too far has measured the curvature.</summary>
+    private ConvexFit Judge(ConvexFit fit, ReadOnlySpan<float> model, float[] gradient, CurvatureMemory memory)
+    {
+        if (fit.Promise < PromiseMin)
+        {
+            return fit with { Rejections = 0 };
+        }
+
+        float[] step = new float[model.Length], change = new float[model.Length];
+        TensorPrimitives.Subtract(model, memory.Model, step);
+        TensorPrimitives.Subtract(gradient, memory.Gradient, change);
+        double[] direction = CurvatureMemory.Widen(step);
+        double before = CurvatureMemory.Dot(direction, CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty));
+        double after = CurvatureMemory.Dot(direction, CurvatureMemory.AddPenalty(gradient, model, _penalty));
+        if (after > before)
+        {
+            memory.Remember(step, change);
+            fit = fit with { Pairs = Math.Min(fit.Pairs + 1, CurvatureMemory.PairsMax) };
+        }
+
+        return fit with { Rejections = after > -SlopeRatioMax * before ? fit.Rejections + 1 : 0 };
+    }
+
+    /// <summary>Steps from the last accepted model, and returns the fall of the loss that the curvature predicts.</summary>
+    private double Propose(CurvatureMemory memory, int pairs, Span<float> next)
+    {
+        double[] model = CurvatureMemory.Widen(memory.Model);
+        double[] gradient = CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty);
+        double[] ascent = memory.Solve(gradient, pairs, _penalty);
+
+        // Far from the optimum, a classifier's slope is nearly constant, and would not reveal that a step is much too long.
+        double lengthMax = 1 + Math.Sqrt(CurvatureMemory.Dot(model, model));
+        double share = lengthMax / Math.Max(lengthMax, Math.Sqrt(CurvatureMemory.Dot(ascent, ascent)));
+        for (int i = 0; i < next.Length; i++)
+        {
+            next[i] = (float)(model[i] - (share * ascent[i]));
+        }
+
+        return CurvatureMemory.Dot(gradient, ascent) / 2;
+    }
+}
