@@ -8,8 +8,8 @@ public sealed class OtherPlatformTests : IDisposable
 {
     private readonly WorkDirectory _directory = new();
 
-    public OtherPlatformTests() =>
-        File.WriteAllLines(_directory["a.csv"], Enumerable.Range(0, 60).Select(row => $"{row},{row % 2}").Prepend("年龄,died"));
+    public OtherPlatformTests() => File.WriteAllLines(
+        _directory["a.csv"], Enumerable.Range(0, 60).Select(row => $"{20 + (row * 7 % 31)},{row % 2}").Prepend("年龄,died"));
 
     public void Dispose() => _directory.Dispose();
 

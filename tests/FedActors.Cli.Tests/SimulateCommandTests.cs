@@ -55,7 +55,10 @@ public sealed class SimulateCommandTests : IDisposable
             run { rounds = 2, cohort = 5 }, data { source = blobs, centres = 10 }
             privacy { mechanism = central, population = trial, noise-multiplier = 3, epsilon = 8, delta = 1e-3 }
             """);
-        Json(CliProcess.Run(_directory.Path, "simulate", "secret.conf", "--json", "--report", "report"));
+        CliOutcome run = CliProcess.Run(_directory.Path, "simulate", "secret.conf", "--json", "--report", "report");
+
+        Assert.Equal(0, run.Code);
+        Assert.Contains("hides whole sites, which suits hundreds of them", run.Errors, StringComparison.Ordinal);
         Assert.Contains("This run has no timeline", File.ReadAllText(_directory["report/index.html"]), StringComparison.Ordinal);
     }
 

@@ -113,18 +113,18 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
     public async Task A_program_with_only_the_prediction_package_serves_every_table_model()
     {
         var federation = new LocalFederation(Library.Patient.DrawSites());
+        string[] columns = ["Age", "Cost"];
         Job[] jobs =
         [
-            Job.Classify("Outcome", ModelType.Dense) with { Rounds = 20 },
-            Job.Classify("Outcome", ModelType.Trees) with { Rounds = 20 },
+            Job.Classify("Outcome", ModelType.Dense).With("data.columns", columns) with { Rounds = 20 },
+            Job.Classify("Outcome", ModelType.Trees).With("data.columns", columns) with { Rounds = 20 },
             Job.Glm("Cost ~ log(Age)", GlmFamily.Gaussian),
         ];
         string folder = Directory.CreateDirectory(Path.Combine(installed.Folder, "serving")).FullName;
         List<string> expected = [];
         foreach ((int number, Job job) in jobs.Index())
         {
-            FederatedModel model = (await federation.RunAsync(
-                job.With("data.columns", new[] { "Age", "Cost" }), TestContext.Current.CancellationToken)).Model;
+            FederatedModel model = (await federation.RunAsync(job, TestContext.Current.CancellationToken)).Model;
             model.Save(Path.Combine(folder, $"{number}.safetensors"));
             expected.Add($"{model.Predict(new { Age = 80, Cost = 1100.5 })}");
         }

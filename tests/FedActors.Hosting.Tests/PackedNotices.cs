@@ -18,6 +18,10 @@ internal static class PackedNotices
             return;
         }
 
+        // FedActors.Torch has one foreign library, and the tool has dozens.
+        string[] licences = uncovered.Count == 1
+            ? ["Permission is hereby granted"]
+            : ["Apache License", "Permission is hereby granted", "Redistributions in binary form", "without a written agreement"];
         using var reader =
             new StreamReader(Assert.Single(archive.Entries, entry => entry.Name == "THIRD-PARTY-NOTICES.txt").Open());
         string notices = reader.ReadToEnd();
@@ -37,8 +41,6 @@ internal static class PackedNotices
         }
 
         Assert.Empty(uncovered);
-        Assert.All(
-            ["Apache License", "Permission is hereby granted", "Redistributions in binary form", "without a written agreement"],
-            words => Assert.Contains(words, notices, StringComparison.Ordinal));
+        Assert.All(licences, words => Assert.Contains(words, notices, StringComparison.Ordinal));
     }
 }

@@ -285,7 +285,7 @@ public sealed class PrivateRunTests : IDisposable
     [InlineData($"{Table}, data.derive.old = \"age > 80\"", "expressions")]
     [InlineData($"{Table}, person-privacy.epsilon = null", "would be exact")]
     [InlineData($"{Table}, person-privacy.bounds.age = [9, 1]", "a lower and a higher")]
-    [InlineData("model.kind = mlp", "training.example-privacy")]
+    [InlineData("model.kind = resnet18", "training.example-privacy")]
     public void A_run_that_cannot_keep_the_guarantee_is_refused_with_the_fix(string run, string fix) =>
         Assert.Contains(fix, Assert.ThrowsAny<Exception>(() => Run(run)).Message);
 

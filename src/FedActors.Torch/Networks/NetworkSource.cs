@@ -8,6 +8,9 @@ namespace FedActors.Torch.Networks;
 /// </param>
 internal sealed record NetworkSource(Func<TrainerMessage.Start, NetworkContext, Device, Network> Create)
 {
+    public const string NoData =
+        $"data.source = none needs a network that implements {nameof(ICustomData)}. Implement it, or set data.source";
+
     /// <summary>The command-line syntax.</summary>
     public const string Usage = "FedActors.Torch cnn LAYER... | resnet18 | lstm | module ASSEMBLY [CLASS] | torchscript FILE";
 
@@ -18,8 +21,8 @@ internal sealed record NetworkSource(Func<TrainerMessage.Start, NetworkContext, 
             BuiltIn(start => ConvolutionalNetwork.For(PictureShape.Of(start.Picture), start.Features, start.Classes, layers)),
         ["resnet18"] => BuiltIn(start => ResidualNetwork.For(PictureShape.Of(start.Picture), start.Features, start.Classes)),
         ["lstm"] => BuiltIn(start => CharacterNetwork.For(start.Classes)),
-        ["module", string assembly] => Of(() => UserModule.Find(assembly, null)),
-        ["module", string assembly, string name] => Of(() => UserModule.Find(assembly, name)),
+        ["module", string assembly] => OfAssembly(assembly, name: null),
+        ["module", string assembly, string name] => OfAssembly(assembly, name),
         ["torchscript", string file] => new NetworkSource((_, _, device) => ScriptFile.Open(file, device)),
         _ => null,
     };
@@ -30,6 +33,19 @@ internal sealed record NetworkSource(Func<TrainerMessage.Start, NetworkContext, 
         Type type = find();
         TorchTrainer? loop = UserModule.CreateLoop(type);
         return Network.Of(UserModule.Create(loop?.ModuleType ?? type, start.Features, context), device) with { Loop = loop };
+    });
+
+    private static NetworkSource OfAssembly(string assembly, string? name) => new((start, context, device) =>
+    {
+        Type type = UserModule.Find(assembly, name);
+
+        // A constructor that is given no inputs would fail with a message that hides the cause.
+        if (start.Features == 0 && !type.IsAssignableTo(typeof(ICustomData)) && !type.IsAssignableTo(typeof(TorchTrainer)))
+        {
+            throw new ArgumentException(NoData);
+        }
+
+        return Of(() => type).Create(start, context, device);
     });
 
     private static NetworkSource BuiltIn(Func<TrainerMessage.Start, BuiltInNetwork> describe) =>

@@ -231,8 +231,9 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             return OwnExamples.From(train, test);
         }
 
-        return Network.Module is ICustomData data ? OwnExamples.From(data.LoadData(site)) : throw new ArgumentException(
-            $"data.source = none needs a network that implements {nameof(ICustomData)}. Implement it, or set data.source");
+        return Network.Module is ICustomData data
+            ? OwnExamples.From(data.LoadData(site))
+            : throw new ArgumentException(NetworkSource.NoData);
     }
 
     private TrainerMessage.Ready Describe(TrainerMessage.Start start) => new()

@@ -186,7 +186,7 @@ public sealed class ContestTests
     [InlineData("model.horizon = 5m, data.time-column = a", "such as 30min")]
     [InlineData("model.known = [a]", "needs model.horizon")]
     [InlineData("validation.folds = 5", "draws its own folds")]
-    [InlineData("person-privacy.epsilon = 1", "adds no noise")]
+    [InlineData("person-privacy.epsilon = 1", "a private run reads no names")]
     public void Settings_that_cannot_apply_are_refused(string settings, string message) =>
         Assert.Contains(message, Assert.Throws<HoconException>((OfQuadrants with { Settings = settings }).Run).Message);
 }

@@ -37,7 +37,7 @@ public sealed class StudyPolicyTests
         Assert.Equal("policy: permissions: the site must add event-times to node.policy.permissions",
             Validate(Sets, SitePermissions.EventTimes));
         Assert.Null(Validate(Sets, SitePermissions.EventTimes, "lung"));
-        Assert.Contains("expected a list of any of expressions, new-categories, event-times",
+        Assert.Contains("expected a list of any of expressions, new-categories, free-text, event-times",
             Assert.Throws<HoconException>(() => Rules("node.policy.permissions = [figures-by-site]")).Message,
                 StringComparison.Ordinal);
     }

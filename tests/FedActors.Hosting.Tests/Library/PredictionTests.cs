@@ -59,7 +59,7 @@ public sealed class PredictionTests : LibraryTest
         Sale[] Draw(int level) =>
             [.. Enumerable.Range(0, 140)
                 .Select(day => new Sale(new DateOnly(2025, 1, 6).AddDays(day), (level * (1 + (day % 7))) + random.Next(3)))];
-        Site[] shops = [.. Patient.Hospitals.Select((name, at) => Site.From(name, Draw(10 + at)))];
+        Site[] shops = [.. Patient.Hospitals.Select((name, at) => Site.From(name, Draw(10 + (5 * at))))];
         Sale[] recent = [.. Draw(20)[^28..], new Sale(new DateOnly(2025, 5, 28), Sold: null)];
 
         RunResult result = await SimulateAsync(Job.Forecast("Sold", time: "Day", TimeSpan.FromDays(7)), shops);

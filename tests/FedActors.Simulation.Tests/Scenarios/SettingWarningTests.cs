@@ -72,7 +72,7 @@ public sealed class SettingWarningTests : IDisposable
     [Theory]
     [InlineData("data.source = none, model { kind = nvflare, class = Net }", "model.class", "take the initial model")]
     [InlineData("data.source = declared, model { kind = python, code = any }", "model.code", "model.script or model.assembly")]
-    [InlineData("privacy.epsilon = 1", "privacy.epsilon", "only with privacy.mechanism")]
+    [InlineData("privacy { epsilon = 1, mechanism = none }", "privacy.epsilon", "only with privacy.mechanism")]
     [InlineData("export.tensorboard = here", "export.tensorboard", "a seed node's file")]
     [InlineData("faults.vanish.probability = 0.5", "faults", "fedactors simulate")]
     [InlineData("model.settings.gamma = 2", "model.settings", "model.kind = python")]

@@ -8,6 +8,9 @@ internal static class AutomaticWorlds
 {
     // A round takes about a second, so these faults strike in all phases of a run.
     private const double SpanSeconds = 90;
+
+    // A linear model needs about this share of a network's rounds.
+    private const double LinearShare = 0.2;
     private const int Quorum = 3, FaultsMax = 3;
 
     private static readonly FaultKind[] Kinds =
@@ -36,6 +39,8 @@ internal static class AutomaticWorlds
         FederatedTask task = FederatedTaskFactory.FromExamples(options, new SiteSets(sets, none));
 
         TimeSpan DrawTime(double from, double until) => TimeSpan.FromSeconds(from + random.NextInt((int)(until - from)));
+        double length = options.Run.Automatic!.FitsConvex ? LinearShare : 1;
+        TimeSpan DrawMoment(double from, double until) => length * DrawTime(from, until);
         int words = task.InitialModel.Dimension + (isMasked ? SecAggSetting.MetricSlotsMax * SecAggSetting.MetricSlotLength : 0);
         long? upload = random.NextBool(0.4) ? sizeof(float) * words / (1 + random.NextInt(4)) : null;
         var cluster = new ClusterOptions
@@ -51,13 +56,13 @@ internal static class AutomaticWorlds
                 Overhead = TimeSpan.FromSeconds(0.7),
                 Sites = new Dictionary<int, FleetSite>
                 {
-                    [dying] = new() { Outages = dies ? [new Period(DrawTime(8, SpanSeconds), Until: null)] : [] },
-                    [late] = new() { Joins = joins ? DrawTime(3, SpanSeconds / 2) : TimeSpan.Zero },
+                    [dying] = new() { Outages = dies ? [new Period(DrawMoment(8, SpanSeconds), Until: null)] : [] },
+                    [late] = new() { Joins = joins ? DrawMoment(3, SpanSeconds / 2) : TimeSpan.Zero },
                     [slow] = new() { Machine = new MachineProfile { Upload = upload } },
                 },
             },
             Faults = [.. Enumerable.Range(0, random.NextInt(FaultsMax + 1)).Select(_ => new Fault(
-                DrawTime(8, SpanSeconds), Kinds[random.NextInt(Kinds.Length)], random.NextInt(sites), DrawTime(1, 12)))
+                DrawMoment(8, SpanSeconds), Kinds[random.NextInt(Kinds.Length)], random.NextInt(sites), DrawTime(1, 12)))
                 .OrderBy(fault => fault.At)],
         };
         return new ChaosWorld

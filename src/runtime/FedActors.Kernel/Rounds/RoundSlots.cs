@@ -171,7 +171,7 @@ internal sealed class RoundSlots
             ? " If training diverged, the cause is the privacy noise, which so few sites cannot average out. No learning rate "
                 + "helps; protect people with --epsilon instead."
             : "";
-        return $"Slots: {string.Join(", ", counts)}.{late}{first}{noise}";
+        return $"Slots: {string.Join(", ", counts)}.{late}{noise}{first}";
     }
 
     private static string Word(SlotOutcome outcome) => outcome switch
