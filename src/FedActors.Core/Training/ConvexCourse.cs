@@ -101,6 +101,13 @@ internal static class ConvexCourse
     private static TrainingControl FallBack(TrainingControl control, int round, FallbackCause cause)
     {
         control = control with { Convex = control.Convex! with { Fallback = new ConvexFallback(round, cause) } };
-        return control.AnnealsAfter is null ? control.Improve(round) : control.Anneal(round);
+        return control switch
+        {
+            { AnnealsAfter: null } => control.Improve(round),
+            { Missing: null } => control.Anneal(round),
+
+            // The last model of all sites stays the best only if the absence began during this annealing.
+            _ => control,
+        };
     }
 }

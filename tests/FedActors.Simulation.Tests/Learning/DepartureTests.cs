@@ -50,6 +50,18 @@ public sealed class DepartureTests : IDisposable
     }
 
     [Fact]
+    public void A_death_while_a_linear_model_is_fitted_to_all_rows_keeps_the_last_model_of_all_sites()
+    {
+        ReportedRound struck = Play(Linear).Log.Rows.Where(row => row.ValidationLoss is null).ElementAt(1);
+        string death = $"fleet.sites=[{{ name = s3, outages = [\"{struck.StartedSeconds + 0.002:0.000}s..\"] }}]";
+
+        RunSummary run = Play(Linear, death).Summary;
+
+        Assert.Equal(struck.Round - 1, run.Best?.Round);
+        Assert.EndsWith("because it had to preserve what absent sites had taught", run.EndDetail);
+    }
+
+    [Fact]
     public void The_round_of_the_death_hardly_moves_the_model_that_becomes_the_teacher()
     {
         double death = Play(Network).Log.Rows[6].StartedSeconds + 0.002;

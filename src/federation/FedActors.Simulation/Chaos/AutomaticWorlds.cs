@@ -10,7 +10,7 @@ internal static class AutomaticWorlds
     private const double SpanSeconds = 90;
 
     // A linear model needs about this share of a network's rounds.
-    private const double LinearShare = 0.2;
+    private const double LinearShare = 0.15;
     private const int Quorum = 3, FaultsMax = 3;
 
     private static readonly FaultKind[] Kinds =
@@ -40,7 +40,8 @@ internal static class AutomaticWorlds
 
         TimeSpan DrawTime(double from, double until) => TimeSpan.FromSeconds(from + random.NextInt((int)(until - from)));
         double length = options.Run.Automatic!.FitsConvex ? LinearShare : 1;
-        TimeSpan DrawMoment(double from, double until) => length * DrawTime(from, until);
+        TimeSpan DrawMoment(double from, double until) =>
+            TimeSpan.FromSeconds(from) + (length * DrawTime(0, until - from));
         int words = task.InitialModel.Dimension + (isMasked ? SecAggSetting.MetricSlotsMax * SecAggSetting.MetricSlotLength : 0);
         long? upload = random.NextBool(0.4) ? sizeof(float) * words / (1 + random.NextInt(4)) : null;
         var cluster = new ClusterOptions
