@@ -9,13 +9,18 @@ internal static class HashedWords
 {
     public const int Buckets = 1 << 18;
 
+    // Pairs of words have the other buckets.
+    private const int WordBuckets = Buckets / 2;
+
     private const int StemLength = 5, DigitsKeptMax = 2, TokensMax = 2000;
+
+    public static bool HoldsPairs(int bucket) => bucket >= WordBuckets;
 
     /// <summary>Returns the bucket of each term in ascending order, once for each time that the term occurs.</summary>
     public static int[] Hash(string text)
     {
         List<int> buckets = [];
-        ulong previous = 0;
+        (ulong previous, bool wasUnspaced) = (0, false);
         foreach (string token in Split(text).Take(TokensMax))
         {
             ulong hash = RowFingerprints.Hash(token);
@@ -25,12 +30,14 @@ internal static class HashedWords
                 buckets.Add(BucketOf(RowFingerprints.Hash(token.AsSpan(0, StemLength))));
             }
 
+            // In a script without spaces, two characters are often one word.
+            bool isUnspaced = FreeText.IsUnspaced(Rune.GetRuneAt(token, 0));
             if (previous != 0)
             {
-                buckets.Add(BucketOf(RowFingerprints.Mix(previous) + hash));
+                buckets.Add(BucketOf(RowFingerprints.Mix(previous) + hash) + (isUnspaced && wasUnspaced ? 0 : WordBuckets));
             }
 
-            previous = hash;
+            (previous, wasUnspaced) = (hash, isUnspaced);
         }
 
         buckets.Sort();
@@ -68,5 +75,5 @@ internal static class HashedWords
         }
     }
 
-    private static int BucketOf(ulong hash) => (int)(RowFingerprints.Mix(hash) % Buckets);
+    private static int BucketOf(ulong hash) => (int)(RowFingerprints.Mix(hash) % WordBuckets);
 }

@@ -2,9 +2,12 @@ namespace FedActors.Analyses.Features;
 
 /// <summary>The buckets of a text column that enough rows have. A rarer word is no feature.</summary>
 /// <param name="Buckets">In ascending order.</param>
-/// <param name="Rarity">Each bucket's inverse document frequency.</param>
+/// <param name="Rarity">Each bucket's inverse document frequency, which is reduced for pairs of words.</param>
 internal sealed record WordList(string Column, int[] Buckets, [property: JsonConverter(typeof(PackedFloats))] float[] Rarity)
 {
+    // Most pairs are chance, and they outnumber the words. A smaller value acts as a stronger penalty.
+    private const double PairWeight = 0.4;
+
     [JsonIgnore]
     public bool IsValid => Buckets is not null && Rarity?.Length == Buckets.Length;
 
@@ -17,7 +20,9 @@ internal sealed record WordList(string Column, int[] Buckets, [property: JsonCon
             .. Enumerable.Range(0, counts.Length).Where(bucket => counts[bucket] >= rowsMin)
                 .OrderByDescending(bucket => counts[bucket]).Take(bucketsMax).Order(),
         ];
-        return new WordList(column, kept, [.. kept.Select(bucket => (float)(1 + Math.Log((1.0 + rows) / (1 + counts[bucket]))))]);
+        double MeasureRarity(int bucket) =>
+            (1 + Math.Log((1.0 + rows) / (1 + counts[bucket]))) * (HashedWords.HoldsPairs(bucket) ? PairWeight : 1);
+        return new WordList(column, kept, [.. kept.Select(bucket => (float)MeasureRarity(bucket))]);
     }
 
     /// <summary>Returns a text's TF-IDF values with a Euclidean norm of 1, by their index in <see cref="Buckets"/>.</summary>

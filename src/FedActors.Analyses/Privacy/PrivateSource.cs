@@ -113,22 +113,23 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
         var asked = new PrivateQuery(run.Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, now.Round, []);
         if (now.Survey?.Query is { } survey)
         {
-            NoisyLayout?[] only = [new StudyNoise(study, analyses: 1).For(run.Survey!.Layout(survey))];
-            return _last = new(state.ToArray(), now, only, CreateQuery(asked with { Survey = survey }, only, ["scales"]));
+            NoisyLayout?[] part = [new StudyNoise(study, analyses: 1).For(run.Survey!.Layout(survey))];
+            return _last = new(state.ToArray(), now, part, CreateQuery(asked with { Survey = survey }, part, ["scales"]));
         }
 
         Stage stage = StageOf(now.Scales);
         JsonElement?[] queries = Each(i => stage.Steps[i].Ask(now.Analyses[i]));
         NoisyLayout?[] parts = Each(i => queries[i] is { } query ? stage.Noise.For(stage.Steps[i].Layout(query)) : null);
         string[] names = [.. run.Plan.Analyses.Where((_, i) => parts[i] is not null).Select(analysis => analysis.Name)];
+        string? progress = stage.Steps is [var only] ? only.Progress(now.Analyses[0]) : null;
         asked = asked with { Analyses = queries, Scales = now.Scales };
-        return _last = new(state.ToArray(), now, parts, names is [] ? null : CreateQuery(asked, parts, names));
+        return _last = new(state.ToArray(), now, parts, names is [] ? null : CreateQuery(asked, parts, names, progress));
     }
 
-    private static Query CreateQuery(PrivateQuery asked, NoisyLayout?[] parts, string[] names) =>
+    private static Query CreateQuery(PrivateQuery asked, NoisyLayout?[] parts, string[] names, string? progress = null) =>
         new(asked.ToBytes(), parts.Sum(part => part?.Length ?? 0) + 1)
         {
-            Purpose = $"{string.Join(", ", names)}: step {asked.Round}",
+            Purpose = $"{string.Join(", ", names)}: {progress ?? $"step {asked.Round}"}",
         };
 
     private T[] Each<T>(Func<int, T> call) => [.. run.Plan.Analyses.Select((analysis, i) =>

@@ -12,7 +12,8 @@ namespace FedActors.Analyses.PrivateModels;
 /// M. Abadi et al., CCS 2016, with every row in every step. The clipping norm follows a quantile, as in G. Andrew et al.,
 /// NeurIPS 2021.
 /// </remarks>
-internal sealed class NoisyDescent : NoisyComputation<DescentState, DescentQuery>, IFinishesEarly<DescentState>
+internal sealed class NoisyDescent
+    : NoisyComputation<DescentState, DescentQuery>, IFinishesEarly<DescentState>, IReportsProgress<DescentState>
 {
     private const double MomentsShare = 0.04;
 
@@ -67,6 +68,13 @@ internal sealed class NoisyDescent : NoisyComputation<DescentState, DescentQuery
             Vector(parameters.Length + 1, double.Hypot(1, VoteWeight), (1 - MomentsShare) / steps).From(AskedPeople.Training),
         { Stage: DescentStage.Test, Parameters: not null, Recipe: not null } => new NoisyTest(_classes, unit: 1).Layout(),
         _ => throw new AnalysisException("the query is incomplete."),
+    };
+
+    public string? Progress(DescentState state) => state.Query.Stage switch
+    {
+        DescentStage.Moments => "measuring the inputs",
+        DescentStage.Gradient => $"round {state.Step + 1} of {state.Query.Recipe!.Steps}",
+        _ => "scoring the test rows",
     };
 
     /// <summary>The state follows from noisy sums alone, so its model costs no further budget.</summary>

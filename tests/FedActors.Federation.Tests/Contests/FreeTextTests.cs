@@ -43,6 +43,20 @@ public sealed class FreeTextTests
     }
 
     [Theory]
+    [InlineData("loud pump", 0.4)]
+    [InlineData("故障", 1)]
+    public void A_pair_counts_less_than_a_word_unless_its_script_has_no_spaces(string text, double share)
+    {
+        var counts = new long[HashedWords.Buckets];
+        Array.ForEach(HashedWords.Hash(text), bucket => counts[bucket] = 10);
+
+        var terms = WordList.Choose("note", counts, rows: 100, rowsMin: 5, bucketsMax: 100).Weigh(text);
+
+        Assert.Equal(3, terms.Count);
+        Assert.Equal(share, terms.Min(term => term.Value) / terms.Max(term => term.Value), 1e-6);
+    }
+
+    [Theory]
     [InlineData("Call 555 0123, NOW!", "call|#3|#4|now|!")]
     [InlineData("Ｗｉ-Fi 坏了 x2", "wi|fi|坏|了|x2")]
     [InlineData("Cafe\u0301 €5", "café|€|5")]
