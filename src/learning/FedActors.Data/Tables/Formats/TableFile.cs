@@ -136,9 +136,14 @@ internal sealed class TableFile
         {
             throw new MalformedInputException(_path, $"the file cannot be read: {error.Message}");
         }
-        catch (Exception error) when (error is InvalidDataException or ExcelDataReader.Exceptions.ExcelReaderException or System.Xml.XmlException)
+        catch (Exception error) when (IsDamage(error))
         {
             throw new MalformedInputException(_path, $"the file is damaged: {error.Message}");
         }
     }
+
+    // FedActors.Prediction comes without the reader of workbooks, so only a failure may load it.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static bool IsDamage(Exception error) =>
+        error is InvalidDataException or ExcelDataReader.Exceptions.ExcelReaderException or System.Xml.XmlException;
 }
