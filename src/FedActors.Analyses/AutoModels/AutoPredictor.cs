@@ -53,8 +53,12 @@ internal sealed partial class AutoPredictor : IPredictor
 
     public IReadOnlyList<string> Warnings => _rows.Warnings;
 
-    public IReadOnlyList<string> Notes => [.. _table.Profile.Surprises,
-        .. Forecast is null || KnownInAdvance is not [] ? _rows.Notes : [], .. Forecast is null ? [] : DescribeForecast()];
+    public IReadOnlyList<string> Notes => Forecast switch
+    {
+        null => [.. _table.Profile.Surprises, .. _rows.Notes],
+        _ when KnownInAdvance is [] => [.. _table.Profile.Surprises, .. DescribeForecast()],
+        _ => [.. _table.Profile.Surprises, .. _rows.Notes, .. DescribeForecast()],
+    };
 
     public ModelMetrics? Metrics =>
         _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _file.Plan.Label.Column.Levels) : null;

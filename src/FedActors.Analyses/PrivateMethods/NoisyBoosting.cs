@@ -77,8 +77,11 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     public override BoostingState Start() => new(new(0, [], []), 0, [], []);
 
-    public override BoostingQuery? Ask(BoostingState state) =>
-        state.Query.Step <= Options.Count + (_test is null ? 0 : 1) ? state.Query : null;
+    public override BoostingQuery? Ask(BoostingState state)
+    {
+        int lastStep = _test is null ? Options.Count : Options.Count + 1;
+        return state.Query.Step <= lastStep ? state.Query : null;
+    }
 
     public override SumLayout Layout(BoostingQuery query)
     {
@@ -129,8 +132,12 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             Training = new(done, done, TreeResult.ImportanceOf(model))
             {
                 TestRows = test?.Rows ?? 0, Partial = partial,
-                Summary = test is not null ? Summarise(state, test)
-                    : Options.TestShare == 0 ? ModelSummaries.NoTestRows : ModelSummary.None(whyUnscored),
+                Summary = test switch
+                {
+                    not null => Summarise(state, test),
+                    null when Options.TestShare == 0 => ModelSummaries.NoTestRows,
+                    null => ModelSummary.None(whyUnscored),
+                },
             },
             Validation = test is null ? null : [new(TreeResult.TestScheme, test)],
             Warnings = Options.TestShare == 0 || test is not null || partial is not null ? null

@@ -195,9 +195,10 @@ internal sealed class NoisyDescent
         double[] gradient = [.. sums.Values[..^1].Select(total => total / state.Rows)];
         (AdamState adam, float[] parameters) = state.Adam!.Step(query.Parameters!, gradient, step, recipe);
         _study.Observe?.Invoke(new IterationReport(step, recipe.Steps, new Dictionary<string, double>()) { CountsSteps = true });
+        DescentStage afterTraining = _testShare > 0 ? DescentStage.Test : DescentStage.Done;
         query = step < recipe.Steps
             ? query with { Parameters = parameters, Clip = AdaptClip(state, sums) }
-            : query with { Parameters = adam.Mean, Stage = _testShare > 0 ? DescentStage.Test : DescentStage.Done };
+            : query with { Parameters = adam.Mean, Stage = afterTraining };
         return state with { Query = query, Step = step, Adam = adam };
     }
 

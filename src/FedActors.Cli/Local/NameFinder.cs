@@ -31,8 +31,9 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         }
     }
 
-    private static string? FindObstacle(StudyColumn column) => column switch
+    private static string? FindObstacle(StudyColumn? column) => column switch
     {
+        null => "the sites do not all have it",
         { IsDate: true } => "a private run cannot read dates",
         { Levels.Count: < 2 or > PersonPrivacy.CountMax } => $"a private run needs 2 to {PersonPrivacy.CountMax} common levels",
         _ => null,
@@ -74,7 +75,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         Study agreed = StudyMerge.Run(run.Study, needs, tables);
         foreach (string name in tables.SelectMany(each => each.Table.Columns).Select(column => column.Name))
         {
-            if ((agreed.Find(name) is { } column ? FindObstacle(column) : "the sites do not all have it") is { } reason)
+            if (FindObstacle(agreed.Find(name)) is { } reason)
             {
                 _skipped.TryAdd(name, reason);
             }

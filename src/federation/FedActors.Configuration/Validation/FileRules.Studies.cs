@@ -7,8 +7,12 @@ internal sealed partial class FileRules
     {
         StudyPlan? plan = options.Study;
         bool isPrivateModel = plan is null && options.PersonPrivacy is not null && Model.Kind != ModelKind.Trees;
-        string work = plan is null ? "trees" : "analyses", needs = plan is null ? "trees need" : "an analysis needs";
-        (work, needs) = isPrivateModel ? ("a run with person-privacy", "a private model needs") : (work, needs);
+        (string work, string needs) = plan switch
+        {
+            null when isPrivateModel => ("a run with person-privacy", "a private model needs"),
+            null => ("trees", "trees need"),
+            _ => ("analyses", "an analysis needs"),
+        };
         string exact = $"{needs} the exact sum of all sites' answers to each query";
         string noise = $"this kind of differential privacy does not apply to {work}. Replace it "
             + "with person-privacy { epsilon = 1 }, which bounds the influence of each person.";
