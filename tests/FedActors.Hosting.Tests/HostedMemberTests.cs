@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Hosting;
@@ -6,6 +7,7 @@ using FedActors.Cluster.Messages;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Shared;
 
 namespace FedActors.Hosting.Tests;
 
@@ -74,6 +76,17 @@ public sealed class HostedMemberTests
     [Fact]
     public async Task Actors_reach_each_other_before_a_run_and_after_the_last_one()
     {
+        // The library's tests start the local actor system of this process, so this test needs a process of its own.
+        const string IsAlone = "FEDACTORS_TEST_ALONE";
+        if (Environment.GetEnvironmentVariable(IsAlone) is null)
+        {
+            string[] only = ["--filter-method", $"*.{nameof(Actors_reach_each_other_before_a_run_and_after_the_last_one)}"];
+            var start = new ProcessStartInfo("dotnet", [typeof(HostedMemberTests).Assembly.Location, "--no-ansi", .. only]);
+            start.Environment[IsAlone] = "1";
+            Assert.Contains("succeeded: 1", WatchedProcess.Run(start), StringComparison.Ordinal);
+            return;
+        }
+
         const string Run = "name = trial, run { rounds = 2, cohort = 2, members-min = 2, uploads-min = 2 }\n";
         string table = $"age,outcome\n{string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 50},{(i % 50 < 25 ? "well" : "ill")}\n"))}";
         await using var federation = new Federation($"{Run}data.source = declared\n", $"{Run}data {{ source = csv, csv {{ file = patients.csv, label = outcome }} }}\n");
