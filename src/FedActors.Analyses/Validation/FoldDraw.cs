@@ -13,30 +13,21 @@ internal static class FoldDraw
     /// <param name="strata">The class of each row, or null if the folds are not stratified.</param>
     public static int[] Of(ulong[] contents, int[] groups, double[]? strata, int count, ulong seed)
     {
-        var occurrences = new Dictionary<ulong, ulong>();
-        ulong salt = RowFingerprints.Mix(seed + 1);
-        (int[] Rows, double Stratum, ulong Key) Unit(int[] rows)
-        {
-            ulong content = rows.Aggregate(salt, (sum, row) => sum + contents[row]);
-            ulong earlier = CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++;
-            ulong key = RowFingerprints.Mix(RowFingerprints.Mix(content) + earlier);
-            return (rows, strata is null ? 0 : rows.Max(row => strata[row]), key);
-        }
-
-        var units = Enumerable.Range(0, contents.Length).GroupBy(row => groups[row]).Select(group => Unit([.. group]))
-            .OrderBy(unit => unit.Stratum).ThenBy(unit => unit.Key).ToList();
+        var unitOfRow = new int[contents.Length];
+        Unit[] units = Gather(contents, groups, strata, seed, unitOfRow);
+        Array.Sort(units);
 
         // Each site starts with a different fold, so that the leftover rows do not all end up in the first fold.
         int first = (int)(units.Aggregate(0UL, (sum, unit) => sum + unit.Key) % (ulong)count);
-        int[] folds = new int[contents.Length], sizes = new int[count];
-        foreach (int[] rows in units.Select(unit => unit.Rows))
+        int[] foldOfUnit = new int[units.Length], sizes = new int[count];
+        foreach (Unit unit in units)
         {
             int smallest = Array.IndexOf(sizes, sizes.Min());
-            sizes[smallest] += rows.Length;
-            Array.ForEach(rows, row => folds[row] = (first + smallest) % count);
+            sizes[smallest] += unit.Rows;
+            foldOfUnit[unit.Number] = (first + smallest) % count;
         }
 
-        return folds;
+        return Array.ConvertAll(unitOfRow, unit => foldOfUnit[unit]);
     }
 
     /// <summary>
@@ -59,5 +50,36 @@ internal static class FoldDraw
         }
 
         return contents;
+    }
+
+    /// <summary>Returns one unit for each group, numbered in the order of their first rows.</summary>
+    private static Unit[] Gather(ulong[] contents, int[] groups, double[]? strata, ulong seed, int[] unitOfRow)
+    {
+        var numbers = new Dictionary<int, int>(contents.Length);
+        var units = new Unit[contents.Length];
+        ulong salt = RowFingerprints.Mix(seed + 1);
+        for (int row = 0; row < contents.Length; row++)
+        {
+            numbers.TryAdd(groups[row], numbers.Count);
+            int number = unitOfRow[row] = numbers[groups[row]];
+            Unit unit = units[number].Rows > 0 ? units[number] : new Unit(double.NaN, salt, number, Rows: 0);
+            units[number] =
+                new Unit(double.MaxNumber(unit.Stratum, strata?[row] ?? 0), unit.Key + contents[row], number, unit.Rows + 1);
+        }
+
+        // Units with the same content get different keys.
+        var occurrences = new Dictionary<ulong, ulong>(numbers.Count);
+        foreach (ref Unit unit in units.AsSpan(0, numbers.Count))
+        {
+            ulong earlier = CollectionsMarshal.GetValueRefOrAddDefault(occurrences, unit.Key, out _)++;
+            unit = unit with { Key = RowFingerprints.Mix(RowFingerprints.Mix(unit.Key) + earlier) };
+        }
+
+        return units[..numbers.Count];
+    }
+
+    private readonly record struct Unit(double Stratum, ulong Key, int Number, int Rows) : IComparable<Unit>
+    {
+        public int CompareTo(Unit other) => (Stratum, Key, Number).CompareTo((other.Stratum, other.Key, other.Number));
     }
 }

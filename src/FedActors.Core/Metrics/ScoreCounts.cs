@@ -102,14 +102,25 @@ public sealed class ScoreCounts
     /// <param name="predicted">The predicted class, or null for the most probable one.</param>
     internal void Add(int truth, ReadOnlySpan<double> probabilities, int? predicted)
     {
-        ThrowUnless(Classes > 0 && probabilities.Length == Classes, $"There are {probabilities.Length} probabilities; expected "
-            + $"one for each of {Classes} classes.");
-        ThrowUnless(truth >= 0 && truth < Classes, $"The true class is {truth}; expected 0 to {Classes - 1}.");
+        if (Classes == 0 || probabilities.Length != Classes)
+        {
+            throw new ArgumentException(
+                $"There are {probabilities.Length} probabilities; expected one for each of {Classes} classes.");
+        }
+
+        if (truth < 0 || truth >= Classes)
+        {
+            throw new ArgumentException($"The true class is {truth}; expected 0 to {Classes - 1}.");
+        }
+
         int answer = 0;
         for (int i = 0; i < probabilities.Length; i++)
         {
-            ThrowUnless(probabilities[i] is >= 0 and <= 1, $"The probability of class {i} is {probabilities[i]}; it must be "
-                + "from 0 to 1.");
+            if (probabilities[i] is not (>= 0 and <= 1))
+            {
+                throw new ArgumentException($"The probability of class {i} is {probabilities[i]}; it must be from 0 to 1.");
+            }
+
             answer = probabilities[i] > probabilities[answer] || (probabilities[i] == probabilities[answer] && answer == truth) ? i : answer;
         }
 
@@ -132,15 +143,23 @@ public sealed class ScoreCounts
     /// </exception>
     public void Add(ReadOnlySpan<float> truth, ReadOnlySpan<float> predicted)
     {
-        ThrowUnless(Outputs > 0 && truth.Length == Outputs && predicted.Length == Outputs,
-            $"There are {truth.Length} true values and {predicted.Length} predicted ones; expected {Outputs} of each.");
+        if (Outputs == 0 || truth.Length != Outputs || predicted.Length != Outputs)
+        {
+            throw new ArgumentException(
+                $"There are {truth.Length} true values and {predicted.Length} predicted ones; expected {Outputs} of each.");
+        }
+
         _sums[0]++;
         double squared = 0;
         for (int i = 0; i < truth.Length; i++)
         {
             double value = truth[i], error = predicted[i] - value;
-            ThrowUnless(double.IsFinite(error), $"The model predicts {predicted[i]} and the true value is {truth[i]}; both must "
-                + "be finite.");
+            if (!double.IsFinite(error))
+            {
+                throw new ArgumentException(
+                    $"The model predicts {predicted[i]} and the true value is {truth[i]}; both must be finite.");
+            }
+
             WideSum.Add(ValueSum(i, 0), Math.Abs(error));
             WideSum.Add(ValueSum(i, 1), error * error);
             WideSum.Add(ValueSum(i, 2), value);
@@ -158,7 +177,11 @@ public sealed class ScoreCounts
     /// <exception cref="ArgumentException">The two vectors of sums differ in length.</exception>
     public void Add(ReadOnlySpan<long> sums)
     {
-        ThrowUnless(sums.Length == _sums.Length, $"Found {sums.Length} sums; expected {_sums.Length}.");
+        if (sums.Length != _sums.Length)
+        {
+            throw new ArgumentException($"Found {sums.Length} sums; expected {_sums.Length}.");
+        }
+
         for (int i = 0; i < sums.Length; i++)
         {
             _sums[i] += sums[i];
@@ -219,12 +242,4 @@ public sealed class ScoreCounts
 
     /// <summary>Returns the probability at a position in a histogram. Bin i extends from position i to i + 1.</summary>
     internal double ProbabilityAt(double position) => 1 / (1 + Math.Exp(LogitMax - (position * 2 * LogitMax / Bins)));
-
-    private static void ThrowUnless(bool holds, string otherwise)
-    {
-        if (!holds)
-        {
-            throw new ArgumentException(otherwise);
-        }
-    }
 }
