@@ -27,7 +27,7 @@ internal static class LinkTrainingBench
         }
 
         using var images = new ScriptFederation("site_images.py", "{}");
-        images.Run(ScriptFederation.Python, "train.py", Path.GetFullPath(data), ".", $"{Sites}", $"{Images}");
+        images.Run(ScriptFederation.Python, "train.py", Path.GetFullPath(data), ".", $"{Sites}", $"{Images}", "1", "10000");
         string[] length = report.IsQuick ? ["--set", $"run.rounds={FailoverAfter + 2}"] : [];
         (double masked, string cost) = Train(images.PathOf(""), "masked", ["--masks", .. length]);
         report.Ours("accuracy with --masks", masked, "%", note: cost);
@@ -38,6 +38,11 @@ internal static class LinkTrainingBench
             report.Ours("below float32", plain - masked, "points", atMost: 0.5);
         }
     }
+
+    /// <summary>Returns the percentage of images whose predicted class is the name of their folder.</summary>
+    public static double ReadAccuracy(string predictions) =>
+        100 * File.ReadLines(predictions).Skip(1).Select(line => line.Split(','))
+        .Average(row => Path.GetFileName(Path.GetDirectoryName(row[0])) == row[1] ? 1 : 0);
 
     private static (double Accuracy, string Cost) Train(string images, string name, string[] options)
     {
@@ -113,7 +118,6 @@ internal static class LinkTrainingBench
         string model = Path.Combine(kit, "model.safetensors"), predictions = Path.Combine(kit, "predictions.csv");
         Programs.Execute(["model", "export", "--run", run, "--kit", kit, "--to", model]);
         Programs.Execute(["predict", "--model", model, "--data", images, "--to", predictions]);
-        return 100 * File.ReadLines(predictions).Skip(1).Select(line => line.Split(','))
-            .Average(row => Path.GetFileName(Path.GetDirectoryName(row[0])) == row[1] ? 1 : 0);
+        return ReadAccuracy(predictions);
     }
 }

@@ -15,6 +15,29 @@ internal static class ProcessFacts
         return 1024 * double.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1e6;
     }
 
+    /// <summary>Returns the largest peak memory of the processes with this argument, in megabytes; 0 if there is none.</summary>
+    public static double FindLargestPeak(string argument)
+    {
+        double peak = 0;
+        foreach (string folder in Directory.GetDirectories("/proc"))
+        {
+            try
+            {
+                if (int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out int process)
+                    && File.ReadAllText(Path.Combine(folder, "cmdline")).Split('\0').Contains(argument))
+                {
+                    peak = Math.Max(peak, Megabytes(process, "VmHWM"));
+                }
+            }
+            catch (Exception error) when (error is IOException or InvalidOperationException)
+            {
+                // The process has just exited.
+            }
+        }
+
+        return peak;
+    }
+
     /// <summary>Returns the processor time that the process has used, in seconds.</summary>
     public static double ProcessorSeconds(int process)
     {

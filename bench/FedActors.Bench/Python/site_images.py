@@ -1,4 +1,7 @@
-"""Writes Fashion-MNIST as image folders of non-IID sites, and its test images: site_images.py DATA DESTINATION SITES IMAGES."""
+"""Writes Fashion-MNIST as image folders of sites, and fresh images: site_images.py DATA DESTINATION SITES IMAGES ALPHA FRESH.
+
+A Dirichlet distribution with the parameter ALPHA divides each class among the sites; inf makes them alike.
+"""
 
 import gzip
 import sys
@@ -20,7 +23,7 @@ def write(part: str, folders: list[str]) -> None:
         Image.fromarray(images[index]).save(place / f"{index}.png")
 
 
-sites, random = int(sys.argv[3]), numpy.random.default_rng(1)
-shares = random.dirichlet([1.0] * sites, size=10)
+sites, alpha, random = int(sys.argv[3]), float(sys.argv[5]), numpy.random.default_rng(1)
+shares = numpy.full((10, sites), 1 / sites) if numpy.isinf(alpha) else random.dirichlet([alpha] * sites, size=10)
 write("train", [f"s{random.choice(sites, p=shares[label])}" for label in read("train-labels-idx1", 8)[: int(sys.argv[4])]])
-write("t10k", ["fresh"] * 10_000)
+write("t10k", ["fresh"] * int(sys.argv[6]))

@@ -39,6 +39,37 @@ internal static class TimeToModelBench
         }
     }
 
+    /// <summary>Compares a logistic regression on a million rows with one on a tenth of them.</summary>
+    public static void Scale(BenchReport report)
+    {
+        using QualityPeer? peer = QualityPeer.Start(report, "sklearn");
+        if (peer is null)
+        {
+            return;
+        }
+
+        int rows = report.IsQuick ? 1000 : 100_000;
+        (Cost few, Cost many) = (MeasureCost(peer, rows), MeasureCost(peer, 10 * rows));
+        report.Ours("ten times the rows: time", many.Seconds / few.Seconds, "times", atMost: 11,
+            note: $"{few.Seconds:0.0} s and {many.Seconds:0.0} s");
+        report.Ours("ten times the rows: a node's peak memory", many.Megabytes / few.Megabytes, "times", atMost: 11,
+            note: $"{few.Megabytes:0} MB and {many.Megabytes:0} MB");
+    }
+
+    private static Cost MeasureCost(QualityPeer peer, int rows)
+    {
+        var task = new QualityTask("patients", rows, Sites: 4);
+        string folder = peer.Write(task, seed: 1);
+        Task<double> run = Task.Run(() => TimeFederation(task, folder, "logistic"));
+        double peak = 0;
+        while (!run.Wait(TimeSpan.FromMilliseconds(200)))
+        {
+            peak = Math.Max(peak, ProcessFacts.FindLargestPeak(Path.Combine(folder, "study", "kits", "s0")));
+        }
+
+        return new Cost(run.Result, peak);
+    }
+
     private static double TimeFederation(QualityTask task, string folder, string family)
     {
         string study = Path.Combine(folder, "study"), predictions = Path.Combine(folder, "federated.csv");
@@ -71,4 +102,6 @@ internal static class TimeToModelBench
     }
 
     private static double FindMedian(IEnumerable<double> values) => values.Order().ElementAt(values.Count() / 2);
+
+    private sealed record Cost(double Seconds, double Megabytes);
 }

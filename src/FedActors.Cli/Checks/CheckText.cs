@@ -13,7 +13,8 @@ internal static class CheckText
             $"{role.Key.Role}: {Figures.Count(role.Count(), "tensor")}, {role.Sum(tensor => tensor.Values):#,0} values, "
             + $"{(role.Key.Travels ? "sent" : "kept at the site")}: {Names([.. role.Select(tensor => tensor.Name)])}")),
         .. Section("traffic",
-            [$"{Bytes(report.DownloadBytes)} downloaded{(report.UploadBytes is { } up ? $" and {Bytes(up)} uploaded" : "")} in "
+            [$"{Figures.Bytes(report.DownloadBytes)} downloaded{(report.UploadBytes is { } up ? $" and {Figures.Bytes(
+                up)} uploaded" : "")} in "
                 + "each round"]),
         .. Section("metrics", report.Metrics.GroupBy(metric => (metric.Of, metric.Leaves)).Select(group =>
             $"{(group.Key.Of == "test" ? "test of the initial model" : group.Key.Of)}, "
@@ -41,7 +42,4 @@ internal static class CheckText
     private static string Time(CheckReport report) => report.RoundSeconds is not { } seconds ? "the round time is unknown"
         : $"the first round takes {(report.IsEstimated ? "an estimated " : "")}{Figures.Seconds(seconds)} here, excluding "
             + "network time";
-
-    private static string Bytes(long bytes) =>
-        bytes < 1000 ? $"{bytes} bytes" : bytes < 1_000_000 ? $"{bytes / 1e3:0.0} kB" : $"{bytes / 1e6:#,0.0} MB";
 }

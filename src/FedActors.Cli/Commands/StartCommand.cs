@@ -117,7 +117,8 @@ internal static class StartCommand
             ended = ended with { Next = null };
         }
 
-        PrintEnd(parsed, ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary }, sites.Participation);
+        ended = ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary, Time = sites.Time };
+        PrintEnd(parsed, ended, sites.Participation);
         if (directory is not null)
         {
             SaveModel(run, ended, directory, parsed.WantsJson ? Console.Error : Console.Out);

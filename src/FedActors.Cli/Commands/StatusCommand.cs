@@ -38,7 +38,7 @@ internal static class StatusCommand
         Participation = centres?.Participation, CodeWarning = centres?.CodeWarning, Summary = centres?.Summary,
         NamedMetrics = (centres?.NamedMetrics?.ToArray() ?? []).Concat((run.Measured?.Named).Trained().ByLabel()?.ToArray() ?? [])
             .DistinctBy(metric => metric.Key).ToDictionary() is { Count: > 0 } named ? named : null,
-        NamedMetricsRound = centres?.NamedMetricsRound,
+        NamedMetricsRound = centres?.NamedMetricsRound, Time = centres?.Time,
     };
 
     /// <summary>

@@ -67,6 +67,7 @@ internal static class RunEnding
             Say(omitted);
         }
 
+        TimeReport.Lines(summary.Centres?.Time).ToList().ForEach(Say);
         if (summary.UploadedBytes + summary.DownloadedBytes > 0)
         {
             Say($"{Bytes(summary.UploadedBytes)} of updates uploaded, {Bytes(summary.DownloadedBytes)} of models downloaded");

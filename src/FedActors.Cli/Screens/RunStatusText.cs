@@ -152,7 +152,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
                 site => $"{site.Name} {Figures.Percent(site.DataShare)} / {Figures.Percent(site.WorkShare)}"));
         }
 
-        foreach (string line in ParticipationReport.Lines(sites?.Participation))
+        foreach (string line in TimeReport.Lines(sites?.Time ?? run.Time).Concat(ParticipationReport.Lines(sites?.Participation)))
         {
             yield return line;
         }

@@ -137,6 +137,10 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SiteShare>? Participation { get; init; }
 
+    /// <summary>Where the time went; null until the run has ended, and if participation is secret.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeSpent? Time { get; init; }
+
     /// <summary>One row per site, ordered by site number; empty if there are too many sites.</summary>
     public IReadOnlyList<CentreRow> Rows { get; init; } = [];
 

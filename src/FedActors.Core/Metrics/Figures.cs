@@ -50,6 +50,13 @@ internal static class Figures
         _ => $"{Math.Floor(seconds / 86_400):0} d {Math.Floor(seconds % 86_400 / 3600):0} h",
     };
 
+    public static string Bytes(long bytes) => bytes switch
+    {
+        < 1000 => $"{bytes} bytes",
+        < 1_000_000 => $"{bytes / 1e3:0.0} kB",
+        _ => $"{bytes / 1e6:#,0.0} MB",
+    };
+
     /// <summary>Formats a count with a thin space as the thousands separator.</summary>
     public static string Count(long count) => count.ToString("#,0", CultureInfo.InvariantCulture).Replace(',', '\u2009');
 

@@ -26,8 +26,12 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
     public static CurvatureMemory OpenMemory(Span<float> own, int dimension) => new(own[(2 * dimension)..], dimension);
 
     /// <summary>Raises the gain while the updates continue the server's course, and lowers it when they turn back.</summary>
+    public static double NextGain(double gain, double cosine) =>
+        Math.Clamp(cosine < 0 ? gain / (1 - cosine) : gain * (1 + cosine), GainMin, GainMax);
+
+    /// <summary>Returns the norm of the mean update, and its cosine with the server's course.</summary>
     /// <param name="own">The server's vectors.</param>
-    public static double NextGain(double gain, IClosedSum sum, ReadOnlySpan<float> own, ModelShape shape)
+    public static (double Norm, double Cosine) MeasureMean(IClosedSum sum, ReadOnlySpan<float> own, ModelShape shape)
     {
         double along = 0, updates = 0, leads = 0;
         Span<double> mean = stackalloc double[1024];
@@ -46,8 +50,7 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
             }
         }
 
-        double cosine = along == 0 ? 0 : along / Math.Sqrt(updates * leads);
-        return Math.Clamp(cosine < 0 ? gain / (1 - cosine) : gain * (1 + cosine), GainMin, GainMax);
+        return (Math.Sqrt(updates), along == 0 ? 0 : along / Math.Sqrt(updates * leads));
     }
 
     public AveragedAdam With(Terms round) => new(isAdaptive, isConvex, round);
@@ -86,13 +89,15 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
 
         // The average gives most weight to the last quarter of the rounds.
         double recency = Math.Max(0.02, 4.0 / (round.Number + 4)), forgetting = Math.Max(round.Forgetting, 1.0 / round.Number);
-        double direct = 1 - round.Averaging, delayed = round.Averaging * recency, least = round.Gain / (direct + delayed);
+        double direct = 1 - round.Averaging, delayed = round.Averaging * recency;
+        double least = round.Stride ?? round.Gain / (direct + delayed);
+        bool adapts = isAdaptive && round is { Coasts: false, Stride: null };
         (double factor, double perWork) = (slice.Round.RateFactor * (round.Coasts ? CoastingRate : 1), 1 / round.Work);
         decay = Math.Min(0.1, decay * round.Work);
         for (int i = 0; i < next.Length; i++)
         {
             double change = round.Coasts ? 0 : mean[i] - (decay * current[i]), step = least * change;
-            if (isAdaptive && !round.Coasts)
+            if (adapts)
             {
                 double gradient = change * perWork, moment = square[i] + (forgetting * ((gradient * gradient) - square[i]));
                 double adam = rate * Math.Clamp(gradient / (Math.Sqrt(moment) + Epsilon), -NormalisedMax, NormalisedMax);
@@ -117,5 +122,8 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
     {
         /// <summary>Whether the step ignores the updates, and slowly follows the momentum.</summary>
         public bool Coasts { get; init; }
+
+        /// <summary>If set, the hidden model moves by this multiple of the mean update, and takes no Adam step.</summary>
+        public double? Stride { get; init; }
     }
 }

@@ -20,6 +20,11 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     // The server rescales a gradient, so this only keeps updates within the usual clipping norms.
     private const double GradientStep = 0.1;
 
+    private const double AdamRate = 0.001;
+
+    // Late updates and compression errors of long tasks are far larger than a short task's update, so Adam must forget them.
+    private const int RoundsToForget = 2;
+
     private readonly AutomaticTraining _may = options.Automatic!;
 
     /// <summary>The round at which annealing ends.</summary>
@@ -31,23 +36,18 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         * (control.AnnealsAfter is { } from
             ? Math.Min(1, 2.0 * Math.Max(1, LastRound + 1 - round) / Math.Max(1, LastRound - from)) : 1);
 
-    /// <remarks>A node of an earlier release ignores the gradient step. Its steps at this rate come close to it.</remarks>
-    public LocalTraining Local => SumsGradients
-        ? options.Local with
+    public LocalTraining Local
+    {
+        get
         {
-            Epochs = 1, StepsMax = _may.IsLinear ? 0 : Steps, LearningRate = GradientStep / (_may.IsLinear ? Pass : Steps),
-            Automatic = new(control.AnnealsAfter is null, MayLowerRate: false)
+            if (control.LongSteps is { } steps)
             {
-                GradientStep = GradientStep, Protection = Protection,
-            },
+                return PlanLongTask(steps);
+            }
+
+            return SumsGradients ? PlanGradient() : PlanShortTask();
         }
-        : options.Local with
-        {
-            Epochs = _may.ChoosesSteps ? Math.Min(Steps, options.Local.Epochs) : options.Local.Epochs,
-            StepsMax = _may.ChoosesSteps ? Steps : options.Local.StepsMax,
-            LearningRate = options.Local.LearningRate * (_may.ChoosesLocalRate ? control.Rate * Haste : 1),
-            Automatic = new(control.AnnealsAfter is null, _may.ChoosesLocalRate) { Protection = Protection },
-        };
+    }
 
     /// <summary>The rounds that the preferred method needs, if the run states fewer; otherwise null.</summary>
     public int? RoundsNeeded => _may.ChoosesLocalRate && options.RoundsMax < RoundsMin ? RoundsMin : null;
@@ -65,7 +65,8 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private double ShiftRate => (Protection?.Share ?? 1) / (control.Missing is null ? 1 : control.Handovers ?? 1);
 
     /// <summary>The number of this round among those of <see cref="AveragedAdam"/>.</summary>
-    private int Age => round - (control.Convex?.Fallback?.After ?? 0);
+    private int Age =>
+        Math.Max(1, round - (control.Convex?.Fallback?.After ?? control.LongTasks?.EndedAfter + RoundsToForget ?? 0));
 
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 
@@ -80,6 +81,11 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     public AveragedAdam.Terms ServerTerms(ModelShape shape, double gain)
     {
+        if (control.TakesLongTasks)
+        {
+            return new(shape, round, Work: 1, Averaging: 0.8, Forgetting: 0, RateOf: _ => 0, gain, Decay: 0) { Stride = 2 };
+        }
+
         double work = SumsGradients ? GradientStep : Local.LearningRate * LocalWork.Of(Steps, options.Local);
 
         // Weight decay would erase the weights that only the absent classes need.
@@ -87,9 +93,31 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
         return SumsGradients && _may.IsLinear
             ? new(shape, Age, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
-            : new(shape, round, work, _may.Family == ModelFamily.Own ? 0.8 : 0.9, 0.01,
+            : new(shape, Age, work, _may.Family == ModelFamily.Own ? 0.8 : 0.9, 0.01,
                 inputs => NetworkRate(inputs, layers), SumsGradients ? 0 : gain, decay);
     }
+
+    /// <remarks>A node of an earlier release ignores the gradient step. Its steps at this rate come close to it.</remarks>
+    private LocalTraining PlanGradient() => options.Local with
+    {
+        Epochs = 1, StepsMax = _may.IsLinear ? 0 : Steps, LearningRate = GradientStep / (_may.IsLinear ? Pass : Steps),
+        Automatic =
+            new(control.AnnealsAfter is null, MayLowerRate: false) { GradientStep = GradientStep, Protection = Protection },
+    };
+
+    private LocalTraining PlanShortTask() => options.Local with
+    {
+        Epochs = _may.ChoosesSteps ? Math.Min(Steps, options.Local.Epochs) : options.Local.Epochs,
+        StepsMax = _may.ChoosesSteps ? Steps : options.Local.StepsMax,
+        LearningRate = options.Local.LearningRate * (_may.ChoosesLocalRate ? control.Rate * Haste : 1),
+        Automatic = new(control.AnnealsAfter is null, _may.ChoosesLocalRate) { Protection = Protection },
+    };
+
+    private LocalTraining PlanLongTask(int steps) => options.Local with
+    {
+        Epochs = Math.Min(steps, options.Local.Epochs), StepsMax = steps, Optimizer = LocalOptimizer.Adam,
+        LearningRate = AdamRate, Automatic = new(Validates: true, MayLowerRate: true),
+    };
 
     /// <summary>The changes of all weights add up in the output, so wide layers and deep networks get lower rates.</summary>
     private double NetworkRate(int inputs, int layers)

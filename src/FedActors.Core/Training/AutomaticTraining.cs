@@ -34,6 +34,9 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
     /// <summary>Whether sites may send the mean gradient of their batches, with which unlike sites cannot drift apart.</summary>
     public bool SumsGradients { get; init; }
 
+    /// <summary>Whether sites whose updates agree may train long tasks with Adam.</summary>
+    public bool LengthensTasks { get; init; }
+
     /// <summary>Whether the run starts from a given model, which may have been trained on the validation rows.</summary>
     public bool IsPretrained { get; init; }
 

@@ -75,9 +75,8 @@ internal sealed class TrainingAggregation : IAggregation
         _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain;
         ModelVector next = _isModelOverwritten ? model
             : _spare ?? new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
-        (double norm, double? gain, ConvexFit? convex) =
-            Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
-        double rounded = norm;
+        ServerStep taken = Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
+        double rounded = taken.Norm;
         CodedUpdate? step = download.IsPlain ? null
             : ModelStep.Round(download, model, next, _options.Seed, plan.Round, out rounded, Ranges);
 
@@ -89,21 +88,20 @@ internal sealed class TrainingAggregation : IAggregation
             _ports.Stepped?.Invoke(plan.Model, stored, step);
         }
 
-        return new CloseResult(stored, summed, step is null ? norm : rounded, evaluation, nextClip, kept, measure)
+        return new CloseResult(stored, summed, rounded, evaluation, nextClip, kept, measure)
         {
             MetricSums = (sum as IOpenedSum)?.MetricSums ?? (sum as UnpackedSum)?.MetricSums,
             Spreads = (sum as UnpackedSum)?.Spreads,
-            Gain = gain,
-            Convex = convex,
+            Gain = taken.Gain,
+            MeanNorm = taken.MeanNorm,
+            Convex = taken.Convex,
             Dimension = Dimension,
         };
     }
 
-    /// <summary>
-    /// Takes the server's step. Returns its norm and, if automatic training has chosen the optimiser, its state.
-    /// </summary>
+    /// <summary>Takes the server's step.</summary>
     /// <param name="own">The strategy's server vectors, which are updated in place.</param>
-    public static (double Norm, double? Gain, ConvexFit? Convex) Step(
+    public static ServerStep Step(
         RunOptions options, Strategy strategy, RoundPlan plan, IClosedSum sum, ModelVector model, Span<float> next,
         Span<float> own)
     {
@@ -113,14 +111,15 @@ internal sealed class TrainingAggregation : IAggregation
         }
 
         ServerRound round = options.ServerRoundOf(plan.Round, sum.Count);
-        double? gain = null;
+        double? gain = null, meanNorm = null;
         if (plan.Control is { } control)
         {
             var chosen = new AutomaticRound(options, control, plan.Round.Value);
             round = round with { RateFactor = round.RateFactor * chosen.ServerRate };
             if (strategy is AveragedAdam adam)
             {
-                gain = AveragedAdam.NextGain(control.Gain, sum, own, model.Shape);
+                (meanNorm, double cosine) = AveragedAdam.MeasureMean(sum, own, model.Shape);
+                gain = AveragedAdam.NextGain(control.Gain, cosine);
                 bool coasts = sum.Count < control.CoastsBelow;
                 strategy = adam.With(chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = coasts });
             }
@@ -128,8 +127,9 @@ internal sealed class TrainingAggregation : IAggregation
 
         double? damping = options.Rule is null ? UpdateWatch.ComputeDamping(plan, sum) : null;
         double? denominator = damping is null ? plan.Denominator : damping * strategy.DivisorOf(sum.TotalWeight);
-        return (RoundClose.Run(
-            strategy, sum, model.Values, next, denominator, round, own, plan.Local.SendsModel, model.Shape), gain, null);
+        double norm =
+            RoundClose.Run(strategy, sum, model.Values, next, denominator, round, own, plan.Local.SendsModel, model.Shape);
+        return new ServerStep(norm, gain, meanNorm);
     }
 
     public void Keep(RoundRecord committed)
@@ -149,7 +149,7 @@ internal sealed class TrainingAggregation : IAggregation
         _ruled?.Before = committed.Model;
     }
 
-    private static (double Norm, double? Gain, ConvexFit? Convex) StepConvex(
+    private static ServerStep StepConvex(
         RunOptions options, RoundPlan plan, IClosedSum sum, ModelVector model, Span<float> next, Span<float> own)
     {
         TrainingControl control = plan.Control!;
@@ -161,7 +161,7 @@ internal sealed class TrainingAggregation : IAggregation
         // A sum that may lack a class, or that holds a huge update, would mislead the step.
         bool isMisleading = sum.Count < control.CoastsBelow || UpdateWatch.ComputeDamping(plan, sum) is not null;
         ConvexFit fit = isMisleading ? step.Coast(before, next, memory) : step.Take(sum, before, next, memory);
-        return (Math.Sqrt(Reductions.ChangeSquared(before, next)), Gain: null, fit);
+        return new ServerStep(Math.Sqrt(Reductions.ChangeSquared(before, next)), Convex: fit);
     }
 
     /// <summary>Returns the round's starting model, reloading it if an uncommitted attempt has overwritten it.</summary>
@@ -206,4 +206,8 @@ internal sealed class TrainingAggregation : IAggregation
         });
         return (stored, summed, kept);
     }
+
+    /// <summary>A step's norm and, if automatic training has chosen the optimiser, what it learns from the step.</summary>
+    internal readonly record struct ServerStep(
+        double Norm, double? Gain = null, double? MeanNorm = null, ConvexFit? Convex = null);
 }

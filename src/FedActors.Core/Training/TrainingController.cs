@@ -22,10 +22,12 @@ internal sealed class TrainingController
     private readonly AutomaticTraining _may;
     private readonly Attendance _attendance;
     private readonly ProtectionPlanner _protection;
+    private readonly TaskLength _length;
 
-    public TrainingController(RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf)
+    public TrainingController(
+        RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf, TaskLength length)
     {
-        (_options, _may) = (options, options.Automatic!);
+        (_options, _may, _length) = (options, options.Automatic!, length);
         _attendance = new Attendance(options, isMember);
         _protection = new ProtectionPlanner(_may, _attendance, site => capabilitiesOf(new ClientId(site))?.Classes);
     }
@@ -39,6 +41,7 @@ internal sealed class TrainingController
         };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = ConvexCourse.Plan(control, plan.Round.Value, _attendance.AsksAll(control));
+        control = _length.Plan(control, plan.Round.Value);
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
@@ -68,9 +71,14 @@ internal sealed class TrainingController
             : Validate(state, plan, parts, result.Dimension);
 
         BestModel? validated = state.Control.AnnealsAfter is null ? state.Best ?? standIn : state.Best;
+        control = _length.Record(AwaitSlowSites(state.Control, round), record, plan, result, _attendance.AsksAll(control));
+
+        // A narrow ring is sized from earlier sums, which say nothing about another kind of task.
+        bool changesTasks = control.TakesLongTasks != plan.Control.TakesLongTasks;
         return record with
         {
-            Control = AwaitSlowSites(state.Control, round), Metrics = state.Metrics, Best = ChooseExport(record, validated),
+            Control = control, Metrics = state.Metrics, Best = ChooseExport(record, validated),
+            Encoding = changesTasks && record.Encoding is { } encoding ? encoding with { Spreads = null } : record.Encoding,
         };
     }
 
@@ -83,12 +91,14 @@ internal sealed class TrainingController
         }
 
         string kept = record.Best is { } best ? $"; the model of round {best.Round} is the best" : "";
-        kept += ConvexCourse.DescribeFallback(control);
+        kept += ConvexCourse.DescribeFallback(control) + TaskLength.Describe(control);
         return control.PhaseIn(record.Round.Value) switch
         {
             AutomaticPhase.Done when control.TakesConvexSteps =>
                 (RunEndReason.NoImprovement, $"the fit has converged{kept}"),
             AutomaticPhase.Annealing when control.TakesConvexSteps => EndConvexFit(control, kept),
+            AutomaticPhase.Done when control.TakesLongTasks =>
+                (RunEndReason.NoImprovement, $"the validation loss has stopped falling{kept}"),
             AutomaticPhase.Done =>
                 (RunEndReason.NoImprovement, $"the validation loss has stopped falling, also at lower learning rates{kept}"),
             AutomaticPhase.Annealing => EndAnnealing(control, record.Round.Value, kept),
@@ -241,6 +251,11 @@ internal sealed class TrainingController
             return FollowConvexFit(state with { Control = hasFallen ? control.Improve(round) : control }, round, overfits);
         }
 
+        if (control.TakesLongTasks)
+        {
+            return state with { Control = hasFallen ? control.Improve(round) : TaskLength.FollowStall(control, round) };
+        }
+
         // A lower rate shows its effect at once, whereas noise can hide slow progress at the full rate for long.
         int patience = Math.Max(Math.Max(PatienceMin, 3 * sum.Rounds), control.WaitsSince / (control.Rate < 1 ? 8 : 2));
         bool hasStalled = !hasFallen && round - control.WaitsSince >= patience;
@@ -284,11 +299,12 @@ internal sealed class TrainingController
         // a class that only a teacher preserves slowly drifts away while the others grow more confident.
         bool erodesClass = control.Protection?.Classes is not null && past.Best < NearlySeparated * past.First;
         double least = past.First * (_may.Family == ModelFamily.Own || erodesClass ? 5e-3 : 1e-4);
+        double progress = control.TakesLongTasks ? TaskLength.Progress : Progress;
         return control.PhaseIn(round) switch
         {
             AutomaticPhase.CatchingUp => true,
             AutomaticPhase.Protecting when past.Guard!.Bar == 0 || control.Returns >= Attendance.ReturnsMax => false,
-            _ => round <= 2 || loss < Math.Min(Progress * past.Mark, past.Mark - least),
+            _ => round <= 2 || loss < Math.Min(progress * past.Mark, past.Mark - least),
         };
     }
 

@@ -10,9 +10,12 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 
     private EncodingPolicy Encoding => field ??= new(options, CapabilitiesOf);
 
-    private TrainingController? Controller => options.Automatic is null ? null : field ??= new(options, IsMember, CapabilitiesOf);
+    private TaskLength Length => field ??= new(options, site => LinkSeconds(CapabilitiesOf(site)));
 
-    public override bool LearnsTimes => _sizer.IsOn;
+    private TrainingController? Controller =>
+        options.Automatic is null ? null : field ??= new(options, IsMember, CapabilitiesOf, Length);
+
+    public override bool LearnsTimes => _sizer.IsOn || options.Automatic is { LengthensTasks: true };
 
     public override void Steer(RoundOptions changed) => _sizer.IsOn = TaskSizer.IsWanted((RunOptions)changed);
 
@@ -42,7 +45,11 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     public override RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes) =>
         Encoding.BeforeClose(plan.Control is null ? plan : plan with { Notes = [.. notes] });
 
-    public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times) => _sizer.Learn(plan, times);
+    public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)
+    {
+        _sizer.Learn(plan, times);
+        Length.Learn(plan, times);
+    }
 
     public override void Recall(RoundRecord last) => _sizer.Recall(last);
 

@@ -77,7 +77,7 @@ internal sealed class UpdateGuard(
             return null;
         }
 
-        double size = Math.Round(4 * Math.Log2(MeasureNorm(update))) / 4;
+        double size = Math.Round(16 * Math.Log2(MeasureNorm(update))) / 16;
         return new UpdateCheck
         {
             Size = double.IsFinite(size) ? Math.Clamp(size, -UpdateCheck.SizeMax, UpdateCheck.SizeMax) : null,

@@ -84,6 +84,14 @@ internal static class UpdateWatch
         return plan with { Control = control with { Updates = history } };
     }
 
+    /// <summary>Returns the geometric mean of the norms in a closed round; null if they are not disclosed.</summary>
+    public static double? FindTypicalNorm(RoundPlan plan, CloseResult result)
+    {
+        double? size = plan.Masked is null
+            ? plan.Notes.Average(note => note.Check?.Size) : ReadMean(SizeMetrics.Size, result.MetricSums, plan.Notes);
+        return size is { } known ? Math.Pow(2, known) : null;
+    }
+
     private static SuspectSite[] FollowSuspects(
         IReadOnlyList<SuspectSite> known, RoundRecord record, IReadOnlyList<UpdateNote> notes)
     {

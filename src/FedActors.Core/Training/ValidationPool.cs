@@ -12,6 +12,9 @@ internal static class ValidationPool
     /// <summary>A site counts as absent after it has had this many chances to deliver.</summary>
     public const int Chances = 8;
 
+    // Eight long tasks without a validation loss could overfit the model unnoticed.
+    private const int ChancesOfLongTasks = 2;
+
     /// <summary>Returns the losses that a round has disclosed: one for each site, or one for all of them.</summary>
     /// <remarks>The loss in a late update belongs to an earlier model, so it is left out.</remarks>
     /// <param name="isRobust">Whether to take the sites' median, so that a minority cannot steer the run.</param>
@@ -63,7 +66,8 @@ internal static class ValidationPool
             isBySite ? pending.Sites.Contains(part.Sites[0]) : pending.Sites.SequenceEqual(part.Sites);
         ValidationSum total = Sum([pending, .. parts.Where(part => !IsRepeated(part))], pending.Rounds + 1);
         int sampled = awaited.Except(control.MissingSites).Count();
-        isComplete = (isBySite && Covers(total)) || total.Rounds >= Chances * Math.Max(1, sampled / Math.Max(1, asked));
+        int chances = control.TakesLongTasks ? ChancesOfLongTasks : Chances;
+        isComplete = (isBySite && Covers(total)) || total.Rounds >= chances * Math.Max(1, sampled / Math.Max(1, asked));
         return total;
     }
 

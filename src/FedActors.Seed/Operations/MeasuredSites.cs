@@ -29,6 +29,18 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
             .Select(site => (site.Site.Client.Value, 0L)).Concat(unnumbered.Select((_, index) => (~index, 0L))));
     }
 
+    /// <summary>Returns where the time of an ended run went; null for any other run.</summary>
+    public TimeSpent? AddUpTime(string run)
+    {
+        if (runs.RecordOf(run)?.End is null || FleetOf(run) is not { } fleet || OptionsOf(run) is not { } options)
+        {
+            return null;
+        }
+
+        RunTimeline? timeline = state.Find(run)?.Timeline?.Snapshot() ?? TimelineCodec.Read(runs.Store.Timelines.Find(run));
+        return TimeReport.AddUp(timeline ?? RunTimeline.Empty) is { } time ? TimeReport.AddBytes(time, fleet, options.Run) : null;
+    }
+
     /// <inheritdoc cref="ISeedView.Scenario"/>
     public RunOrder? Scenario(string run, out Problem? problem)
     {

@@ -185,7 +185,8 @@ internal sealed class SeedView : ISeedView, IRunResults
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
     public CentresSummary? Centres(string run) =>
-        Results.Centres(run) is { } summary ? summary with { Participation = Measured.Shares(run) } : null;
+        Results.Centres(run) is { } summary
+            ? summary with { Participation = Measured.Shares(run), Time = Measured.AddUpTime(run) } : null;
 
     public JsonDocument? Schema(string run) => Results.Schema(run);
 

@@ -61,8 +61,8 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
         return this;
     }
 
-    private TrainingController CreateController() =>
-        new(_options, _ => true, site => new Capabilities(1, 0, []) { Classes = ClassesAt(site.Value) });
+    private TrainingController CreateController() => new(
+        _options, _ => true, site => new Capabilities(1, 0, []) { Classes = ClassesAt(site.Value) }, new(_options, _ => 0));
 
     private void PlayRound(int round, int[] sites, Func<int, int, double> lossAt, int[] silent)
     {

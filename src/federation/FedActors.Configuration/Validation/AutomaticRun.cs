@@ -6,6 +6,7 @@ internal static class AutomaticRun
     private const string Rounds = "run.rounds", Late = "run.late", Schedule = "strategy.schedule";
     private const string Optimizer = "strategy.name", ServerRate = "strategy.server-learning-rate", Epochs = "training.epochs";
     private const string Batch = "training.batch-size", Rate = "training.learning-rate", Decay = "training.weight-decay";
+    private const string SiteOptimizer = "training.optimizer";
 
     // These are bounds, which the sites approve. A run usually needs far less.
     private const int RoundsMax = 1000, EpochsMax = 20;
@@ -36,6 +37,11 @@ internal static class AutomaticRun
                 && options.Run.Local is { Optimizer: LocalOptimizer.Sgd, Momentum: 0 }
                 && options.Model is { IsOfProcess: false, Normalisation: not Normalisation.Batch },
         };
+        may = may with
+        {
+            LengthensTasks = may is { Family: ModelFamily.Network, SumsGradients: false }
+                && Array.TrueForAll([SiteOptimizer, Epochs, Batch, Rate, Decay, Schedule, Rounds], options.Chooses),
+        };
         LocalTraining local = options.Run.Local with { Automatic = new(may.WhyNotValidated is null, may.ChoosesLocalRate) };
         return options with { Run = options.Run with { Automatic = may, Local = local } };
     }
@@ -57,6 +63,7 @@ internal static class AutomaticRun
             (Late, local && Unset(Late, Epochs, "training.steps-max")),
             (Batch, local && Unset(Batch)),
             (Rate, local && Unset(Rate)),
+            (SiteOptimizer, local && Unset(SiteOptimizer, "training.momentum", "training.clip-norm")),
             (Decay, local && Unset(Decay) && options is { Model.From: null, Run.Local.Optimizer: LocalOptimizer.Sgd }),
         ];
         return settings.Where(setting => setting.IsChosen).Select(setting => setting.Path);

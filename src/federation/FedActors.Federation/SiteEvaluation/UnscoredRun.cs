@@ -78,6 +78,7 @@ internal sealed record UnscoredRun(
         Rows = [.. sites.Rows.Select(row => row with { Name = FindName(NameOf, row.Centre) })],
         Participation = Shares?.Shares(
             Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
+        Time = Shares is null ? null : TimeReport.AddUp(Log.Timeline.Snapshot()),
         SeriesWarning = Task.SeriesColumn is { } column ? TimeSeries.Warning(column) : null,
     };
 

@@ -39,7 +39,11 @@ internal static class MeasuredScenario
     {
         long rows = fleet.Sites.Values.Sum(RowsOf);
         long siteRows = (long)(fleet.Sites.Values.Sum(site => (double)RowsOf(site) * RowsOf(site)) / rows);
-        TrainingControl control = new(rows, siteRows, []) { AnnealsAfter = run.Automatic?.WhyNotValidated is null ? null : 0 };
+        TrainingControl control = new(rows, siteRows, [])
+        {
+            AnnealsAfter = run.Automatic?.WhyNotValidated is null ? null : 0,
+            LongTasks = fleet.LongSteps is { } steps ? new(steps, Agreement: 1) : null,
+        };
         return run.Automatic is null ? run.Local : new AutomaticRound(run, control, round: 1).Local;
     }
 

@@ -80,6 +80,9 @@ internal sealed record SiteEstimate
         FloorSeconds = isMinimal && TimedTasks > 1 ? seconds : Math.Min(FloorSeconds * FloorDecay, seconds);
     }
 
+    /// <summary>Has the site's tasks timed anew, because their length has changed.</summary>
+    public void ForgetTimes() => (TimedTasks, FullSteps, FloorSeconds, OverrunSeconds) = (0, 0, 0, 0);
+
     /// <summary>Keeps a decaying maximum, because the overrun depends on where in a step the limit falls.</summary>
     public void LearnOverrun(double seconds) => OverrunSeconds = Math.Max(OverrunSeconds * FloorDecay, seconds);
 }
@@ -107,6 +110,14 @@ internal sealed record FleetEstimate
     public double? UploadBits { get; set; }
 
     public double? DownloadBits { get; set; }
+
+    /// <summary>The sum of those bits over the committed rounds' updates.</summary>
+    public double UploadBitsSum { get; set; }
+
+    public double DownloadBitsSum { get; set; }
+
+    /// <summary>The steps of the long tasks that the estimates describe; null for any other tasks.</summary>
+    public int? LongSteps { get; set; }
 
     public FleetEstimate Copy() => this with { Sites = new(Sites.ToDictionary(site => site.Key, site => site.Value with { })) };
 }

@@ -137,6 +137,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
     private void OnAsked(Instant now, RoundPlan plan, int first)
     {
         (Fleet.Origin, _selected) = (Fleet.Origin ?? now.Microseconds, plan.HasRoom ? int.MaxValue : plan.Slots.Count);
+        FollowTaskLength(plan.Control);
         foreach (PlannedSlot slot in plan.Slots.Skip(first))
         {
             if (Track(slot.Client) is { } site && slot.Deferred is null)
@@ -190,8 +191,25 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         }
 
         (Fleet.Rounds, Fleet.LastRound) = (Fleet.Rounds + 1, record.Round.Value);
+        Fleet.UploadBitsSum += counted.Count * record.Encoding?.UploadBits ?? 0;
+        Fleet.DownloadBitsSum += record.Cohort.Count * (Fleet.DownloadBits ?? 32);
         (Fleet.UploadBits, Fleet.DownloadBits) = (record.Encoding?.UploadBits, record.Encoding?.DownloadBits);
+        FollowTaskLength(record.Control);
         OnAttemptEnded(counted);
+    }
+
+    private void FollowTaskLength(TrainingControl? control)
+    {
+        if (Fleet.LongSteps == control?.LongSteps)
+        {
+            return;
+        }
+
+        Fleet.LongSteps = control?.LongSteps;
+        foreach (Activity site in _sites.Values)
+        {
+            site.Estimate.ForgetTimes();
+        }
     }
 
     private void OnAttemptEnded(HashSet<Activity> counted)

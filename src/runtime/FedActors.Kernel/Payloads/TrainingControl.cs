@@ -44,6 +44,17 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore]
     public bool TakesConvexSteps => Convex is { Fallback: null };
 
+    /// <summary>Null unless the sites' first updates have agreed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LongTasks? LongTasks { get; init; }
+
+    [JsonIgnore]
+    public bool TakesLongTasks => LongTasks is { EndedAfter: null };
+
+    /// <summary>The steps of the long tasks; null if the tasks are short.</summary>
+    [JsonIgnore]
+    public int? LongSteps => TakesLongTasks ? LongTasks!.Steps : null;
+
     /// <summary>The validation losses that are being collected; null if there are none.</summary>
     public ValidationSum? Pending { get; init; }
 

@@ -28,7 +28,7 @@ public sealed record UpdateCheck
 {
     internal const double SizeMax = 48;
 
-    /// <summary>The base-2 logarithm of the update's norm, in quarters; null for zeros, and beside a masked update.</summary>
+    /// <summary>The base-2 logarithm of the update's norm, in sixteenths; null for zeros, and beside a masked update.</summary>
     [Range(-SizeMax, SizeMax)]
     public double? Size { get; init; }
 

@@ -28,6 +28,9 @@ public sealed record CloseResult(
     /// <summary>The <see cref="TrainingControl.Gain"/> of this round's server step; null for other strategies.</summary>
     internal double? Gain { get; init; }
 
+    /// <summary>The norm of the sites' mean update; null unless <see cref="Gain"/> is set.</summary>
+    internal double? MeanNorm { get; init; }
+
     /// <summary>The state after this round's quasi-Newton step; null if it took none.</summary>
     internal ConvexFit? Convex { get; init; }
 

@@ -198,6 +198,10 @@ internal sealed record RunStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SiteShare>? Participation { get; init; }
 
+    /// <inheritdoc cref="CentresSummary.Time"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeSpent? Time { get; init; }
+
     /// <summary>The changes that operators have made to the quorum and the pacing; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Steering? Steering { get; init; }

@@ -1,0 +1,149 @@
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Decides whether the sites of a network train long tasks, and how long. Decision record 41 gives the reasons for the constants.
+/// </summary>
+/// <param name="linkSecondsOf">Returns the time that a site needs for the transfers of a task; 0 if it is unknown.</param>
+internal sealed class TaskLength(RunOptions options, Func<ClientId, double> linkSecondsOf)
+{
+    private const int PassStepsMin = 12, UsualSteps = 128, TasksPerPassMax = 8;
+
+    // The least agreement to begin long tasks, and to continue them.
+    private const double FirstAgreementMin = 0.85, AgreementMin = 0.7;
+
+    // The first mean update must keep this share of a site's squared norm. Many unlike sites can pass the agreement alone.
+    private const double CommonShareMin = 0.16;
+
+    // Above this sum of squared weights, one site dominates the mean, so that the others cannot cancel it.
+    private const double ConcentrationMax = 0.6;
+
+    private const double AlikeCosine = 0.45, LinkShareMax = 0.1;
+
+    // Ratios of two validation losses. A long task must gain more than a short one, and the last ratio is to the first loss.
+    public const double Progress = 0.98;
+    private const double Overfit = 1.02, Learnt = 1.0 / 3;
+
+    private const int PatienceMin = 4;
+
+    private bool _hasMissedDeadline;
+
+    /// <summary>Notes whether the last attempt's tasks were too long for a fixed deadline.</summary>
+    public void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times) =>
+        _hasMissedDeadline = plan is { Pace: null, Control.TakesLongTasks: true } && times.Any(time => time.IsOverdue);
+
+    /// <summary>Checks before a round that it may have long tasks. Only short ones suit a changing set of sites.</summary>
+    public TrainingControl Plan(TrainingControl control, int round)
+    {
+        bool isSteady = control is { JoinedAt: null, Protection: null, Handovers: null, Excluded: null, AnnealsAfter: null };
+        return control.TakesLongTasks && (!isSteady || _hasMissedDeadline) ? End(control, round - 1) : control;
+    }
+
+    /// <summary>Adds what a closed round has shown of the sites' agreement, and of its own cost.</summary>
+    /// <param name="asksAll">Whether every round asks all sites instead of a sample.</param>
+    public TrainingControl Record(TrainingControl control, RoundRecord record, RoundPlan plan, CloseResult result, bool asksAll)
+    {
+        if (plan.Round.Value == 1 && options.Automatic!.LengthensTasks && asksAll)
+        {
+            return Begin(control, Measure(record, plan, result));
+        }
+
+        if (!control.TakesLongTasks)
+        {
+            return control;
+        }
+
+        LongTasks tasks = AddOverlap(control.LongTasks!, Measure(record, plan, result));
+        if (IsCostly(record))
+        {
+            tasks = tasks with { Steps = Math.Min(2 * tasks.Steps, CountPassSteps(control)) };
+        }
+
+        control = control with { LongTasks = tasks };
+        bool cancels = tasks is { Agreement: < AgreementMin, AreAlike: false };
+        return cancels && !control.HasStalled ? End(control, plan.Round.Value) : control;
+    }
+
+    /// <summary>Ends the run if the loss has stalled because nothing is left to learn. Otherwise short tasks take over.</summary>
+    public static TrainingControl FollowStall(TrainingControl control, int round)
+    {
+        if (round - control.WaitsSince < Math.Max(PatienceMin, control.WaitsSince / 4))
+        {
+            return control;
+        }
+
+        (ValidationHistory losses, LongTasks tasks) = (control.History!, control.LongTasks!);
+        bool hasConverged = tasks is { AreAlike: true, Agreement: < 1 };
+
+        // The loss also rises if unlike sites drift apart, but then it has not fallen far.
+        bool overfits = losses.Last > Overfit * losses.Best && (tasks.AreAlike || losses.Best < Learnt * losses.First);
+        return hasConverged || overfits ? control with { Plateaus = AutomaticPhases.PlateausMax } : End(control, round);
+    }
+
+    /// <summary>Returns a clause for the run's closing line; empty if the run has had no long tasks.</summary>
+    public static string Describe(TrainingControl control) => control.LongTasks switch
+    {
+        null => "",
+        { EndedAfter: { } last, Steps: var steps } =>
+            $"; the sites trained long tasks of {steps} steps until round {last}, and then short ones",
+        { Steps: var steps } => $"; the sites' updates agreed, so they trained long tasks of {steps} steps",
+    };
+
+    private TrainingControl Begin(TrainingControl control, Overlap? first)
+    {
+        int pass = CountPassSteps(control);
+        bool agrees =
+            first is { Agreement: >= FirstAgreementMin, CommonShare: >= CommonShareMin, Concentration: <= ConcentrationMax };
+        if (!agrees || pass < PassStepsMin)
+        {
+            return control;
+        }
+
+        int steps = Math.Max(Math.Min(pass, UsualSteps), pass / TasksPerPassMax);
+        return ForgetSizes(control) with { LongTasks = new(steps, Agreement: 1) };
+    }
+
+    private static LongTasks AddOverlap(LongTasks tasks, Overlap? overlap) => overlap is null ? tasks : tasks with
+    {
+        Agreement = Math.Round((tasks.Agreement + overlap.Agreement) / 2, 3),
+        AreAlike = tasks.AreAlike || overlap is { Concentration: <= ConcentrationMax, Cosine: >= AlikeCosine },
+    };
+
+    /// <summary>The short tasks get as long as in a new run.</summary>
+    private static TrainingControl End(TrainingControl control, int round) =>
+        ForgetSizes(control)
+            .Improve(round) with { LongTasks = control.LongTasks! with { EndedAfter = round }, Gain = 1 };
+
+    /// <summary>The updates of one kind of task say nothing about the usual size of the other.</summary>
+    private static TrainingControl ForgetSizes(TrainingControl control) =>
+        control with { Updates = control.Updates is { } updates ? updates with { Usual = null } : null };
+
+    private int CountPassSteps(TrainingControl control) => options.Local.StepsPerPass(control.SiteRows);
+
+    /// <summary>Only a run that is paced by the clock may also choose its tasks by it.</summary>
+    private bool IsCostly(RoundRecord record) => options.IsAutoPaced
+        && record.Cohort.Max(linkSecondsOf) > LinkShareMax * (record.ClosedAt - record.StartedAt).TotalSeconds;
+
+    /// <summary>Compares the mean update with the sites' norms. Returns null unless both belong to the same tasks.</summary>
+    private static Overlap? Measure(RoundRecord record, RoundPlan plan, CloseResult result)
+    {
+        bool isComparable = record.Accepted.All(update => update.TrainedFor == record.Round && update.Centres is null);
+        if (!isComparable || result.MeanNorm is not { } mean || UpdateWatch.FindTypicalNorm(plan, result) is not { } typical)
+        {
+            return null;
+        }
+
+        double total = record.Accepted.Sum(update => (double)update.Weight);
+        double concentration = record.Accepted.Sum(update => Math.Pow(update.Weight / total, 2));
+        return new Overlap(CommonShare: Math.Pow(mean / typical, 2), concentration);
+    }
+
+    /// <param name="CommonShare">The squared norm of the mean update over that of a site's update.</param>
+    /// <param name="Concentration">The sum of the squared weights, which is the common share of independent updates.</param>
+    private sealed record Overlap(double CommonShare, double Concentration)
+    {
+        public double Agreement => CommonShare / Concentration;
+
+        /// <summary>The mean cosine between the updates of two sites.</summary>
+        public double Cosine => (CommonShare - Concentration) / (1 - Concentration);
+    }
+}

@@ -1,0 +1,15 @@
+namespace FedActors.Core.Payloads;
+
+/// <summary>The state of a network's long tasks, which sites get while their updates agree.</summary>
+/// <param name="Steps">The optimiser steps of a task.</param>
+/// <param name="Agreement">
+/// The squared norm of the recent mean updates over what independent updates would give. Below 1, the updates cancel.
+/// </param>
+internal sealed record LongTasks(int Steps, double Agreement)
+{
+    /// <summary>Whether the updates have once pointed the same way. If they cancel later, the model has converged.</summary>
+    public bool AreAlike { get; init; }
+
+    /// <summary>The last round with long tasks; null while they last.</summary>
+    public int? EndedAfter { get; init; }
+}
