@@ -66,7 +66,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     /// <summary>The number of this round among those of <see cref="AveragedAdam"/>.</summary>
     private int Age =>
-        Math.Max(1, round - (control.Convex?.Fallback?.After ?? control.LongTasks?.EndedAfter + RoundsToForget ?? 0));
+        Math.Max(1, round - (control.Convex?.Fallback?.After ?? control.LongTasks?.End?.After + RoundsToForget ?? 0));
 
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 

@@ -34,8 +34,17 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
     /// <summary>Checks before a round that it may have long tasks. Only short ones suit a changing set of sites.</summary>
     public TrainingControl Plan(TrainingControl control, int round)
     {
-        bool isSteady = control is { JoinedAt: null, Protection: null, Handovers: null, Excluded: null, AnnealsAfter: null };
-        return control.TakesLongTasks && (!isSteady || _hasMissedDeadline) ? End(control, round - 1) : control;
+        if (!control.TakesLongTasks)
+        {
+            return control;
+        }
+
+        if (control is not { JoinedAt: null, Protection: null, Handovers: null, Excluded: null, AnnealsAfter: null })
+        {
+            return End(control, round - 1, ShortTaskCause.ChangedSites);
+        }
+
+        return _hasMissedDeadline ? End(control, round - 1, ShortTaskCause.MissedDeadline) : control;
     }
 
     /// <summary>Adds what a closed round has shown of the sites' agreement, and of its own cost.</summary>
@@ -60,7 +69,7 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
 
         control = control with { LongTasks = tasks };
         bool cancels = tasks is { Agreement: < AgreementMin, AreAlike: false };
-        return cancels && !control.HasStalled ? End(control, plan.Round.Value) : control;
+        return cancels && !control.HasStalled ? End(control, plan.Round.Value, ShortTaskCause.Disagreement) : control;
     }
 
     /// <summary>Ends the run if the loss has stalled because nothing is left to learn. Otherwise short tasks take over.</summary>
@@ -76,16 +85,27 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
 
         // The loss also rises if unlike sites drift apart, but then it has not fallen far.
         bool overfits = losses.Last > Overfit * losses.Best && (tasks.AreAlike || losses.Best < Learnt * losses.First);
-        return hasConverged || overfits ? control with { Plateaus = AutomaticPhases.PlateausMax } : End(control, round);
+        return hasConverged || overfits
+            ? control with { Plateaus = AutomaticPhases.PlateausMax }
+            : End(control, round, ShortTaskCause.Stall);
     }
 
     /// <summary>Returns a clause for the run's closing line; empty if the run has had no long tasks.</summary>
     public static string Describe(TrainingControl control) => control.LongTasks switch
     {
         null => "",
-        { EndedAfter: { } last, Steps: var steps } =>
-            $"; the sites trained long tasks of {steps} steps until round {last}, and then short ones",
+        { End: { } end, Steps: var steps } =>
+            $"; the sites trained long tasks of {steps} steps until round {end.After}, and then short ones, because "
+            + Explain(end.Cause),
         { Steps: var steps } => $"; the sites' updates agreed, so they trained long tasks of {steps} steps",
+    };
+
+    private static string Explain(ShortTaskCause cause) => cause switch
+    {
+        ShortTaskCause.Stall => "the long ones gained too little",
+        ShortTaskCause.Disagreement => "their updates had begun to cancel",
+        ShortTaskCause.ChangedSites => "the sites that train or validate had changed",
+        _ => "a task had missed run.deadline",
     };
 
     private TrainingControl Begin(TrainingControl control, Overlap? first)
@@ -109,9 +129,8 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
     };
 
     /// <summary>The short tasks get as long as in a new run.</summary>
-    private static TrainingControl End(TrainingControl control, int round) =>
-        ForgetSizes(control)
-            .Improve(round) with { LongTasks = control.LongTasks! with { EndedAfter = round }, Gain = 1 };
+    private static TrainingControl End(TrainingControl control, int round, ShortTaskCause cause) =>
+        ForgetSizes(control).Improve(round) with { LongTasks = control.LongTasks! with { End = new(round, cause) }, Gain = 1 };
 
     /// <summary>The updates of one kind of task say nothing about the usual size of the other.</summary>
     private static TrainingControl ForgetSizes(TrainingControl control) =>

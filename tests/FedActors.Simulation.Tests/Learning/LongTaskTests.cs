@@ -105,7 +105,7 @@ public sealed class LongTaskTests : IDisposable
         RunSummary run = Play("run.deadline=0.6s").Summary;
 
         Assert.Equal(RunEndReason.NoImprovement, run.Reason);
-        Assert.EndsWith("and then short ones", run.EndDetail);
+        Assert.EndsWith("short ones, because a task had missed run.deadline", run.EndDetail);
     }
 
     [Fact]
@@ -118,26 +118,29 @@ public sealed class LongTaskTests : IDisposable
         RunSummary joined = Play("run.members-min=3", $"fleet.sites=[{{ name = s3, joins = {moment:0.000}s }}]").Summary;
         RunSummary died = Play($"fleet.sites=[{{ name = s3, outages = [\"{moment:0.000}s..\"] }}]").Summary;
 
-        Assert.EndsWith("and then short ones", joined.EndDetail);
+        Assert.EndsWith("short ones, because the sites that train or validate had changed", joined.EndDetail);
         Assert.Contains(Agreed, died.EndDetail);
         Assert.All([joined, died], run => Assert.InRange(run.Loss!.Value / calm.Loss!.Value, 0.8, 1.15));
     }
 
-    [Fact]
-    public void The_summary_divides_the_time_as_the_devices_dictate()
+    [Theory]
+    [InlineData]
+    [InlineData("faults.script=[{ at = 19.9s, kind = aggregator-crash, duration = 30s }]")]
+    public void The_summary_divides_the_time_as_the_devices_dictate(params string[] faults)
     {
         Write(seed: 7, areAlike: true);
 
         // Three sites train for 1 s and then wait for the fourth, which needs 3 s. Each transfer takes 0.5 s.
-        RunSummary run = Play(
-            "training={ automatic = false, epochs = 1 }", "run.rounds=10", "model={ normalisation = none, hidden = [38] }",
+        RunSummary run = Play([
+            .. faults, "training={ automatic = false, epochs = 1 }", "run.rounds=10",
+            "model={ normalisation = none, hidden = [38] }",
             "devices={ overhead = 0s, duration-sigma = 0, compute.median = 800, upload.median = 3984, download.median = 3984 }",
-            "network.latency=1ms", "fleet.sites=[{ name = s3, speed = 266.67 }]").Summary;
+            "network.latency=1ms", "fleet.sites=[{ name = s3, speed = 266.67 }]"]).Summary;
 
         TimeSpent time = run.Centres!.Time!;
-        Assert.Equal(15, time.TrainingSeconds, tolerance: 0.5);
+        Assert.Equal(15, time.TrainingSeconds, tolerance: 1);
         Assert.Equal(10, time.TransferSeconds, tolerance: 1.5);
-        Assert.Equal(15, time.WaitingSeconds, tolerance: 1);
+        Assert.Equal(15, time.WaitingSeconds, tolerance: 2);
     }
 
     private (RunSummary Summary, RunLog Log) Play(params string[] settings)

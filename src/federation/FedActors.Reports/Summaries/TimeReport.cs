@@ -7,14 +7,15 @@ internal static class TimeReport
     public static TimeSpent? AddUp(RunTimeline timeline)
     {
         double training = 0, transfer = 0, waiting = 0;
-        foreach (TimelineSpan site in timeline.Rows.Select(row => row.Total()))
+        foreach (TimelineRow row in timeline.Rows)
         {
+            TimelineSpan site = row.Total();
             long trained = site[SiteActivity.Training] + site[SiteActivity.Shortened] + site[SiteActivity.Late];
             long transferred = site[SiteActivity.Downloading] + site[SiteActivity.Uploading];
             long observed = timeline.To - timeline.From - site[SiteActivity.Absent] - site[SiteActivity.Untimed];
             training += trained;
             transfer += transferred;
-            waiting += Math.Max(0, observed - trained - transferred);
+            waiting += Math.Max(0, observed - AddUpGaps(timeline, row) - trained - transferred);
         }
 
         double FindMean(double microseconds) => Math.Round(microseconds / 1e6 / timeline.Rows.Count, 3);
@@ -51,4 +52,10 @@ internal static class TimeReport
                 + $"waiting {Describe(time.WaitingSeconds)}{bytes}",
         ];
     }
+
+    /// <summary>Returns the time without a leader, as after a stop, that the site's absences do not cover already.</summary>
+    private static long AddUpGaps(RunTimeline timeline, TimelineRow row) => timeline.Marks
+        .Where(mark => mark.Kind == MarkKind.Leader)
+        .Where(mark => !row.Absences.Any(absence => absence.From <= mark.At - mark.Gap && absence.To >= mark.At))
+        .Sum(mark => mark.Gap);
 }

@@ -10,6 +10,19 @@ internal sealed record LongTasks(int Steps, double Agreement)
     /// <summary>Whether the updates have once pointed the same way. If they cancel later, the model has converged.</summary>
     public bool AreAlike { get; init; }
 
-    /// <summary>The last round with long tasks; null while they last.</summary>
-    public int? EndedAfter { get; init; }
+    /// <summary>Null while the long tasks last.</summary>
+    public LongTasksEnd? End { get; init; }
+}
+
+/// <param name="After">The last round with long tasks.</param>
+internal sealed record LongTasksEnd(int After, ShortTaskCause Cause);
+
+/// <summary>Why a run has gone back to short tasks.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<ShortTaskCause>))]
+internal enum ShortTaskCause
+{
+    Stall,
+    Disagreement,
+    ChangedSites,
+    MissedDeadline,
 }

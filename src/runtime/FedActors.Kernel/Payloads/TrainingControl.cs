@@ -49,7 +49,7 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     public LongTasks? LongTasks { get; init; }
 
     [JsonIgnore]
-    public bool TakesLongTasks => LongTasks is { EndedAfter: null };
+    public bool TakesLongTasks => LongTasks is { End: null };
 
     /// <summary>The steps of the long tasks; null if the tasks are short.</summary>
     [JsonIgnore]
