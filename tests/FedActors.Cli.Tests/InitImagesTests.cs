@@ -101,7 +101,9 @@ public sealed class InitImagesTests : IDisposable
         File.Copy(OwnAssembly.Path, _directory["My.Networks.dll"]);
         Draw("new", 30, 20, "blue");
         Run($"init --to study a=a b=b --model My.Networks.dll --class My.Networks.Small --port {FreePorts.Take()}");
-        string printed = Run("up study --exit-when-run-ends").Output.Split("Use it: ")[1].Split('\n')[0].Trim().Split(' ', 2)[1];
+        string summary = Run("up study --exit-when-run-ends").Output;
+        Assert.Matches(@"time of an average site: training .+, transfer .+, waiting .+; all sites downloaded about \d", summary);
+        string printed = summary.Split("Use it: ")[1].Split('\n')[0].Trim().Split(' ', 2)[1];
         Assert.Contains("0.png,blue,", Run(printed.Replace("IMAGE", "new/blue/0.png")).Output);
 
         using CliProcess up = CliProcess.Start(_directory.Path, "up", "study", "--no-browser");

@@ -1,4 +1,4 @@
-"""Trains the default CNN with PyTorch on the pooled images of all sites, and prints its accuracy on the fresh ones, in percent."""
+"""Trains the default CNN with PyTorch on the pooled images, and prints its accuracy on the fresh ones, in percent."""
 
 import copy
 from pathlib import Path
