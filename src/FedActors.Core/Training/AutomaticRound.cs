@@ -65,8 +65,12 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private double ShiftRate => (Protection?.Share ?? 1) / (control.Missing is null ? 1 : control.Handovers ?? 1);
 
     /// <summary>The number of this round among those of <see cref="AveragedAdam"/>.</summary>
-    private int Age =>
-        Math.Max(1, round - (control.Convex?.Fallback?.After ?? control.LongTasks?.End?.After + RoundsToForget ?? 0));
+    private int Age => control switch
+    {
+        { Convex.Fallback: { } fallback } => Math.Max(1, round - fallback.After),
+        { LongTasks.End: { } end } => Math.Max(1, round - end.After - RoundsToForget),
+        _ => round,
+    };
 
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 
@@ -91,16 +95,21 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         // Weight decay would erase the weights that only the absent classes need.
         double decay = _may.ChoosesDecay && Protection?.Classes is null ? control.Decay * PriorOf(shape) / control.Rows : 0;
         int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
-        return SumsGradients && _may.IsLinear
-            ? new(shape, Age, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay)
-            : new(shape, Age, work, _may.Family == ModelFamily.Own ? 0.8 : 0.9, 0.01,
-                inputs => NetworkRate(inputs, layers), SumsGradients ? 0 : gain, decay);
+        if (SumsGradients && _may.IsLinear)
+        {
+            return new(shape, Age, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay);
+        }
+
+        double averaging = _may.Family == ModelFamily.Own ? 0.8 : 0.9;
+        return new(shape, Age, work, averaging, 0.01, inputs => NetworkRate(inputs, layers), SumsGradients ? 0 : gain, decay);
     }
 
     /// <remarks>A node of an earlier release ignores the gradient step. Its steps at this rate come close to it.</remarks>
     private LocalTraining PlanGradient() => options.Local with
     {
-        Epochs = 1, StepsMax = _may.IsLinear ? 0 : Steps, LearningRate = GradientStep / (_may.IsLinear ? Pass : Steps),
+        Epochs = 1,
+        StepsMax = _may.IsLinear ? 0 : Steps,
+        LearningRate = GradientStep / (_may.IsLinear ? Pass : Steps),
         Automatic =
             new(control.AnnealsAfter is null, MayLowerRate: false) { GradientStep = GradientStep, Protection = Protection },
     };

@@ -191,7 +191,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         }
 
         (Fleet.Rounds, Fleet.LastRound) = (Fleet.Rounds + 1, record.Round.Value);
-        Fleet.UploadBitsSum += counted.Count * record.Encoding?.UploadBits ?? 0;
+        Fleet.UploadBitsSum += counted.Count * (record.Encoding?.UploadBits ?? 0);
         Fleet.DownloadBitsSum += record.Cohort.Count * (Fleet.DownloadBits ?? 32);
         (Fleet.UploadBits, Fleet.DownloadBits) = (record.Encoding?.UploadBits, record.Encoding?.DownloadBits);
         FollowTaskLength(record.Control);
