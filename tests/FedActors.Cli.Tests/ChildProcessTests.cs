@@ -15,7 +15,7 @@ public sealed class ChildProcessTests : IDisposable
     {
         var heard = new ConcurrentQueue<string>();
         using ChildProcess process = Start("""echo '{"event":"one"}'; echo '{"a":{"b":1}'; echo plain; echo oops >&2; printf '{"event":"tw'; exit 7""", heard);
-        string description = process.DescribeExit("seed-1.log");
+        string description = AwaitExit(process);
         Assert.Equal(["one"], heard);
         Assert.StartsWith("seed-1 exited with code 7", description, StringComparison.Ordinal);
         Assert.Contains("seed-1.log", description, StringComparison.Ordinal);
@@ -28,7 +28,7 @@ public sealed class ChildProcessTests : IDisposable
         string description;
         using (ChildProcess process = Start("for i in $(seq 1 100); do echo line $i; done", []))
         {
-            description = process.DescribeExit("seed-1.log");
+            description = AwaitExit(process);
         }
 
         Assert.Contains("  line 100", description, StringComparison.Ordinal);
@@ -36,11 +36,35 @@ public sealed class ChildProcessTests : IDisposable
         Assert.Equal(100, File.ReadAllLines(_directory["seed-1.log"]).Length);
     }
 
-    private ChildProcess Start(string script, ConcurrentQueue<string> heard)
+    [Fact]
+    public void Sites_in_one_process_have_their_own_logs_and_exits()
+    {
+        var heard = new ConcurrentQueue<string>();
+        const string Script = """printf '1\tout\t{"event":"b"}\n0\tout\tof a\nof all\n1\texit\t3\n'; read nothing; exit 9""";
+        using ChildProcess process = Start(Script, heard, "a", "b");
+
+        Assert.StartsWith("b exited with code 3", AwaitExit(process), StringComparison.Ordinal);
+        Assert.Null(process.FindExit("b"));
+        Assert.Equal(["b"], heard);
+
+        process.AskToStop();
+        Assert.StartsWith("a exited with code 9", AwaitExit(process, "b"), StringComparison.Ordinal);
+        Assert.EndsWith("\n  of a\n  of all", process.FindExit("b"), StringComparison.Ordinal);
+        Assert.EndsWith(":\n  {\"event\":\"b\"}\n  of all", process.FindExit("a"), StringComparison.Ordinal);
+    }
+
+    private static string AwaitExit(ChildProcess process, params string[] expected)
+    {
+        Assert.True(SpinWait.SpinUntil(() => process.FindExit(expected) is not null, TimeSpan.FromMinutes(1)));
+        return process.FindExit(expected)!;
+    }
+
+    private ChildProcess Start(string script, ConcurrentQueue<string> heard, params string[] names)
     {
         var start = new ProcessStartInfo("/bin/sh") { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
         start.ArgumentList.Add("-c");
         start.ArgumentList.Add(script);
-        return new ChildProcess("seed-1", start, _directory["seed-1.log"], (_, line) => heard.Enqueue(line.GetProperty("event").GetString()!));
+        return new ChildProcess(start, [.. names.DefaultIfEmpty("seed-1").Select(name =>
+            new ChildLog(name, _directory[$"{name}.log"], line => heard.Enqueue(line.GetProperty("event").GetString()!)))]);
     }
 }

@@ -143,5 +143,34 @@ public sealed class InitCommandTests : IDisposable
         Assert.Contains("cannot begin, because a site declined it", up.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Up_names_the_one_site_whose_node_cannot_start()
+    {
+        Run("init", "--to", "study", "a=a.csv", "b=b.csv", "--label", "the outcome", "--port", $"{FreePorts.Take()}");
+        File.WriteAllText(_directory["b.csv"], "age,weight,the outcome\n");
+
+        CliOutcome up = Run("up", "study", "--exit-when-run-ends");
+
+        Assert.Equal(ExitCode.Failed, up.Code);
+        Assert.Contains("b exited with code 3", up.Errors, StringComparison.Ordinal);
+        Assert.Contains("b.csv", File.ReadAllText(_directory["study/logs/b.log"]), StringComparison.Ordinal);
+        Assert.DoesNotContain("b.csv", File.ReadAllText(_directory["study/logs/a.log"]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(new[] { 1, 1, 1 }, 16, "note: the sites' trainers use 3 of this machine's 16 cores", 5)]
+    [InlineData(new[] { 4, 4, 4 }, 8, "warning: the sites' trainers have 12 threads", 2)]
+    [InlineData(new[] { 2, 1, 1 }, 2, "warning: the sites' trainers have 4 threads", 1)]
+    public void Following_the_advice_on_cores_ends_it(int[] threads, int cores, string beginning, int advised)
+    {
+        var federation = new LocalFederation("study");
+
+        string? advice = CoreAdvice.Describe(threads, cores, federation);
+
+        Assert.StartsWith(beginning, advice, StringComparison.Ordinal);
+        Assert.Contains($"trainer.threads = {advised} ", advice, StringComparison.Ordinal);
+        Assert.Null(CoreAdvice.Describe([advised, advised, advised], cores, federation));
+    }
+
     private CliOutcome Run(params string[] arguments) => CliProcess.Run(_directory.Path, arguments);
 }

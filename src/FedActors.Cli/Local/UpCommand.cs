@@ -56,7 +56,8 @@ internal static class UpCommand
         var progress = new UpProgress(Console.Out, TimeProvider.System, stop.Token);
         using (var processes = new LocalProcesses(federation, progress.Show) { Closing = progress.Close })
         {
-            federation.Sites.Prepend(LocalFederation.SeedName).ToList().ForEach(name => processes.Start(name));
+            processes.Start(LocalFederation.SeedName);
+            processes.StartAllSites();
             var monitor = new UpMonitor(federation, connection, processes, progress, stop.Token);
             code = monitor.Run(exits, onServing: () => Show(dashboard, parsed));
         }
@@ -108,7 +109,7 @@ internal static class UpCommand
     /// <returns>The seed node's port.</returns>
     private static int Prepare(LocalFederation federation, int? newPort)
     {
-        (int port, IReadOnlyList<NodeOptions> nodes) = federation.Validate();
+        (int port, ModelOptions model, IReadOnlyList<NodeOptions> nodes) = federation.Validate();
         foreach ((string site, NodeOptions node) in federation.Sites.Zip(nodes))
         {
             if (node.Federation.Data is { Source: DataSource.Csv, Csv: var csv }
@@ -133,7 +134,19 @@ internal static class UpCommand
             federation.ChangePort(port, other);
         }
 
+        AdviseOnCores(federation, model, nodes);
         return newPort ?? port;
+    }
+
+    private static void AdviseOnCores(LocalFederation federation, ModelOptions model, IReadOnlyList<NodeOptions> nodes)
+    {
+        bool trainsOnCores = model.IsOfProcess && nodes.All(node =>
+            node.Federation is { Device: TrainingDevice.Auto or TrainingDevice.Cpu, Trainer.Torchrun: [] });
+        int[] threads = [.. nodes.Select(node => node.Federation.Trainer.Threads)];
+        if (trainsOnCores && CoreAdvice.Describe(threads, Environment.ProcessorCount, federation) is { } advice)
+        {
+            Console.Out.WriteLine(Screen.Printable(advice));
+        }
     }
 
     private static void RequireFree(LocalFederation federation, int port)

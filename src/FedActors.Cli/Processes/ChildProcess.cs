@@ -2,49 +2,40 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Processes;
 
-/// <summary>A child process that runs a seed node or a node, with its log.</summary>
+/// <summary>A child process that runs a seed node, a node, or the nodes of several sites.</summary>
 internal sealed class ChildProcess : IDisposable
 {
-    private const int LastLinesMax = 8;
-
-    private readonly Queue<string> _lastLines = new();
     private readonly Process _process;
-    private readonly Action<ChildProcess, JsonElement> _heard;
-    private readonly Func<JsonElement, string>? _format;
-    private readonly StreamWriter _record;
+    private readonly ChildLog[] _logs;
+    private readonly ConcurrentDictionary<ChildLog, string> _exitCodes = [];
     private CancellationTokenRegistration _abort;
 
-    /// <param name="recordFile">The log file, to which all output is appended.</param>
-    /// <param name="heard">Receives each JSON log entry, on another thread.</param>
-    /// <param name="format">Formats an entry for the log file; null keeps the JSON.</param>
-    public ChildProcess(
-        string name, ProcessStartInfo start, string recordFile, Action<ChildProcess, JsonElement> heard,
-        Func<JsonElement, string>? format = null)
+    /// <param name="logs">One log for each seed node or node in the process. They are written on other threads.</param>
+    public ChildProcess(ProcessStartInfo start, params ChildLog[] logs)
     {
-        (Name, _heard, _format) = (name, heard, format);
-        _record = new StreamWriter(recordFile, append: true) { AutoFlush = true };
+        _logs = logs;
         _process = Process.Start(start)!;
-        _process.ErrorDataReceived += (_, line) => Record(line.Data);
+        _process.ErrorDataReceived += (_, line) => RecordForAll(line.Data);
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
     }
 
-    public string Name { get; }
+    public IEnumerable<string> Names => _logs.Select(log => log.Name);
 
-    public bool IsRunning => !_process.HasExited;
-
-    /// <summary>Describes an unexpected exit, with the last lines of the process's output.</summary>
-    public string DescribeExit(string recordFile)
+    /// <summary>Describes the exit of a seed node or node in this process, or returns null if all of them run.</summary>
+    /// <param name="expected">The names whose exit is no failure.</param>
+    public string? FindExit(params IReadOnlyList<string> expected)
     {
-        // Wait until the remaining output has been read from the pipes.
-        _process.WaitForExit();
-        lock (_record)
+        if (_process.HasExited)
         {
-            string said = _lastLines.Count == 0 ? " It printed nothing." : " Last lines of "
-                + $"output:\n{string.Join('\n', _lastLines.Select(line => $"  {line}"))}";
-            return $"{Name} exited with code {_process.ExitCode}; its full log is {recordFile}.{said}";
+            // Wait until the remaining output has been read from the pipes.
+            _process.WaitForExit();
+            Array.ForEach(_logs, log => _exitCodes.TryAdd(log, $"{_process.ExitCode}"));
         }
+
+        ChildLog? exited = Array.Find(_logs, log => _exitCodes.ContainsKey(log) && !expected.Contains(log.Name));
+        return exited?.DescribeExit(_exitCodes[exited]);
     }
 
     /// <summary>Sends SIGKILL, so the process cannot shut down cleanly.</summary>
@@ -57,7 +48,7 @@ internal sealed class ChildProcess : IDisposable
         catch (InvalidOperationException)
         {
             // The process has already exited.
-            Record("(the process had already exited)");
+            RecordForAll("(the process had already exited)");
         }
     }
 
@@ -77,54 +68,42 @@ internal sealed class ChildProcess : IDisposable
     public void Dispose()
     {
         _abort.Dispose();
-        if (IsRunning)
+        if (!_process.HasExited)
         {
             Kill();
         }
 
         _process.WaitForExit();
         _process.Dispose();
-        lock (_record)
-        {
-            _record.Dispose();
-        }
+        Array.ForEach(_logs, log => log.Dispose());
     }
 
     private void Hear(string? line)
     {
-        if (line is not ['{', ..])
+        if (line is null)
         {
-            Record(line);
             return;
         }
 
-        try
+        if (_logs is [var only])
         {
-            using JsonDocument parsed = JsonDocument.Parse(line);
-            Record(_format?.Invoke(parsed.RootElement) ?? line);
-            _heard(this, parsed.RootElement);
+            only.Hear(line);
+            return;
         }
-        catch (JsonException)
+
+        switch (SiteLine.Parse(line))
         {
-            // A killed process may leave an incomplete line. Write it to the log file anyway.
-            Record(line);
-            Record($"(the line above from {Name} is incomplete)");
+            case { IsExit: true } exit when exit.Site < _logs.Length: _exitCodes.TryAdd(_logs[exit.Site], exit.Text); break;
+            case { } output when output.Site < _logs.Length: _logs[output.Site].Hear(output.Text); break;
+            default: RecordForAll(line); break;
         }
     }
 
-    private void Record(string? line)
+    private void RecordForAll(string? line)
     {
-        lock (_record)
+        if (line is not null)
         {
-            if (line is not null && _record.BaseStream is not null)
-            {
-                _record.WriteLine(line);
-                _lastLines.Enqueue(line);
-                if (_lastLines.Count > LastLinesMax)
-                {
-                    _lastLines.Dequeue();
-                }
-            }
+            Array.ForEach(_logs, log => log.Record(line));
         }
     }
 }

@@ -10,6 +10,9 @@ internal static partial class HostProgram
 {
     private const string WithParent = "--with-parent";
 
+    // As ThreadPoolMinThreads in FedActors.Node.csproj, so that one site's hashing does not delay another's heartbeats.
+    private const int ReadyThreadsPerNode = 8;
+
     /// <summary>
     /// Replaces this process with a seed node or node, keeping the process id. On Windows, starts the program as a child
     /// process instead.
@@ -38,16 +41,25 @@ internal static partial class HostProgram
     /// Returns the start settings for a child process. The child exits when its standard input closes, and therefore when this
     /// process exits.
     /// </summary>
-    public static ProcessStartInfo Start(string name, params IEnumerable<string> arguments)
+    public static ProcessStartInfo Start(string name, params IEnumerable<string> arguments) =>
+        Redirect([.. CommandOf(name), .. arguments, WithParent]);
+
+    /// <summary>Like <see cref="Start"/>, for one process that hosts the nodes of several kits.</summary>
+    public static ProcessStartInfo StartNodes(IReadOnlyList<string> kits)
     {
-        string[] words = [.. CommandOf(name), .. arguments, WithParent];
-        return new ProcessStartInfo(words[0], words[1..])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        ProcessStartInfo start = Redirect([.. CommandOf("FedActors.Node"), SiteLine.Argument, .. kits]);
+
+        // The runtime reads this number once, and in hexadecimal.
+        start.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = $"{ReadyThreadsPerNode * kits.Count:x}";
+        return start;
     }
+
+    private static ProcessStartInfo Redirect(string[] words) => new(words[0], words[1..])
+    {
+        RedirectStandardInput = true,
+        RedirectStandardOutput = true,
+        RedirectStandardError = true,
+    };
 
     [LibraryImport("libc", EntryPoint = "execve", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Execute(string program, string?[] arguments, string?[] environment);

@@ -49,12 +49,12 @@ internal sealed record LocalFederation(string Root)
     /// <summary>
     /// Reads every process's configuration, and checks that no process accepts connections from other machines.
     /// </summary>
-    /// <returns>The seed node's port, and the nodes' options in the order of <see cref="Sites"/>.</returns>
-    public (int Port, IReadOnlyList<NodeOptions> Nodes) Validate()
+    /// <returns>The seed node's port, its run's model, and the nodes' options in the order of <see cref="Sites"/>.</returns>
+    public (int Port, ModelOptions Model, IReadOnlyList<NodeOptions> Nodes) Validate()
     {
-        IPEndPoint listen =
-            Loopback(SeedFile, "seed-node.listen", SeedReader.Read(ConfigurationLoader.Load(SeedFile, [])).Listen);
-        return (listen.Port, [.. Sites.Select(NodeFileOf).Select(ReadNode)]);
+        SeedOptions seed = SeedReader.Read(ConfigurationLoader.Load(SeedFile, []));
+        IPEndPoint listen = Loopback(SeedFile, "seed-node.listen", seed.Listen);
+        return (listen.Port, seed.Federation.Model, [.. Sites.Select(NodeFileOf).Select(ReadNode)]);
     }
 
     /// <summary>Replaces the seed node's port in the configuration of every kit.</summary>

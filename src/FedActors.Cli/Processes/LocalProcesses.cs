@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using FedActors.Export.OpenTelemetry;
+
 namespace FedActors.Cli.Processes;
 
 /// <summary>The child processes of <c>up</c>, <c>demo</c> and <c>simulate --live</c>. Disposal stops all of them.</summary>
@@ -26,12 +29,26 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     {
         (string program, string section) = name == LocalFederation.SeedName
             ? ("FedActors.Seed", "seed-node") : ("FedActors.Node", "node");
-        End(_leaving.FindAll(process => process.Name == name));
+        End(_leaving.FindAll(process => process.Names.Contains(name)));
         IEnumerable<string> set = settings.Append($"{section}.log.format=json").SelectMany(setting => new[] { "--set", setting });
-        _running.Add(name, new ChildProcess(
-            name, HostProgram.Start(program, ["--kit", federation.KitOf(name), .. set]), federation.LogOf(name),
-            (_, entry) => heard(name, entry), Format));
-        _running[name].KillOn(Abort);
+        Launch(HostProgram.Start(program, ["--kit", federation.KitOf(name), .. set]), name);
+    }
+
+    /// <summary>
+    /// Starts all sites' nodes in one process, which is much quicker than a process for each. They then stop only together.
+    /// </summary>
+    public void StartAllSites()
+    {
+        string[] sites = [.. federation.Sites];
+
+        // OpenTelemetry exports a whole process under one site's name.
+        if (sites.Length < 2 || Telemetry.IsConfigured(Environment.GetEnvironmentVariable))
+        {
+            Array.ForEach(sites, site => Start(site));
+            return;
+        }
+
+        Launch(HostProgram.StartNodes(Array.ConvertAll(sites, federation.KitOf)), sites);
     }
 
     /// <summary>Kills a process, and waits until its last output is read.</summary>
@@ -55,8 +72,7 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     /// <summary>Returns a failure message if a process has exited by itself; otherwise null.</summary>
     /// <param name="revoked">The sites whose nodes have reason to exit.</param>
     public string? FindFailure(params IReadOnlyList<string> revoked) =>
-        _running.Values.FirstOrDefault(process => !process.IsRunning && !revoked.Contains(process.Name)) is { } exited
-            ? exited.DescribeExit(federation.LogOf(exited.Name)) : null;
+        _running.Values.Select(process => process.FindExit(revoked)).FirstOrDefault(exit => exit is not null);
 
     public void Dispose()
     {
@@ -67,6 +83,16 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
         End([.. _leaving]);
         AskToStop(LocalFederation.SeedName);
         End([.. _leaving]);
+    }
+
+    /// <summary>Starts a process, which is then known by its first name.</summary>
+    private void Launch(ProcessStartInfo start, params string[] names)
+    {
+        ChildLog[] logs =
+            [.. names.Select(name => new ChildLog(name, federation.LogOf(name), entry => heard(name, entry), Format))];
+        var process = new ChildProcess(start, logs);
+        _running.Add(names[0], process);
+        process.KillOn(Abort);
     }
 
     private void End(List<ChildProcess> processes)

@@ -6,7 +6,8 @@ namespace FedActors.Node.Hosting;
 /// <summary>The entry point of <c>fedactors node</c>.</summary>
 internal static class NodeProgram
 {
-    private const string ConfigurationName = "node.conf";
+    public const string ConfigurationName = "node.conf";
+
     private const string Help = """
         Runs a site's node: it connects to the seed nodes, trains on the site's data, and sends updates.
 
@@ -31,10 +32,15 @@ internal static class NodeProgram
     private const int ConnectionsMax = 4 * SiteLifecycle.AddressesMax;
 
     // The shutdown timeout. Leaving the cluster can take up to half of this time.
-    private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
     public static HostExit Run(string[] arguments)
     {
+        if (arguments is [SiteLine.Argument, _, ..])
+        {
+            return LocalSites.Run(arguments[1..]);
+        }
+
         try
         {
             HostArguments parsed =

@@ -6,13 +6,14 @@ namespace FedActors.Daemon;
 internal static class HostFailure
 {
     /// <returns>The exit code for the error.</returns>
-    public static HostExit Report(Exception error)
+    public static HostExit Report(Exception error, TextWriter? output = null)
     {
+        output ??= Console.Error;
         Exception cause = error is AggregateException { InnerExceptions.Count: 1 } many ? many.InnerExceptions[0] : error;
-        Console.Error.WriteLine($"fedactors: error: {MessageOf(cause)}");
+        output.WriteLine($"fedactors: error: {MessageOf(cause)}");
         if (Environment.GetEnvironmentVariable("FEDACTORS_DEBUG") == "1")
         {
-            Console.Error.WriteLine($"{error}");
+            output.WriteLine($"{error}");
         }
 
         return cause switch

@@ -20,11 +20,21 @@ internal static class Telemetry
     /// </returns>
     public static IDisposable? Start(string service, Func<string> instance, Func<string, string?> environment, HostLog? log = null)
     {
-        bool isOff = string.Equals(environment("OTEL_SDK_DISABLED"), "true", StringComparison.OrdinalIgnoreCase);
-        bool Wants(string signal) => !isOff && (environment($"OTEL_{signal}_EXPORTER") is not { Length: > 0 } named
-                || named.Split(',', StringSplitOptions.TrimEntries).Contains("otlp", StringComparer.OrdinalIgnoreCase))
-            && (environment(Endpoint) is { Length: > 0 } || environment($"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT") is { Length: > 0 });
+        bool Wants(string signal) => Exports(signal, environment);
         (bool traces, bool metrics, bool logs) = (Wants("TRACES"), Wants("METRICS"), log is not null && Wants("LOGS"));
         return traces || metrics || logs ? OtlpExport.Start(service, instance(), traces, metrics, logs, log) : null;
+    }
+
+    public static bool IsConfigured(Func<string, string?> environment) =>
+        Exports("TRACES", environment) || Exports("METRICS", environment) || Exports("LOGS", environment);
+
+    private static bool Exports(string signal, Func<string, string?> environment)
+    {
+        bool isOff = string.Equals(environment("OTEL_SDK_DISABLED"), "true", StringComparison.OrdinalIgnoreCase);
+        bool usesOtlp = environment($"OTEL_{signal}_EXPORTER") is not { Length: > 0 } named
+            || named.Split(',', StringSplitOptions.TrimEntries).Contains("otlp", StringComparer.OrdinalIgnoreCase);
+        bool hasEndpoint =
+            environment(Endpoint) is { Length: > 0 } || environment($"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT") is { Length: > 0 };
+        return !isOff && usesOtlp && hasEndpoint;
     }
 }
