@@ -279,6 +279,39 @@ public sealed class ColumnKindTests : IDisposable
         Assert.Equal(new DateOnly(2024, 1, 2).DayNumber, Profile("01/02/2024,01/31/2024,01/02/2024", new TableOptions()).Quantiles[0] + new DateOnly(1970, 1, 1).DayNumber);
     }
 
+    [Theory]
+    [InlineData("a,b,none,a,b,none")]
+    [InlineData("2,4,more,2,4,more")]
+    [InlineData("02139,10115,K1A,02139")]
+    [InlineData("X,,,X,")]
+    [InlineData("3 kg,4.5 kg,,7 kg")]
+    [InlineData("01/02/2024,01/31/2024,01/02/2024")]
+    [InlineData("3.1,2.2,5.4,4.5,unknown,1.5")]
+    public void A_long_table_is_read_like_its_first_rows_and_only_once(string cells)
+    {
+        const int Few = 20, Many = 20_000;
+        string Repeat(int times) => string.Join(',', Enumerable.Repeat(cells, times));
+        List<WatchedStream> streams = [];
+        Stream Watch(string path)
+        {
+            streams.Add(new WatchedStream(File.ReadAllBytes(path)));
+            return streams[^1];
+        }
+
+        ColumnProfile few = Profile(Repeat(Few), new TableOptions());
+        ColumnProfile many = Profile(Repeat(Many), new TableOptions { OpenFile = Watch });
+
+        Assert.Equal(
+            (few.Kind, few.Unit, few.IsTicked, few.Doubt, few.Present * (Many / Few), few.Missing * (Many / Few)),
+            (many.Kind, many.Unit, many.IsTicked, many.Doubt, many.Present, many.Missing));
+        Assert.Equal(few.Mean, many.Mean, 1e-6);
+        Assert.Equal(few.Categories.Select(level => level.Value), many.Categories.Select(level => level.Value));
+
+        // A unit, ticks or an order of days needs one more pass, because it changes what each cell means.
+        int passes = many is { Kind: ColumnKind.Category } or { Kind: ColumnKind.Number, Unit: null } ? 1 : 2;
+        Assert.InRange(streams.Count(stream => stream.HasEnded), 1, passes);
+    }
+
     private ColumnProfile Profile(string cells, TableOptions options) => Open(cells, options).Profile.Columns[0];
 
     private string Refusal(string cells, TableOptions options) =>
@@ -292,4 +325,15 @@ public sealed class ColumnKindTests : IDisposable
     }
 
     private static string[] Split(string cells) => cells.StartsWith('"') ? [.. cells.Trim('"').Split("\",\"")] : cells.Split(',');
+
+    private sealed class WatchedStream(byte[] contents) : MemoryStream(contents)
+    {
+        public bool HasEnded { get; private set; }
+
+        protected override void Dispose(bool disposing)
+        {
+            HasEnded |= CanSeek && Position == Length;
+            base.Dispose(disposing);
+        }
+    }
 }

@@ -1,12 +1,15 @@
 namespace FedActors.Data.Tables.Scanning;
 
 /// <summary>
-/// Scans all rows of a file to determine the contents of its columns. One pass is usually enough; columns that turn out to be
-/// text need another.
+/// Scans all rows of a file to determine the contents of its columns. One pass is usually enough; a column that turns out to be
+/// text only after the first rows needs another.
 /// </summary>
 internal sealed class TableScan
 {
     private const int SampleRowsMax = 10_000, SampleRowsMin = 200, SampleCellsMax = 4_000_000, PassesMax = 6;
+
+    // If these first rows show a text column, the first pass starts again at once, instead of reading on without that column.
+    private const int ProbeRows = 1000;
 
     private readonly TableFile _file;
     private readonly TableOptions _options;
@@ -80,7 +83,7 @@ internal sealed class TableScan
         int passes = 0;
         do
         {
-            Pass();
+            bool isComplete = TryPass(isFirst: passes == 0);
             passes++;
             judge = new ColumnClassifier(
                 _options, _layout.Delimiter, _columns.Aggregate(NumberSigns.None, (all, column) => all | (column?.NumberSigns ?? 0)),
@@ -93,8 +96,10 @@ internal sealed class TableScan
                     continue;
                 }
 
-                ColumnReading reading = (_selection?.JudgeOf(place, _options) ?? judge).Read(column);
-                column.IsDone = !column.WantsWords && reading == column.Reading;
+                // A few rows must not decide the format of a numeric column.
+                ColumnReading reading = isComplete || column.WantsWords
+                    ? (_selection?.JudgeOf(place, _options) ?? judge).Read(column) : column.Reading;
+                column.IsDone = isComplete && !column.WantsWords && reading == column.Reading;
                 isClear &= column.IsDone;
                 if (!column.IsDone)
                 {
@@ -182,7 +187,8 @@ internal sealed class TableScan
             : _selection?.NewColumn(place, Roles[place], _cells, _options) ?? new(name, Roles[place], _cells, _options))];
     }
 
-    private void Pass()
+    /// <returns>False if the first pass was abandoned, because its first rows show a text column.</returns>
+    private bool TryPass(bool isFirst)
     {
         using CellRows rows = _file.OpenRows(_layout.Delimiter);
         var sample = new RowSample(Math.Clamp(SampleCellsMax / _columns.Length, SampleRowsMin, SampleRowsMax));
@@ -212,6 +218,10 @@ internal sealed class TableScan
             Lines.Add(rows.Line);
             values[^1] = BitConverter.Int32BitsToSingle((int)rows.Line);
             count++;
+            if (isFirst && count == ProbeRows && Array.Exists(_columns, column => column is { WantsWords: true }))
+            {
+                return false;
+            }
         }
 
         (Rows, EmptyRows, NamesAgain) = (count, empty, shape.RepeatedHeaders);
@@ -226,6 +236,8 @@ internal sealed class TableScan
             throw _misshapen is [var first, ..] ? first.Error : new MalformedInputException(rows.Source, "the file has a header "
                 + $"but no rows{(_options.FooterRows > 0 ? " above data.csv.footer-rows" : "")}; at least one row is required.");
         }
+
+        return true;
     }
 
     /// <summary>Returns the line on which the stated or proven footer begins, or null if every row is data.</summary>
