@@ -15,16 +15,15 @@ internal static class FoldDraw
     {
         var unitOfRow = new int[contents.Length];
         Unit[] units = Gather(contents, groups, strata, seed, unitOfRow);
-        Array.Sort(units);
 
         // Each site starts with a different fold, so that the leftover rows do not all end up in the first fold.
         int first = (int)(units.Aggregate(0UL, (sum, unit) => sum + unit.Key) % (ulong)count);
         int[] foldOfUnit = new int[units.Length], sizes = new int[count];
-        foreach (Unit unit in units)
+        foreach (int unit in Order(units))
         {
-            int smallest = Array.IndexOf(sizes, sizes.Min());
-            sizes[smallest] += unit.Rows;
-            foldOfUnit[unit.Number] = (first + smallest) % count;
+            int smallest = FindSmallest(sizes);
+            sizes[smallest] += units[unit].Rows;
+            foldOfUnit[unit] = (first + smallest) % count;
         }
 
         return Array.ConvertAll(unitOfRow, unit => foldOfUnit[unit]);
@@ -52,6 +51,25 @@ internal static class FoldDraw
         return contents;
     }
 
+    /// <summary>Returns the units' numbers by stratum, and within a stratum by key.</summary>
+    private static IEnumerable<int> Order(Unit[] units)
+    {
+        int[] numbers = [.. Enumerable.Range(0, units.Length)];
+        Array.Sort(Array.ConvertAll(units, unit => unit.Key), numbers);
+        return numbers.GroupBy(number => units[number].Stratum).OrderBy(stratum => stratum.Key).SelectMany(stratum => stratum);
+    }
+
+    private static int FindSmallest(int[] sizes)
+    {
+        int smallest = 0;
+        for (int fold = 1; fold < sizes.Length; fold++)
+        {
+            smallest = sizes[fold] < sizes[smallest] ? fold : smallest;
+        }
+
+        return smallest;
+    }
+
     /// <summary>Returns one unit for each group, numbered in the order of their first rows.</summary>
     private static Unit[] Gather(ulong[] contents, int[] groups, double[]? strata, ulong seed, int[] unitOfRow)
     {
@@ -62,9 +80,8 @@ internal static class FoldDraw
         {
             numbers.TryAdd(groups[row], numbers.Count);
             int number = unitOfRow[row] = numbers[groups[row]];
-            Unit unit = units[number].Rows > 0 ? units[number] : new Unit(double.NaN, salt, number, Rows: 0);
-            units[number] =
-                new Unit(double.MaxNumber(unit.Stratum, strata?[row] ?? 0), unit.Key + contents[row], number, unit.Rows + 1);
+            Unit unit = units[number].Rows > 0 ? units[number] : new Unit(double.NaN, salt, Rows: 0);
+            units[number] = new Unit(double.MaxNumber(unit.Stratum, strata?[row] ?? 0), unit.Key + contents[row], unit.Rows + 1);
         }
 
         // Units with the same content get different keys.
@@ -78,8 +95,5 @@ internal static class FoldDraw
         return units[..numbers.Count];
     }
 
-    private readonly record struct Unit(double Stratum, ulong Key, int Number, int Rows) : IComparable<Unit>
-    {
-        public int CompareTo(Unit other) => (Stratum, Key, Number).CompareTo((other.Stratum, other.Key, other.Number));
-    }
+    private readonly record struct Unit(double Stratum, ulong Key, int Rows);
 }

@@ -4,6 +4,8 @@ namespace FedActors.Cli.Predictions;
 /// <param name="To">The output file, or null for standard output.</param>
 internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, bool WantsJson)
 {
+    private const int BlockRows = 1024, BufferChars = 1 << 15;
+
     public void RequirePlace()
     {
         if (To is null)
@@ -84,15 +86,26 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         bool hasOtherLetters = !Ascii.IsValid(string.Concat([.. kept, .. classes]));
         bool isForExcel = HasDecimalCommas || (OperatingSystem.IsWindows() && hasOtherLetters);
         var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: isForExcel && To is not null);
-        using var text = new StreamWriter(file, encoding, leaveOpen: true);
+        using var text = new StreamWriter(file, encoding, BufferChars, leaveOpen: true);
         var csv = new PredictionCsv(text, HasDecimalCommas)
         {
             IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores, Explains = predictor.Explains,
         };
         csv.WriteHeader(kept, classes);
-        foreach (Prediction row in predictor.Run())
+
+        // Formatting takes as long as predicting, so another thread writes each block while the next is predicted.
+        Task writing = Task.CompletedTask;
+        try
         {
-            csv.Write(row, classes);
+            foreach (Prediction[] block in predictor.Run().Chunk(BlockRows))
+            {
+                writing.GetAwaiter().GetResult();
+                writing = Task.Run(() => Array.ForEach(block, row => csv.Write(row, classes)));
+            }
+        }
+        finally
+        {
+            writing.GetAwaiter().GetResult();
         }
     }
 
@@ -115,63 +128,5 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
             string accuracy = metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, " : "";
             Line($"on {Figures.Count(metrics.Examples, each)} with a known label: {accuracy}{MetricText.Line(metrics)}");
         }
-    }
-}
-
-/// <summary>Writes predictions as CSV. Text that a spreadsheet would interpret as a formula is escaped.</summary>
-/// <param name="hasDecimalCommas">Whether numbers use decimal commas and fields are separated by semicolons.</param>
-internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
-{
-    private static readonly SearchValues<char> Formulas = SearchValues.Create("=+-@\t\r");
-
-    private readonly char _delimiter = hasDecimalCommas ? ';' : ',';
-
-    public bool IsFloat64 { get; init; }
-
-    public IReadOnlyList<string> FurtherScores { get; init; } = [];
-
-    public ExplanationNames? Explains { get; init; }
-
-    private string[] ExplanationHeaders => field ??= Explains is null ? [] : [.. ExplanationOutput.Headers(Explains).Select(Quoted)];
-
-    /// <param name="classes">The class names; empty for regression.</param>
-    public void WriteHeader(IEnumerable<string> kept, IReadOnlyList<string> classes) =>
-        WriteLine([
-            .. kept.Select(Text), "prediction", .. classes.Select(name => Quoted($"P({name})")), .. FurtherScores,
-            .. ExplanationHeaders, "problem"]);
-
-    public void Write(Prediction row, IReadOnlyList<string> classes)
-    {
-        IEnumerable<string> scores = row.Problem is null ? row.Scores.Select(Number)
-            : Enumerable.Repeat("", Math.Max(1, classes.Count) + FurtherScores.Count);
-        string[] answer = classes.Count == 0 ? [.. scores] : [row.Class < 0 ? "" : Text(classes[row.Class]), .. scores];
-        IEnumerable<string> explanation = row.Explanation is not { } parts ? Enumerable.Repeat("", ExplanationHeaders.Length)
-            : parts.Reasons.Select(ExplanationOutput.Text).Select(Text).Concat(parts.Contributions.SelectMany(each => each).Select(Number));
-        WriteLine([.. row.Kept.Select(Text), .. answer, .. explanation, Text(row.Problem ?? "")]);
-    }
-
-    /// <summary>Formats a text cell, with a leading apostrophe if a spreadsheet would evaluate it as a formula.</summary>
-    private string Text(string cell)
-    {
-        bool isFormula = cell.Length > 0 && Formulas.Contains(cell[0]) && !IsNumber(cell);
-        return Quoted(isFormula ? $"'{cell}" : cell);
-    }
-
-    private bool IsNumber(string cell) =>
-        double.TryParse(hasDecimalCommas ? cell.Replace(',', '.') : cell, CultureInfo.InvariantCulture, out _);
-
-    private string Quoted(string cell) =>
-        cell.AsSpan().ContainsAny("\"\r\n") || cell.Contains(_delimiter, StringComparison.Ordinal) ? $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : cell;
-
-    private string Number(double value)
-    {
-        string text = IsFloat64 ? $"{value}" : $"{(float)value}";
-        return hasDecimalCommas ? text.Replace('.', ',') : text;
-    }
-
-    private void WriteLine(string[] cells)
-    {
-        output.Write(string.Join(_delimiter, cells));
-        output.Write('\n');
     }
 }

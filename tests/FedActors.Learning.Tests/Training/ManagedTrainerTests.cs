@@ -25,6 +25,23 @@ public sealed class ManagedTrainerTests
         Assert.InRange(evaluator.Evaluate(trained).Accuracy!.Value, 0.95, 1);
     }
 
+    [Theory]
+    [InlineData(300)]
+    [InlineData(8193)]
+    [InlineData(20_003)]
+    public void A_gradient_step_counts_every_row_once(int rows)
+    {
+        // At zero weights, the gradient of the bias is the mean of 0.5 - label. Only the last row is a case.
+        int[] labels = [.. Enumerable.Range(0, rows).Select(row => row == rows - 1 ? 1 : 0)];
+        var examples = ExampleSet.Classification([.. labels.Select(label => (float)label)], 1, labels, 2);
+        var local = new LocalTraining { Epochs = 1, BatchSize = 32, Automatic = new(false, false) { GradientStep = 1 } };
+
+        float[] update = TrainingFixtures.Train(ModelSpec.LogisticRegression(1), examples, local, new float[2], out _);
+
+        Assert.Equal(0.5, rows * update.Max(), 1e-3);
+        Assert.Equal((1.0 / rows) - 0.5, update.Min(), 1e-6);
+    }
+
     [Fact]
     public void Two_classes_are_learned_with_one_sigmoid_output()
     {

@@ -50,14 +50,15 @@ internal sealed record ValidationSplit(int[] Train, int[] HeldOut, string? Notic
         HashSet<int> held = [.. rows.Where(row => fold[row] == 0).Select(row => person[row])];
         foreach (IGrouping<int, int> same in rows.Where(_ => examples.IsClassification).GroupBy(row => examples.Labels[row]))
         {
-            int[] people = [.. same.OrderBy(row => fold[row]).Select(row => person[row]).Distinct()];
+            IEnumerable<int> people = same.Select(row => person[row]);
+            int first = person[same.MinBy(row => fold[row])];
             if (people.All(held.Contains))
             {
-                held.Remove(people[0]);
+                held.Remove(first);
             }
-            else if (people.Length >= FoldsMin)
+            else if (people.Distinct().Take(FoldsMin).Count() == FoldsMin)
             {
-                held.Add(people[0]);
+                held.Add(first);
             }
         }
 

@@ -100,9 +100,12 @@ internal sealed class RowEncoder
             Gaps.EndRow(rows);
         }
 
-        foreach ((string column, string? unknown) in Gaps.Filled.Where(gap => Gaps.Problem is null || gap.Unknown is not null))
+        foreach ((string column, string? unknown) in Gaps.Filled)
         {
-            CountMissing(column, unknown);
+            if (Gaps.Problem is null || unknown is not null)
+            {
+                CountMissing(column, unknown);
+            }
         }
 
         var kept = new string[_kept.Length];

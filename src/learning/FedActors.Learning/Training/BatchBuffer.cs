@@ -3,6 +3,8 @@ namespace FedActors.Learning.Training;
 /// <summary>Holds the order in which a site's examples are visited in an epoch, and a copy of the current batch.</summary>
 internal sealed unsafe class BatchBuffer
 {
+    private const int BlocksMin = 4096;
+
     private readonly ExampleSet _examples;
     private readonly SeededRandom _random;
     private readonly int* _order;
@@ -47,6 +49,25 @@ internal sealed unsafe class BatchBuffer
 
     /// <summary>Shuffles the examples for the next epoch.</summary>
     public void Shuffle() => _random.Shuffle(Order);
+
+    /// <summary>
+    /// Shuffles blocks of neighbouring examples, which are much quicker to load than scattered ones. This suits a sum over all
+    /// examples, where the order matters only if the task is cut short. Sites with few examples shuffle them one by one.
+    /// </summary>
+    public void ShuffleBlocks()
+    {
+        int size = Math.Max(1, _examples.Count / BlocksMin), place = 0;
+        int[] blocks = [.. Enumerable.Range(0, (_examples.Count + size - 1) / size)];
+        _random.Shuffle<int>(blocks);
+        foreach (int block in blocks)
+        {
+            int end = (int)Math.Min(_examples.Count, (block + 1L) * size);
+            for (int example = block * size; example < end; example++)
+            {
+                _order[place++] = example;
+            }
+        }
+    }
 
     /// <summary>
     /// The indices of all examples, in the order in which they are loaded into batches. A sampler writes the indices that it

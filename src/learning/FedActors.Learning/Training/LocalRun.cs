@@ -127,7 +127,7 @@ internal sealed unsafe class LocalRun : IDisposable
     {
         if (_batchSize < _examples)
         {
-            _batch.Shuffle();
+            _batch.ShuffleBlocks();
         }
 
         new Span<float>(_gradient, _plan.CopyLength).Clear();
