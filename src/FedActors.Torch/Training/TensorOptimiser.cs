@@ -31,7 +31,10 @@ internal sealed class TensorOptimiser(TrainerMessage.Train task, int parameters)
         int step = ++_steps[index];
         Tensor mean = State(_first).mul_(task.Beta1).add_(gradient, 1 - task.Beta1);
         Tensor square = State(_second).mul_(task.Beta2).addcmul_(gradient, gradient, 1 - task.Beta2);
-        Tensor scale = square.sqrt().div_(Math.Sqrt(1 - Math.Pow(task.Beta2, step))).add_(task.Epsilon);
+
+        // MKL is very slow at the square root of zero, which every inactive unit has. Adding epsilon rounds this floor away.
+        double correction = 1 - Math.Pow(task.Beta2, step), floor = Math.Pow(Math.ScaleB(task.Epsilon, -26), 2) * correction;
+        Tensor scale = gradient.copy_(square).clamp_min_(floor).sqrt_().div_(Math.Sqrt(correction)).add_(task.Epsilon);
         weights.addcdiv_(mean, scale, -task.LearningRate / (1 - Math.Pow(task.Beta1, step)));
 
         Tensor State(Tensor?[] states) => states[index] ??= zeros_like(weights).DetachFromDisposeScope();
