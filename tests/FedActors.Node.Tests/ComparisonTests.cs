@@ -3,6 +3,7 @@ using FedActors.Analyses.Methods;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.Scores;
 using FedActors.Analyses.Validation;
+using FedActors.Core.Edges;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
 
@@ -58,6 +59,29 @@ public sealed class ComparisonTests
         new NetworkAlone(network, 1, null, CancellationToken.None).Train(rows, [.. Enumerable.Range(0, 200)], warnings);
 
         Assert.Equal(isCutShort, warnings.Contains(OwnModelComparison.CutShort));
+    }
+
+    [Theory]
+    [InlineData(false, new[] { 280, 350 })]
+    [InlineData(true, new[] { 300 })]
+    public void An_own_model_is_trained_again_on_all_rows_or_holds_out_as_few_as_a_run(bool skipsRepeat, int[] rowsOfFits)
+    {
+        var random = new Random(1);
+        float[] features = [.. Enumerable.Range(0, 350).Select(_ => random.NextSingle())];
+        var rows = ExampleSet.Classification(features, 1, [.. features.Select(x => random.NextSingle() < x ? 1 : 0)], 2);
+        var spec = ModelSpec.Mlp([1, 16, 2], Activation.Relu, Loss.CrossEntropy);
+        LocalNetwork network = LocalNetwork.Of(spec, spec.Initialise(1).Values.ToArray());
+        List<int> fits = [];
+        ITrainer Count(ExampleSet fitted)
+        {
+            fits.Add(fitted.Count);
+            return network.TrainerOn(fitted);
+        }
+
+        new NetworkAlone(network with { TrainerOn = Count }, 1, null, CancellationToken.None) { SkipsRepeat = skipsRepeat }
+            .Train(rows, [.. Enumerable.Range(0, 350)], []);
+
+        Assert.Equal(rowsOfFits, fits);
     }
 
     [Fact]

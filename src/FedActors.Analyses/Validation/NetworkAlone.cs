@@ -23,6 +23,12 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
     /// <summary>Whether the examples are sorted by time, so that the latest ones must choose the stage.</summary>
     public bool IsInTimeOrder { get; init; }
 
+    /// <summary>
+    /// Whether to return the chosen stage itself, which halves the work. It then holds out the same share of the rows as a site
+    /// does in automatic training, whose model is not trained again either.
+    /// </summary>
+    public bool SkipsRepeat { get; init; }
+
     /// <param name="groups">The group of each example.</param>
     /// <exception cref="AnalysisException">There are too few rows, or training failed.</exception>
     public float[] Train(ExampleSet examples, int[] groups, List<string> warnings)
@@ -47,9 +53,13 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
             warnings.Add(OwnModelComparison.CutShort);
         }
 
-        return best.Model is null ? throw new AnalysisException("the model is too large for the bound on work, or has diverged")
-            : best.Cost * examples.Count / fitted.Count > _examplesLeft ? best.Model
-            : Stages(examples).ElementAtOrDefault(best.Stage) ?? best.Model;
+        if (best.Model is null)
+        {
+            throw new AnalysisException("the model is too large for the bound on work, or has diverged");
+        }
+
+        bool repeats = !SkipsRepeat && best.Cost * examples.Count / fitted.Count <= _examplesLeft;
+        return repeats ? Stages(examples).ElementAtOrDefault(best.Stage) ?? best.Model : best.Model;
     }
 
     private (ExampleSet Fitted, ExampleSet Validation) Split(ExampleSet examples, int[] groups)
@@ -57,7 +67,8 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
         int[] rows = [.. Enumerable.Range(0, examples.Count)];
 
         // A large site validates on less than a fifth, because every stage scores those rows.
-        int count = (int)Math.Max(Folds, Math.Min(1000, 2L * StagesMin * rows.Length / Math.Max(1, network.ExamplesMax)));
+        int least = SkipsRepeat ? AutomaticTask.Folds : Folds;
+        int count = (int)Math.Max(least, Math.Min(1000, 2L * StagesMin * rows.Length / Math.Max(1, network.ExamplesMax)));
         int[] folds = IsInTimeOrder ? Array.ConvertAll(rows, row => (int)((long)row * count / rows.Length))
             : TrainedFolds.Draw(examples, groups, new FoldTerms(count, seed));
         int last = folds.Max();

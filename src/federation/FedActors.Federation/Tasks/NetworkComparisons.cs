@@ -34,7 +34,7 @@ internal sealed class NetworkComparisons(FederationOptions options, SiteExamples
                 network = network with { ExamplesMax = (long)(share * network.ExamplesMax) };
                 var training = new NetworkAlone(network, seed, weights, cancellation)
                 {
-                    IsInTimeOrder = options.Data.TimeColumn is not null,
+                    IsInTimeOrder = options.Data.TimeColumn is not null, SkipsRepeat = process is not null,
                 };
                 float[] alone = training.Train(own, examples.Groups?[site] ?? [.. Enumerable.Range(0, own.Count)], warnings);
                 return (network.Predict(federated, test), network.Predict(alone, test));
