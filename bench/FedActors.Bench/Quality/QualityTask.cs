@@ -22,6 +22,9 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
 
     public static QualityTask Images { get; } = new("fashion", 2100, Published: "fashion-mnist/") { HasImages = true };
 
+    /// <summary>The most rows on which a table's model is scored.</summary>
+    public int FreshRows { get; init; } = 10_000;
+
     public bool IsRegression { get; init; }
 
     public bool HasImages { get; init; }

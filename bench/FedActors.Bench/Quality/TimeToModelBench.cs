@@ -24,7 +24,7 @@ internal static class TimeToModelBench
 
         foreach ((string family, int rows, double? ratioMax) in Tasks.Take(report.IsQuick ? 1 : Tasks.Length))
         {
-            var task = new QualityTask("patients", rows, Sites: 4);
+            var task = new QualityTask("patients", rows, Sites: 4) { FreshRows = rows };
             string folder = peer.Write(task, seed: 1), name = $"{family}, {rows:N0} rows";
             (double Own, double Pooled)[] turns =
             [
@@ -52,7 +52,7 @@ internal static class TimeToModelBench
         (Cost few, Cost many) = (MeasureCost(peer, rows), MeasureCost(peer, 10 * rows));
         report.Ours("ten times the rows: time", many.Seconds / few.Seconds, "times", atMost: 11,
             note: $"{few.Seconds:0.0} s and {many.Seconds:0.0} s");
-        report.Ours("ten times the rows: a node's peak memory", many.Megabytes / few.Megabytes, "times", atMost: 11,
+        report.Ours("ten times the rows: the nodes' peak memory", many.Megabytes / few.Megabytes, "times", atMost: 11,
             note: $"{few.Megabytes:0} MB and {many.Megabytes:0} MB");
     }
 

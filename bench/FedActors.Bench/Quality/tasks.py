@@ -88,11 +88,12 @@ def skewed(task: str, table: DataFrame, sites: int, random: Generator) -> Array:
     return numpy.where(is_mixed, random.integers(sites, size=len(table)), by_outcome)
 
 
-def write_table(folder: Path, task: str, file: str, rows: int, sites: int, seed: int) -> tuple[DataFrame, DataFrame]:
+def write_table(folder: Path, task: str, file: str, rows: int, sites: int, seed: int,
+                fresh_rows: int = FRESH_ROWS) -> tuple[DataFrame, DataFrame]:
     """Writes the same rows once for each split, the files of the IID sites, and fresh rows. Returns the rows and fresh rows."""
     random = numpy.random.default_rng(seed)
     makers = {"patients": patients, "clinics": patients, "fraud": fraud, "houses": houses}
-    every = makers[task](random, rows + FRESH_ROWS) if task in makers else published(task, file).sample(frac=1, random_state=seed)
+    every = makers[task](random, rows + fresh_rows) if task in makers else published(task, file).sample(frac=1, random_state=seed)
     order = random.permutation(rows)
     splits = {
         "iid": order % sites,
@@ -100,7 +101,7 @@ def write_table(folder: Path, task: str, file: str, rows: int, sites: int, seed:
         "dominant": numpy.where(order < 0.9 * rows, 0, 1 + order % (sites - 1)),
     }
     every = every.drop(columns="site", errors="ignore").reset_index(drop=True)
-    table, fresh = every[:rows], every[rows:rows + FRESH_ROWS]
+    table, fresh = every[:rows], every[rows:rows + fresh_rows]
     for name, numbers in splits.items():
         table.assign(site=[f"s{number}" for number in numbers]).to_csv(folder / f"{name}.csv", index=False)
     for site in range(sites):
