@@ -15,13 +15,13 @@ internal sealed class ChildLog(string name, string file, Action<JsonElement> hea
     public string Name => name;
 
     /// <summary>Describes an unexpected exit, with the last lines of output.</summary>
-    public string DescribeExit(string code)
+    public string DescribeExit(string subject, string code)
     {
         lock (_record)
         {
             string said = _lastLines.Count == 0 ? " It printed nothing." : " Last lines of "
                 + $"output:\n{string.Join('\n', _lastLines.Select(line => $"  {line}"))}";
-            return $"{name} exited with code {code}; its full log is {file}.{said}";
+            return $"{subject} exited with code {code}; its full log is {file}.{said}";
         }
     }
 

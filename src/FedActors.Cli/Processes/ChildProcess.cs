@@ -27,15 +27,26 @@ internal sealed class ChildProcess : IDisposable
     /// <param name="expected">The names whose exit is no failure.</param>
     public string? FindExit(params IReadOnlyList<string> expected)
     {
-        if (_process.HasExited)
+        bool hasExited = _process.HasExited;
+        if (hasExited)
         {
             // Wait until the remaining output has been read from the pipes.
             _process.WaitForExit();
-            Array.ForEach(_logs, log => _exitCodes.TryAdd(log, $"{_process.ExitCode}"));
         }
 
-        ChildLog? exited = Array.Find(_logs, log => _exitCodes.ContainsKey(log) && !expected.Contains(log.Name));
-        return exited?.DescribeExit(_exitCodes[exited]);
+        ChildLog[] needed = Array.FindAll(_logs, log => !expected.Contains(log.Name));
+        if (Array.Find(needed, _exitCodes.ContainsKey) is { } stopped)
+        {
+            return stopped.DescribeExit(stopped.Name, _exitCodes[stopped]);
+        }
+
+        if (!hasExited || needed is [])
+        {
+            return null;
+        }
+
+        string subject = _logs is [var only] ? only.Name : $"the process of all nodes ({string.Join(", ", Names)})";
+        return needed[0].DescribeExit(subject, $"{_process.ExitCode}");
     }
 
     /// <summary>Sends SIGKILL, so the process cannot shut down cleanly.</summary>
