@@ -48,7 +48,8 @@ public sealed class ChildProcessTests : IDisposable
         Assert.Equal(["b"], heard);
 
         process.AskToStop();
-        Assert.StartsWith("the process of all nodes (a, b) exited with code 9", AwaitExit(process, "b"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "the process of all nodes (a, b) exited with code 9", AwaitExit(process, "b"), StringComparison.Ordinal);
         Assert.EndsWith("\n  of a\n  of all", process.FindExit("b"), StringComparison.Ordinal);
         Assert.EndsWith(":\n  {\"event\":\"b\"}\n  of all", process.FindExit("a"), StringComparison.Ordinal);
     }

@@ -16,7 +16,8 @@ Scores = dict[str, float]
 
 class Table:
     def __init__(self, folder: Path, task: dict[str, Any], seed: int) -> None:
-        table, fresh = tasks.write_table(folder, task["name"], task["source"], task["rows"], task["sites"], seed, task["freshRows"])
+        table, fresh = tasks.write_table(
+            folder, task["name"], task["source"], task["rows"], task["sites"], seed, task["freshRows"])
         every = pandas.concat([table, fresh])
         self.rows, self.seed = len(table), seed
         self.classes = [] if task["isRegression"] else sorted(set(every.outcome))
