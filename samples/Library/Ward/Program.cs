@@ -35,7 +35,8 @@ if (app.Configuration["OperatorKit"] is { } kit)
         await using ClusterFederation cluster = await ClusterFederation.ConnectAsync(kit, log, cancellation);
         RunResult result = await cluster.RunAsync(Job.Classify(nameof(Patient.Died)) with { Rounds = 20 }, cancellation);
         result.Model.Save(modelFile);
-        return new { Rounds = result.Rounds.Count, Sites = result.Rounds[^1].Contributors, Auc = result.Scores["auc"].Value };
+        double? auc = result.Scores.GetValueOrDefault("auc")?.Value;
+        return new { Rounds = result.Rounds.Count, Sites = result.Rounds[^1].Contributors, Auc = auc };
     });
 }
 
