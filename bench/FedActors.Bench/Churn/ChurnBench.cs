@@ -1,5 +1,4 @@
 using FedActors.Bench.Harness;
-using FedActors.Data.Published;
 
 namespace FedActors.Bench.Churn;
 
@@ -20,9 +19,9 @@ internal static class ChurnBench
 
     public static void Run(BenchReport report)
     {
-        if (DatasetLocation.Find("fashion-mnist") is not { } folder)
+        if (BenchData.FindFashionMnist() is not { } folder)
         {
-            report.Ours("churn", null, "", note: "skipped: there is no fashion-mnist under FEDACTORS_DATA");
+            report.Skip("churn", "there is no fashion-mnist under FEDACTORS_DATA");
             return;
         }
 

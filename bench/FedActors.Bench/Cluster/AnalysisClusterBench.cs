@@ -73,7 +73,7 @@ internal static class AnalysisClusterBench
     {
         if (DatasetLocation.Find("analyses") is not { } folder)
         {
-            report.Ours("analyses on a cluster", null, "s", note: "heart.csv is missing from the folder analyses under "
+            report.Skip("analyses on a cluster", "heart.csv is missing from the folder analyses under "
                 + "FEDACTORS_DATA");
             return;
         }

@@ -26,7 +26,7 @@ internal static class IngressBench
     {
         if (IngressProcess.Find("nginx") is null)
         {
-            report.Ours("a round through nginx, over a direct one", null, "times", note: "nginx is not installed");
+            report.Skip("a round through nginx, over a direct one", "nginx is not installed");
             return;
         }
 

@@ -22,7 +22,7 @@ internal static class NetworksBench
     {
         if (NetworkNamespace.Unavailable() is { } reason)
         {
-            report.Ours("sites that count in every run", null, "sites", note: $"skipped. {reason}");
+            report.Skip("sites that count in every run", reason);
             return;
         }
 

@@ -1,6 +1,5 @@
 using FedActors.Bench.Harness;
 using FedActors.Bench.Rounds;
-using FedActors.Data.Published;
 using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 
@@ -14,7 +13,7 @@ internal static class CompressedLearningBench
     /// <summary>Reports the accuracy lost and the relative upload size, compared with uncompressed updates.</summary>
     public static void Run(BenchReport report)
     {
-        string? directory = DatasetLocation.Find("fashion-mnist");
+        string? directory = BenchData.FindFashionMnist();
         if (directory is null)
         {
             report.Peer("accuracy lost with one bit per value", null, "points", "fashion-mnist was not found: set FEDACTORS_DATA "

@@ -3,13 +3,14 @@ namespace FedActors.Bench.Harness;
 internal sealed record BenchArguments
 {
     private const string Usage = """
-        usage: bench [NAME]... [--quick] [--json] [--gate]
+        usage: bench [NAME]... [--quick] [--json] [--gate] [--record]
                bench NAME... --beside DIR [--turns N] [--quick]
                bench --list
           NAME     the benchmarks to run (default: all); a prefix such as trees selects trees-scores and so on
           --quick  fewer repetitions, smaller sizes and no long parts: about a minute at most for each benchmark
           --json   one JSON object on standard output
-          --gate   exit with code 1 if a mark (target value) is missed
+          --gate   exit with code 1 if a mark (target value) is missed, or if all marks are skipped
+          --record store that JSON for each benchmark, and replace its table in docs/reference/BENCHMARKS.md
           --beside alternate with the benchmarks of another checkout; prints the medians and their ratio
           --turns  the number of runs of each checkout (default: 3)
         """;
@@ -22,6 +23,8 @@ internal sealed record BenchArguments
 
     /// <summary>Whether a missed target causes exit code 1.</summary>
     public bool IsGate { get; private init; }
+
+    public bool IsRecord { get; private init; }
 
     /// <summary>The checkout to compare with, or null.</summary>
     public string? Beside { get; private init; }
@@ -45,6 +48,7 @@ internal sealed record BenchArguments
                 case "--quick": arguments = arguments with { IsQuick = true }; break;
                 case "--json": arguments = arguments with { IsJson = true }; break;
                 case "--gate": arguments = arguments with { IsGate = true }; break;
+                case "--record": arguments = arguments with { IsRecord = true }; break;
                 case "--list": arguments = arguments with { IsList = true }; break;
                 case "--beside" when i + 1 < args.Count: arguments = arguments with { Beside = args[++i] }; break;
                 case "--turns" when i + 1 < args.Count && int.TryParse(args[i + 1], out int turns) && turns > 0:
@@ -72,10 +76,10 @@ internal sealed record BenchArguments
             }
         }
 
-        if (arguments.Beside is null ? args.Contains("--turns") : arguments.IsJson || arguments.IsGate)
+        if (arguments.Beside is null ? args.Contains("--turns") : arguments.IsJson || arguments.IsGate || arguments.IsRecord)
         {
-            Console.Error.WriteLine("bench: --turns needs --beside, and --beside cannot be combined with --json or "
-                + $"--gate.\n{Usage}");
+            Console.Error.WriteLine("bench: --turns needs --beside, and --beside cannot be combined with --json, --gate or "
+                + $"--record.\n{Usage}");
             return null;
         }
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using FedActors.Bench.Rounds;
 
 namespace FedActors.Bench.Harness;
 
@@ -38,12 +38,42 @@ internal static class BenchProgram
             return Comparison.Run(arguments, checkout) ? 0 : Failed;
         }
 
-        return Measure(arguments);
+        return arguments.IsRecord ? MeasureAndRecord(arguments) : ChooseExitCode(arguments, Measure(arguments, Machine.Here()));
     }
 
-    private static int Measure(BenchArguments arguments)
+    private static int ChooseExitCode(BenchArguments arguments, BenchResult result)
+    {
+        bool hasPassed = arguments.IsGate ? result.PassesGate() : result.Broken.Count == 0;
+        return hasPassed ? 0 : Failed;
+    }
+
+    private static int MeasureAndRecord(BenchArguments arguments)
     {
         var machine = Machine.Here();
+        var recorder = new BenchRecorder(Repository.Find(BenchRecorder.PagePath));
+        string[] names = [.. arguments.Benchmarks.Select(benchmark => benchmark.Name)];
+        if (recorder.FindObstacle(machine, names) is { } obstacle)
+        {
+            Console.Error.WriteLine($"bench: {obstacle}");
+            return UsageError;
+        }
+
+        BenchResult result = Measure(arguments, machine);
+        int exitCode = ChooseExitCode(arguments, result);
+        foreach (string name in names)
+        {
+            if (!recorder.TryRecord(name, result))
+            {
+                Console.Error.WriteLine($"bench: {name} is not recorded, because it failed or measured nothing.");
+                exitCode = Failed;
+            }
+        }
+
+        return exitCode;
+    }
+
+    private static BenchResult Measure(BenchArguments arguments, Machine machine)
+    {
         var rows = new List<BenchRow>();
         var broken = new List<string>();
         if (!arguments.IsJson)
@@ -60,11 +90,9 @@ internal static class BenchProgram
             }
         }
 
-        int marks = rows.Count(row => row.Reached is not null), missed = rows.Count(row => row.Reached == false);
-        Console.Out.WriteLine(arguments.IsJson
-            ? JsonSerializer.Serialize(new { machine, quick = arguments.IsQuick, rows, marks, missed, broken }, BenchJson.Pretty)
-            : $"{marks - missed} of {marks} marks reached");
-        return broken.Count > 0 || (arguments.IsGate && missed > 0) ? Failed : 0;
+        var result = new BenchResult(machine, arguments.IsQuick, rows, broken);
+        Console.Out.WriteLine(arguments.IsJson ? result.ToJson() : result.Summarise());
+        return result;
 
         void Add(BenchRow row)
         {

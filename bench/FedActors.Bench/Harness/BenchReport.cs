@@ -23,6 +23,10 @@ internal sealed class BenchReport(string benchmark, bool isQuick, Action<BenchRo
     /// </summary>
     public void Peer(string what, double? value, string unit, string? note = null) => Add(BenchRole.Peer, what, value, unit, note);
 
+    /// <summary>Reports that a measurement of FedActors lacks a data set or tool. It counts as no mark.</summary>
+    public void Skip(string what, string reason) =>
+        add(new BenchRow { Benchmark = benchmark, Role = BenchRole.Ours, What = what, Unit = "", Note = reason, Skipped = true });
+
     /// <summary>Prints the step that starts now on standard error, which keeps the rows on standard output clean.</summary>
     public void Progress(string step) => Console.Error.WriteLine($"{benchmark}: {step} ...");
 
@@ -38,5 +42,6 @@ internal sealed class BenchReport(string benchmark, bool isQuick, Action<BenchRo
             AtLeast = atLeast,
             AtMost = atMost,
             Note = note,
+            Skipped = role == BenchRole.Peer && value is null,
         });
 }

@@ -26,7 +26,14 @@ internal sealed record BenchRow
     /// <summary>Context that is needed to interpret the value.</summary>
     public string? Note { get; init; }
 
-    public bool? Reached => AtLeast is { } least ? Value >= least : AtMost is { } most ? Value <= most : null;
+    /// <summary>Whether a data set or tool is missing. The note says which.</summary>
+    public bool Skipped { get; init; }
+
+    public bool? Reached => (AtLeast, AtMost) switch
+    {
+        (null, null) => null,
+        _ => Value >= (AtLeast ?? double.MinValue) && Value <= (AtMost ?? double.MaxValue),
+    };
 
     /// <summary>The row formatted for the console.</summary>
     [JsonIgnore]
@@ -34,18 +41,36 @@ internal sealed record BenchRow
     {
         get
         {
-            string mark = AtLeast is { } least ? $"  mark >= {Number(least)}" : AtMost is { } most ? $"  mark <= {Number(most)}" : "";
-            string verdict = Reached switch { true => ": reached", false => ": MISSED", null => "" };
-            string value = Value is { } known ? Number(known) : "-";
+            string mark = Reached is null ? "" : $"  mark {FormatMark()}";
             string note = Note is null ? "" : $"  ({Note})";
-            return $"{Benchmark,-17} {Role.ToString().ToLowerInvariant(),-6} {What,-52} {value,12} {Unit}{mark}{verdict}{note}";
+            return $"{Benchmark,-17} {Role.ToString().ToLowerInvariant(),-6} {What,-52} {FormatValue(),12} {Unit}{mark}{note}";
         }
+    }
+
+    public string FormatValue() => Value switch
+    {
+        { } known => Number(known),
+        null when Skipped => "skipped",
+        null => "-",
+    };
+
+    public string FormatMark()
+    {
+        string verdict = Reached == true ? "reached" : "MISSED";
+        return (AtLeast, AtMost) switch
+        {
+            ({ } least, { } most) => $"{Number(least)} to {Number(most)}: {verdict}",
+            ({ } least, null) => $">= {Number(least)}: {verdict}",
+            (null, { } most) => $"<= {Number(most)}: {verdict}",
+            _ => "",
+        };
     }
 
     /// <summary>Formats a value with three significant digits or all integer digits. A ratio near 1 gets four.</summary>
     private string Number(double value) => Math.Abs(value) switch
     {
         0 => "0",
+        _ when double.IsInteger(value) => value.ToString("#,0", CultureInfo.InvariantCulture),
         < 1 => value.ToString("0.000", CultureInfo.InvariantCulture),
         < 2 when Unit == "times" => value.ToString("0.000", CultureInfo.InvariantCulture),
         < 10 => value.ToString("0.00", CultureInfo.InvariantCulture),

@@ -15,7 +15,7 @@ internal static class SyntheticBench
     public static void Run(BenchReport report)
     {
         double[] accuracies = [.. Enumerable.Range(1, 4).Select(seed => MeasureAccuracy(report, seed))];
-        ReportRange(report, "Synthetic(1,1), mean of the four data sets", accuracies.Average(), "accuracy", 0.66, 0.84);
+        report.Ours("Synthetic(1,1), mean of the four data sets", accuracies.Average(), "accuracy", atLeast: 0.66, atMost: 0.84);
     }
 
     private static double MeasureAccuracy(BenchReport report, int seed)
@@ -26,16 +26,9 @@ internal static class SyntheticBench
         RunSummary run = ScenarioRun.Run(scenario, log, CancellationToken.None).Summary;
 
         double accuracy = log.Rows.TakeLast(10).Average(row => row.EvaluatedAccuracy!.Value);
-        ReportRange(report, $"Synthetic(1,1), random seed {seed}, last ten rounds", accuracy, "accuracy", 0.55, 0.92);
-        ReportRange(report, $"random seed {seed}, counted updates", run.ClientUpdates, "updates", 2000, 2000);
+        report.Ours($"Synthetic(1,1), random seed {seed}, last ten rounds", accuracy, "accuracy", atLeast: 0.55, atMost: 0.92);
+        report.Ours($"random seed {seed}, counted updates", run.ClientUpdates, "updates", atLeast: 2000, atMost: 2000);
         report.Ours($"random seed {seed}, stragglers", run.Stragglers, "updates", atMost: 0);
         return accuracy;
-    }
-
-    // A row has only one mark.
-    private static void ReportRange(BenchReport report, string what, double value, string unit, double least, double most)
-    {
-        report.Ours($"{what}: lower bound", value, unit, atLeast: least);
-        report.Ours($"{what}: upper bound", value, unit, atMost: most);
     }
 }

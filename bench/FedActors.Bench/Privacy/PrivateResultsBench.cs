@@ -130,7 +130,7 @@ internal static class PrivateResultsBench
         {
             if (DatasetLocation.Find(folder) is not { } found || !File.Exists(Path.Combine(found, file)))
             {
-                report.Ours(name, null, "", note: $"skipped: there is no {folder}/{file} under FEDACTORS_DATA");
+                report.Skip(name, $"there is no {folder}/{file} under FEDACTORS_DATA");
                 continue;
             }
 

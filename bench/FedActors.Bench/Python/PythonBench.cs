@@ -108,7 +108,7 @@ internal static class PythonBench
         string? missing = PythonPeer.RunWith(ScriptFederation.Python, Missing, modules);
         if (missing != "")
         {
-            report.Ours(what, null, "", note: $"{ScriptFederation.Python} lacks {missing}; set FEDACTORS_PYTHON to a Python that has it");
+            report.Skip(what, $"{ScriptFederation.Python} lacks {missing}; set FEDACTORS_PYTHON to a Python that has it");
         }
 
         return missing != "";

@@ -18,7 +18,7 @@ internal static class RunCodeBench
     {
         if (PythonPeer.RunWith(ScriptFederation.Python, $"{Imports}, safetensors", []) is null)
         {
-            report.Ours("successive scripts", null, "", note: "FEDACTORS_PYTHON needs PyTorch and safetensors");
+            report.Skip("successive scripts", "FEDACTORS_PYTHON needs PyTorch and safetensors");
             return;
         }
 

@@ -123,7 +123,7 @@ internal static class QualityBench
     {
         if (task.Obstacle is { } reason)
         {
-            report.Ours(task.Name, null, "", note: reason);
+            report.Skip(task.Name, reason);
         }
 
         return task.Obstacle is null;

@@ -27,7 +27,7 @@ internal sealed class QualityPeer : IDisposable
         }
 
         report.Peer("the tasks and their references", null, "",
-            $"skipped: they need a Python with {string.Join(", ", needed)}; FEDACTORS_PYTHON selects it");
+            $"they need a Python with {string.Join(", ", needed)}; FEDACTORS_PYTHON selects it");
         return null;
     }
 

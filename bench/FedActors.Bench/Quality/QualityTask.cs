@@ -44,7 +44,7 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
 
     /// <summary>Why the task cannot run, or null.</summary>
     public string? Obstacle =>
-        Published is null || Path.Exists(Source) ? null : $"skipped: there is no {Published} under FEDACTORS_DATA";
+        Published is null || Path.Exists(Source) ? null : $"there is no {Published} under FEDACTORS_DATA";
 
     /// <summary>Returns the arguments of <c>init</c> for the files that were written to a folder.</summary>
     public string[] InitArguments(string folder, string family, string to) =>

@@ -23,7 +23,7 @@ internal static class SqlBench
         int rows = report.IsQuick ? 100_000 : 1_000_000;
         if (PostgresServer.Missing is { } missing)
         {
-            report.Ours("rows from PostgreSQL", null, "s", note: missing);
+            report.Skip("rows from PostgreSQL", missing);
             return;
         }
 

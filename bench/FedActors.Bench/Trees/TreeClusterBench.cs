@@ -22,7 +22,7 @@ internal static class TreeClusterBench
     {
         if (DatasetLocation.Find("tables") is not { } folder || !File.Exists(Path.Combine(folder, "adult.data")))
         {
-            report.Ours("Adult on a cluster", null, "s", note: "skipped: there is no tables/adult.data under FEDACTORS_DATA");
+            report.Skip("Adult on a cluster", "there is no tables/adult.data under FEDACTORS_DATA");
             return;
         }
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using FedActors.Bench.Harness;
-using FedActors.Data.Published;
 
 namespace FedActors.Bench.Trees;
 
@@ -12,9 +11,9 @@ internal static class TreeScoreBench
     /// <summary>Trains on the sites of each reference table and scores its test rows.</summary>
     public static void Scores(BenchReport report)
     {
-        if (DatasetLocation.Find("analyses") is not { } folder)
+        if (BenchData.Find("analyses", "recipes.json") is not { } folder)
         {
-            report.Ours("test scores", null, "", note: "skipped: there is no folder analyses under FEDACTORS_DATA");
+            report.Skip("test scores", "there is no folder analyses under FEDACTORS_DATA");
             return;
         }
 
