@@ -9,7 +9,7 @@ internal static class DemoBench
 {
     public static void Stories(BenchReport report)
     {
-        int count = report.IsQuick ? 2 : 20;
+        int count = 2 * Repeats.Choose(report, usual: 10);
         Demo[] demos =
             [.. Enumerable.Range(0, count).Select(number => Play(report, "mlp", isBusy: number % 2 == 1)).OfType<Demo>()];
         (string? story, int same) = demos.CountBy(demo => demo.Story).OrderByDescending(each => each.Value).FirstOrDefault();
@@ -17,6 +17,7 @@ internal static class DemoBench
         report.Ours("slowest on an idle machine", demos.Where(demo => !demo.IsBusy).Max(demo => demo.Seconds), "s", atMost: 45);
         report.Ours("slowest beside two busy processes", demos.Where(demo => demo.IsBusy).Max(demo => demo.Seconds), "s");
         report.Ours("lowest accuracy of the federation", demos.Min(demo => demo.Percent), "%", atLeast: 95);
+        report.Ours("lowest accuracy on the departed site's digit", demos.Min(demo => demo.DropoutDigitPercent), "%");
         report.Ours("smallest lead over a site alone", demos.Min(demo => demo.Lead), "points", atLeast: 20);
     }
 
@@ -65,6 +66,8 @@ internal static class DemoBench
     private sealed record Demo(JsonElement Json, bool IsBusy, double? Seconds)
     {
         public double? Percent => PercentOf(Json);
+
+        public double? DropoutDigitPercent => 100 * Json.GetProperty("accuracyOnDropoutDigit").GetDouble();
 
         public double? Lead => Percent - Json.GetProperty("alone").EnumerateArray().Max(PercentOf);
 

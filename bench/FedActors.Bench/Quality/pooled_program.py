@@ -26,6 +26,7 @@ def main(folder: Path, family: str) -> None:
     labels = rows.pop("outcome")
     features = pandas.get_dummies(rows)
     model = make_pipeline(SimpleImputer(), StandardScaler(), create_model(family)).fit(features, labels)
+    print("trained", flush=True)
     fresh = pandas.get_dummies(pandas.read_csv(folder / "fresh.csv")).reindex(columns=features.columns, fill_value=0)
     names = [f"P({name})" for name in model.classes_]
     pandas.DataFrame(model.predict_proba(fresh), columns=names).to_csv(folder / "pooled.csv", index=False)
