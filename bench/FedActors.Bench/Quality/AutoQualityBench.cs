@@ -48,9 +48,28 @@ internal static class AutoQualityBench
         Outcome[] all = [.. QualityBench.Choose(report, [.. Known, .. SetAside]).Select(task => Try(report, peer, task))];
         Summarise(report, "tasks that chose the rules", Array.FindAll(all, each => Known.Contains(each.Task)));
         Summarise(report, "tasks set aside", Array.FindAll(all, each => SetAside.Contains(each.Task)));
-        if (all.Where(each => each.Time is not null).MaxBy(each => each.Time) is { } slowest)
+    }
+
+    public static void MeasureTimes(BenchReport report)
+    {
+        using QualityPeer? peer = QualityPeer.Start(report, "sklearn", "lightgbm");
+        if (peer is null)
         {
-            report.Ours("time over one run of trees, worst task", slowest.Time, "times", atMost: 3, note: slowest.Task.Name);
+            return;
+        }
+
+        List<Outcome> all = [];
+        foreach (QualityTask task in QualityBench.Choose(report, [.. Known, .. SetAside]))
+        {
+            if (CompareTimes(report, task, peer.Write(task, QualityBench.Seeds(report)[^1])) is { } ratio)
+            {
+                all.Add(new Outcome(task, ratio));
+            }
+        }
+
+        if (all.MaxBy(each => each.Ratio) is { } slowest)
+        {
+            report.Ours("time over one run of trees, worst task", slowest.Ratio, "times", atMost: 3, note: slowest.Task.Name);
         }
     }
 
@@ -64,18 +83,16 @@ internal static class AutoQualityBench
         Outcome[] sorted = [.. outcomes.OrderBy(each => each.Ratio)];
         double median = (sorted[(sorted.Length - 1) / 2].Ratio + sorted[sorted.Length / 2].Ratio) / 2;
         report.Ours($"{name}: median over the reference", median, "times", atMost: report.IsQuick ? null : 1);
-        report.Ours(
-            $"{name}: worst", sorted[^1].Ratio, "times", atMost: report.IsQuick ? null : 1.05, note: sorted[^1].Task.Name);
+        report.Ours($"{name}: worst", sorted[^1].Ratio, "times", atMost: 1.05, note: sorted[^1].Task.Name);
     }
 
     private static Outcome Try(BenchReport report, QualityPeer peer, QualityTask task)
     {
         List<FreshScores> scores = [];
-        string folder = "";
         foreach (int seed in QualityBench.Seeds(report))
         {
             // Without test rows, the model and the reference learn from the same rows.
-            folder = peer.Write(task, seed);
+            string folder = peer.Write(task, seed);
             string file = WriteRun(folder, task, "auto", $"seed = {seed}\ndata.test-share = 0");
             scores.Add(peer.Score(WarmCommands.Train(file, Path.Combine(folder, "fresh.csv")).Predictions, new { }));
         }
@@ -89,7 +106,7 @@ internal static class AutoQualityBench
             report.Ours($"{task.Name}: over repeating the last season", overSeason, "times", atMost: 0.9);
         }
 
-        return new Outcome(task, ratio, CompareTimes(report, task, folder));
+        return new Outcome(task, ratio);
     }
 
     /// <summary>Both runs have the default settings. Returns null if trees have no column to read.</summary>
@@ -102,6 +119,9 @@ internal static class AutoQualityBench
 
         double Time(string kind) =>
             WarmCommands.Train(WriteRun(folder, task, kind, ""), Path.Combine(folder, "fresh.csv")).Seconds;
+
+        // The first run also pays for compilation, so it is not timed.
+        WarmCommands.Train(WriteRun(folder, task, "auto", "data.test-share = 0"), Path.Combine(folder, "fresh.csv"));
         (double auto, double trees) = (Time("auto"), Time("trees"));
         report.Ours($"{task.Name}: time over trees", auto / trees, "times", note: $"{auto:0.0} s beside {trees:0.0} s");
         return auto / trees;
@@ -121,5 +141,5 @@ internal static class AutoQualityBench
         return file;
     }
 
-    private sealed record Outcome(QualityTask Task, double Ratio, double? Time);
+    private sealed record Outcome(QualityTask Task, double Ratio);
 }
