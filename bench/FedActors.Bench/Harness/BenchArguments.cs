@@ -6,7 +6,8 @@ internal sealed record BenchArguments
         usage: bench [NAME]... [--quick] [--json] [--gate] [--record]
                bench NAME... --beside DIR [--turns N] [--quick]
                bench --list
-          NAME     the benchmarks to run (default: all); a prefix such as trees selects trees-scores and so on
+          NAME     the benchmarks to run (default: all); a prefix such as trees selects trees-scores and so on,
+                   and model-quality selects those that check the quality of models
           --quick  fewer repetitions, smaller sizes and no long parts: about a minute at most for each benchmark
           --json   one JSON object on standard output
           --gate   exit with code 1 if a mark (target value) is missed, or if all marks are skipped

@@ -24,6 +24,13 @@ namespace FedActors.Bench.Harness;
 
 internal static class Catalogue
 {
+    // The short forms of these benchmarks have marks, and none of those depends on the machine's speed.
+    private static readonly string[] ModelQuality =
+    [
+        "quality-linear", "quality-mlp", "quality-trees", "quality-auto", "learning", "heart", "churn", "trees-scores",
+        "trees-agreement", "intervals", "private-trees", "private-curves",
+    ];
+
     public static IReadOnlyList<Benchmark> All { get; } =
     [
         new("fold", "exact sum of 16 updates of 25 million floats, compared with memory "
@@ -51,8 +58,8 @@ internal static class Catalogue
         new("export", "time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a "
             + "round", ExportBench.Run),
         new("learning", "accuracy of strategies, robust rules and compression in their intended scenarios, compared with FedAvg",
-            WorldBench.Malicious, WorldBench.Slow, StrategyBench.Stragglers, CompressedLearningBench.Run, StrategyBench.Rounds,
-            StrategyBench.Centres, SyntheticBench.Run) { QuickParts = 4 },
+            WorldBench.Malicious, WorldBench.Slow, StrategyBench.Stragglers, CompressedLearningBench.Run, SyntheticBench.Run,
+            StrategyBench.Rounds, StrategyBench.Centres) { QuickParts = 5 },
         new("heart", "heart disease in four hospitals: accuracy compared with published "
             + "results", HeartBench.Published, HeartBench.AsFound),
         new("quality-linear", "default linear and softmax models on fresh rows, compared with scikit-learn", QualityBench.Linear),
@@ -172,9 +179,18 @@ internal static class Catalogue
             FirstBuildBench.Run) { StartsOtherClone = true },
     ];
 
-    /// <summary>Returns the benchmark with this name or, if there is none, all whose names start with it and a hyphen.</summary>
-    public static Benchmark[] Find(string name) => All.FirstOrDefault(benchmark => benchmark.Name == name) is { } exact ? [exact]
-        : [.. All.Where(benchmark => benchmark.Name.StartsWith($"{name}-", StringComparison.Ordinal))];
+    /// <summary>Returns the group or benchmark with this name, or else all whose names start with it and a hyphen.</summary>
+    public static Benchmark[] Find(string name)
+    {
+        if (name == "model-quality")
+        {
+            return [.. ModelQuality.Select(member => All.Single(benchmark => benchmark.Name == member))];
+        }
+
+        return All.FirstOrDefault(benchmark => benchmark.Name == name) is { } exact
+            ? [exact]
+            : [.. All.Where(benchmark => benchmark.Name.StartsWith($"{name}-", StringComparison.Ordinal))];
+    }
 
     /// <summary>Returns the benchmark name with the smallest edit distance from the given name.</summary>
     public static string Nearest(string name) => All.MinBy(benchmark => Names.Distance(name, benchmark.Name))!.Name;
