@@ -86,6 +86,19 @@ class SandboxTests(InFolder):
         for folder in ("plain", "confined"):
             self.assertNotIn(dropped, Path(folder, "kits/a/node.conf").read_text())
 
+    def test_init_keeps_the_sandbox_of_a_remote_site(self) -> None:
+        Path("train.py").write_text(LOOP)
+        older, dropped = (sys.executable, "-c", WITHOUT_LANDLOCK), "trainer.sandbox.kind = none"
+        # A site without a table is accepted only if the initial model is given.
+        header = json.dumps({"w": {"dtype": "F32", "shape": [1], "data_offsets": [0, 4]}}).encode()
+        Path("first.safetensors").write_bytes(len(header).to_bytes(8, "little") + header + bytes(4))
+
+        done = self.init("own", "remote", "--model", "train.py", "--set", "model.from=first.safetensors", wrapper=older)
+
+        self.assertIn("is declined at remote", done.stdout, done.stderr)
+        self.assertIn(dropped, Path("own/kits/a/node.conf").read_text())
+        self.assertNotIn(dropped, Path("own/kits/remote/node.conf").read_text())
+
     def test_the_researchers_trial_meets_the_limits_of_the_sites(self) -> None:
         Path("train.py").write_text(f"open({str(Path('outside').resolve())!r}, 'w')\n{LOOP}")
 
