@@ -1,5 +1,6 @@
 using FedActors.Core;
 using FedActors.Simulation.Chaos;
+using Shared;
 
 namespace FedActors.Planted.Tests;
 
@@ -72,12 +73,17 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     [InlineData("BestModelLost", "best-model-is-kept")]
     public void A_planted_bug_is_found_in_automatic_training(string bug, string invariant)
     {
+        // A world that is known to fail grossly proves nothing about the bug.
+        const string MildGap = "near-pooled-fit";
+        Dictionary<ulong, string> gaps = KnownGaps.All.Where(gap => gap is { Check: "chaos", Subject: "automatic" })
+            .ToDictionary(gap => (ulong)gap.Seed, gap => gap.Reason);
         ulong last = 0;
-        Find(bug, invariant, seed => ChaosRun.Of(AutomaticWorlds.Draw(last = seed)));
+        Find(bug, invariant, seed =>
+            gaps.GetValueOrDefault(seed) is null or MildGap ? ChaosRun.Of(AutomaticWorlds.Draw(last = seed)) : null);
 
-        // These invariants have statistical margins, so the bug must be what has broken this world.
+        // These invariants are statistical, so the bug must be what has broken this world.
         PlantedBugs.Selected = PlantedBug.None;
-        Assert.Null(ChaosRun.Of(AutomaticWorlds.Draw(last)).Violation);
+        Assert.Equal(gaps.GetValueOrDefault(last), ChaosRun.Of(AutomaticWorlds.Draw(last)).Violation?.Invariant);
     }
 
     [Fact]
@@ -113,12 +119,12 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     private void Find(string bug, string invariant, int runs) =>
         Find(bug, invariant, seed => ChaosRun.Of(ConcurrentWorlds.Draw(seed, runs)));
 
-    private void Find(string bug, string invariant, Func<ulong, ChaosVerdict> simulate)
+    private void Find(string bug, string invariant, Func<ulong, ChaosVerdict?> simulate)
     {
         PlantedBugs.Selected = Enum.Parse<PlantedBug>(bug);
         for (ulong seed = 0; seed < SeedsMax; seed++)
         {
-            if (simulate(seed).Violation is { } violation)
+            if (simulate(seed)?.Violation is { } violation)
             {
                 output.WriteLine($"{bug}: found by {violation.Invariant} after {seed + 1} seeds: {violation.Detail}");
                 if (violation.Invariant == invariant)

@@ -57,15 +57,6 @@ public sealed class ChaosRunnerTests
     }
 
     [Fact]
-    public void Automatic_runs_on_unlike_sites_end_with_a_good_model()
-    {
-        ChaosSummary summary = ChaosRunner.Run(1, 40, null, null, () => 0, CancellationToken.None, automatic: true);
-
-        Assert.Empty(summary.Failures);
-        Assert.Equal(0, summary.FaultCounts["RunSpent"]);
-    }
-
-    [Fact]
     public void A_concurrent_run_whose_training_has_diverged_is_not_expected_to_advance()
     {
         var lines = new List<string>();

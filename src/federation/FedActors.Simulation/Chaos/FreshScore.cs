@@ -7,13 +7,16 @@ namespace FedActors.Simulation.Chaos;
 /// <param name="Recall">The recall of the last class.</param>
 internal readonly record struct FreshScore(double Loss, double Recall)
 {
-    public static FreshScore Measure(ModelVector model, ExampleSet rows)
+    public static FreshScore Measure(ModelVector model, ExampleSet rows) => Measure(row => Predict(model, row), rows);
+
+    /// <param name="predict">Returns the logits of a row.</param>
+    public static FreshScore Measure(Func<float[], float[]> predict, ExampleSet rows)
     {
         int last = rows.ClassCount - 1, found = 0;
         double loss = 0;
         for (int row = 0; row < rows.Count; row++)
         {
-            float[] logits = Predict(model, rows.Features.Slice(row * rows.FeatureCount, rows.FeatureCount).ToArray());
+            float[] logits = predict(rows.Features.Slice(row * rows.FeatureCount, rows.FeatureCount).ToArray());
             float top = logits.Max();
             loss += top + Math.Log(logits.Sum(logit => Math.Exp(logit - top))) - logits[rows.Labels[row]];
             found += rows.Labels[row] == last && Array.IndexOf(logits, top) == last ? 1 : 0;

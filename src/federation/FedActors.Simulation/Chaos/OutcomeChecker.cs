@@ -1,13 +1,13 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Judges the model that an automatic run exports, on fresh rows of all sites. It must be about as good as the models that the
-/// run has passed through, and must find the class that only one site holds. The run's own losses are not consulted.
+/// Judges the model that an automatic run exports, on fresh rows. It must be nearer to a pooled fit than to a
+/// constant, and must find the class that only one site holds. The run's own losses are not consulted.
 /// </summary>
 internal sealed class OutcomeChecker : WorldChecker
 {
     // The run chooses its model on about 80 validation rows, so the margins allow for a poor choice by chance.
-    private const double LossMargin = 0.5, RecallMargin = 0.35, RecallMin = 0.5;
+    private const double RecallMargin = 0.35, RecallMin = 0.5;
 
     // A site that has been counted in this many rounds has had the time to teach its class.
     private const int TeachingRounds = 30;
@@ -16,17 +16,19 @@ internal sealed class OutcomeChecker : WorldChecker
     private readonly UnlikeSites _data;
     private readonly ExampleSet _fresh;
     private readonly SortedDictionary<int, FreshScore> _scores = [];
+    private readonly Action<Violation> _report;
+    private (double Loss, ModelVector? Model) _best = (double.PositiveInfinity, null);
 
     public OutcomeChecker(SimulatedRun run, UnlikeSites data, Action<Violation> report)
         : base(run, report)
     {
-        (_data, _fresh) = (data, data.DrawFreshRows());
+        (_data, _fresh, _report) = (data, data.DrawFreshRows(), report);
         run.Observed += (_, _, happened) =>
         {
             if (happened is RunEvent.RoundCommitted { Record: var record } && record.Round.Value % ScoreEvery == 0
                 && run.Models.Find(record.NextModel) is { } model)
             {
-                _scores[record.Round.Value] = FreshScore.Measure(model, _fresh);
+                Score(record.Round.Value, model);
             }
         };
     }
@@ -55,11 +57,27 @@ internal sealed class OutcomeChecker : WorldChecker
             RequireClass(holder, records, exported, round);
         }
 
-        (int bestRound, FreshScore best) = _scores.Append(new(round, exported)).MinBy(score => score.Value.Loss);
-        Require(
-            "best-model-is-kept", exported.Loss <= best.Loss + LossMargin,
-            $"the exported model of round {round} has a loss of {Math.Round(exported.Loss, 3)}, but round {bestRound} had "
-            + $"{Math.Round(best.Loss, 3)}");
+        RequireLoss(model!, records, round);
+    }
+
+    private void Score(int round, ModelVector model)
+    {
+        FreshScore score = _scores[round] = FreshScore.Measure(model, _fresh);
+        if (score.Loss < _best.Loss)
+        {
+            _best = (score.Loss, model.Copy());
+        }
+    }
+
+    private void RequireLoss(ModelVector exported, IReadOnlyList<RoundRecord> records, int round)
+    {
+        // A run can end before a late site joins, and cannot learn that site's rows.
+        int[] counted = [.. records.SelectMany(record => record.Accepted).Select(each => each.Client.Value).Distinct().Order()];
+        var fits = new ReferenceFits(_data, counted);
+        if (fits.FindViolation(exported, _best.Model ?? exported) is { } found)
+        {
+            _report(found with { Detail = $"round {round} of {records.Count}: {found.Detail}" });
+        }
     }
 
     private void RequireClass(int holder, IReadOnlyList<RoundRecord> records, FreshScore exported, int round)

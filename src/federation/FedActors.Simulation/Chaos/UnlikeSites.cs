@@ -17,10 +17,15 @@ internal sealed record UnlikeSites(ulong Seed, int Sites, int? Holder)
     // The mean of feature c in class c. All other means are zero.
     private double Distance => Holder is null ? 1 : 3;
 
-    public ExampleSet[] DrawTrainingSets() => [.. Enumerable.Range(0, Sites).Select(site => Draw([site], Rows, 1 + site))];
+    public ExampleSet[] DrawTrainingSets() => [.. Enumerable.Range(0, Sites).Select(DrawTrainingSet)];
+
+    public ExampleSet DrawTrainingSet(int site) => Draw([site], Rows, 1 + site);
 
     /// <summary>Draws rows of all sites that the run never sees.</summary>
     public ExampleSet DrawFreshRows() => Draw([.. Enumerable.Range(0, Sites)], FreshRows, stream: 0);
+
+    /// <summary>Draws other unseen rows, as many of each of these sites.</summary>
+    public ExampleSet DrawFreshRows(int[] sites, int rows) => Draw(sites, rows, stream: 1 + Sites);
 
     private ExampleSet Draw(int[] sites, int rows, int stream)
     {
