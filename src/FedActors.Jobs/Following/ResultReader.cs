@@ -26,10 +26,12 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             _ => throw new RunFailedException($"Run {ended.Run} has no result: {found.Detail}"),
         };
         (FederatedModel? model, string whyNone) = ReadModel(ended);
+        Dictionary<string, Score> scores = CollectScores(found);
+        IEnumerable<RunFinding> missing = MissingScores.Find(found.Summary, hasScores: scores.Count > 0);
         return new RunResult(ended.Run, ending, rounds, model, whyNone)
         {
-            Scores = CollectScores(found),
-            Findings = [.. CollectFindings(found), .. FindUnreachedCues(found.Elapsed)],
+            Scores = new ScoreTable(scores, MissingScores.Explain(found.Summary, hasAnalyses: found.Analyses.Count > 0)),
+            Findings = [.. CollectFindings(found), .. missing, .. FindUnreachedCues(found.Elapsed)],
             Sites = [.. found.Sites?.Participation?.Select(DescribeSite) ?? []],
             Analyses = found.Analyses,
         };
@@ -55,6 +57,9 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
     private static Evidence ReadCluster(ClusterResult run)
     {
         Evidence found = ReadStudy(run.Study, RunText.Explain(run.Status, run.Status.Detail ?? "", run.Status.Next));
+
+        // As in the summary, the loss at half of the sites or fewer does not stand for the run.
+        bool coversFewSites = 2 * run.Scores?.MetricsCentres <= run.Scores?.TookPart;
         return found with
         {
             IsPartial = run.Status.Partial is not null,
@@ -62,7 +67,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             Sites = run.Scores,
             Leak = run.Scores?.Leak,
             Named = run.Scores?.NamedMetrics,
-            Loss = run.Scores is { MeasuredOn: "test", Metrics: { } pooled } ? pooled.Loss : null,
+            Loss = run.Scores is { MeasuredOn: "test", Metrics: { } pooled } && !coversFewSites ? pooled.Loss : null,
         };
     }
 

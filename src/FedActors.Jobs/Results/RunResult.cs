@@ -37,6 +37,10 @@ public sealed class RunResult
     /// The model's scores on the test rows of all sites, by name: <c>accuracy</c>, <c>auc</c>, <c>average-precision</c>,
     /// <c>log-loss</c> or <c>rmse</c>, and what your own code reports, such as <c>loss</c>.
     /// </summary>
+    /// <remarks>
+    /// Sites withhold figures that rest on few rows, so any score can be missing or omit sites. The finding
+    /// <c>scores-incomplete</c> then says why, and so does the <see cref="KeyNotFoundException"/> of a missing score.
+    /// </remarks>
     public IReadOnlyDictionary<string, Score> Scores { get; internal init; } = new Dictionary<string, Score>();
 
     /// <summary>The warnings about the model and the data. Read them before you use the model.</summary>

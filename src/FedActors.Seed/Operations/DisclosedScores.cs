@@ -89,8 +89,8 @@ internal sealed class DisclosedScores
     /// <returns>Null if the sites hold no test rows of their own, as with generated and published data.</returns>
     public ModelSummary? Summarise(FederationOptions run, CentresSummary sites)
     {
-        Source?[] sources = [ReadMaskedSum(), PoolCounts(run.Model), PoolAccuracies()];
-        if (sources.OfType<Source>().MaxBy(source => source.Sites) is not { } widest)
+        Source?[] counts = [ReadMaskedSum(), PoolCounts(run.Model)];
+        if (Combine(counts.OfType<Source>().MaxBy(source => source.Sites), PoolAccuracies(), sites.TookPart) is not { } widest)
         {
             return ExplainAbsence(run, sites);
         }
@@ -99,6 +99,35 @@ internal sealed class DisclosedScores
         {
             IsOptimistic = run.Run.SelectsOnTestRows(run.Run.Local.WantsMetrics),
         };
+    }
+
+    /// <summary>A site can give its accuracy but withhold its counts by class, which all other scores need.</summary>
+    private static Source? Combine(Source? counts, Source? accuracies, int sitesInRun)
+    {
+        if (accuracies is null || counts?.Sites >= accuracies.Sites)
+        {
+            return counts;
+        }
+
+        if (counts is null)
+        {
+            return accuracies with { Summary = accuracies.Summary.WithNote(CausesOfNoCounts) };
+        }
+
+        string given = $"Only {counts.Sites} of {sitesInRun} sites gave counts by class";
+        if (counts.Summary.Covering(counts.Sites, sitesInRun, CausesOfNoScore).Scores is [])
+        {
+            string tooFew = $"{given}, which is too few for a pooled AUC or log loss. {CausesOfNoCounts}";
+            return accuracies with { Summary = accuracies.Summary.WithNote(tooFew) };
+        }
+
+        ModelSummary both = accuracies.Summary with
+        {
+            Scores = [.. accuracies.Summary.Scores, .. counts.Summary.Scores.Where(one => one.Metric != SummaryMetric.Accuracy)],
+            AgainstConstant = counts.Summary.AgainstConstant,
+            Notes = [$"{given}, so all scores but the accuracy omit the others. {CausesOfNoCounts}", .. counts.Summary.Notes],
+        };
+        return accuracies with { Summary = both };
     }
 
     private static ModelSummary? ExplainAbsence(FederationOptions run, CentresSummary sites)
@@ -202,7 +231,7 @@ internal sealed class DisclosedScores
 
         long rows = known.Sum(site => site.Rows!.Value);
         double right = known.Sum(site => site.Accuracy!.Value * site.Rows!.Value);
-        return new Source(ModelSummaries.OfAccuracy(right / rows, rows).WithNote(CausesOfNoCounts), known.Length);
+        return new Source(ModelSummaries.OfAccuracy(right / rows, rows), known.Length);
     }
 
     /// <summary>A summary, and the number of sites that it covers.</summary>
