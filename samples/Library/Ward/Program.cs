@@ -35,8 +35,10 @@ if (app.Configuration["OperatorKit"] is { } kit)
         await using ClusterFederation cluster = await ClusterFederation.ConnectAsync(kit, log, cancellation);
         RunResult result = await cluster.RunAsync(Job.Classify(nameof(Patient.Died)) with { Rounds = 20 }, cancellation);
         result.Model.Save(modelFile);
+
+        // A site withholds scores that rest on few patients. The AUC can then be missing, and a finding says why.
         double? auc = result.Scores.GetValueOrDefault("auc")?.Value;
-        return new { Rounds = result.Rounds.Count, Sites = result.Rounds[^1].Contributors, Auc = auc };
+        return new { Rounds = result.Rounds.Count, Sites = result.Rounds[^1].Contributors, Auc = auc, result.Findings };
     });
 }
 

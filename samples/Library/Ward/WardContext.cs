@@ -19,8 +19,7 @@ internal sealed class WardContext(DbContextOptions<WardContext> options) : DbCon
             return;
         }
 
-        // With far fewer patients, a site could withhold its test scores because of small counts.
-        for (int id = 1; id <= 3000; id++)
+        for (int id = 1; id <= 500; id++)
         {
             (int age, bool smokes) = (Random.Shared.Next(30, 90), Random.Shared.Next(3) == 0);
             Patients.Add(new Patient(id, $"Patient {id}", age, smokes, age + (smokes ? 15 : 0) + Random.Shared.Next(30) > 85));
