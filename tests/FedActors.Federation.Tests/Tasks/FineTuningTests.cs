@@ -11,9 +11,10 @@ namespace FedActors.Federation.Tests.Tasks;
 public sealed class FineTuningTests : IDisposable
 {
     // Full batches make the result independent of the order of the examples.
+    // A script's first task loads PyTorch's optimizers, which can exceed the default deadline on a busy machine.
     private const string Rows =
         "data { source = blobs, centres = 2, blobs { features = 20, classes = 3, examples = 60, test-examples = 60 } }, "
-        + "threads = 1, run { cohort = 2, rounds = 2 }, training { epochs = 6, batch-size = full }";
+        + "threads = 1, run { cohort = 2, rounds = 2, deadline = 600 s }, training { epochs = 6, batch-size = full }";
 
     private const string Net = "torch.nn.Sequential(torch.nn.Linear(20, 16), torch.nn.BatchNorm1d(16), torch.nn.ReLU(), torch.nn.Linear(16, 3))";
 
