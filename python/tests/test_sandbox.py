@@ -72,8 +72,10 @@ class SandboxTests(InFolder):
         for site, first in (("a", 30), ("b", 35)):
             rows = "".join(f"{first + row * 7 % 23},{'yes' if row % 2 else 'no'}\n" for row in range(40))
             Path(f"{site}.csv").write_text(f"age,died\n{rows}")
-        command = ["dotnet", str(PROGRAM), "init", "--to", folder, "--label", "died", "a=a.csv", "b=b.csv", *options]
-        return subprocess.run([*wrapper, *command], capture_output=True, text=True)
+        words = ["init", "--to", folder, "--label", "died", "a=a.csv", "b=b.csv", *options]
+        if not wrapper:
+            return attempt(*words)
+        return subprocess.run([*wrapper, "dotnet", str(PROGRAM), *words], capture_output=True, text=True)
 
     def test_init_drops_a_missing_sandbox_only_for_the_users_own_script_and_says_so(self) -> None:
         Path("train.py").write_text(LOOP)

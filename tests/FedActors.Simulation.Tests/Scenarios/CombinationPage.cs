@@ -44,7 +44,10 @@ internal static partial class CombinationPage
     public static List<SettingRule> Rules(string more = "")
     {
         var rules = new SettingRules();
-        var root = new ConfigSection(HoconDocument.ParseText($"privacy.mechanism = central\n{more}", "a"));
+
+        // Calibrating the noise would take seconds, and the list of rules does not depend on it.
+        const string Privacy = "privacy { mechanism = central, noise-multiplier = 5 }";
+        var root = new ConfigSection(HoconDocument.ParseText($"{Privacy}\n{more}", "a"));
         FederationOptions options = FederationReader.Read(root, rules);
         new FileRules(rules, root, options, isNode: false).AddStudy();
         ScenarioRules.Add(rules, ScenarioSettings.Defaults, options);
