@@ -4,8 +4,8 @@ using Shared;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// A folder that looks like a clone of the repository, for the scripts of tutorials and samples. Its launcher starts seed nodes
-/// and nodes as processes. It hands short commands to the test process, because starting the program costs more than they do.
+/// A folder that looks like a clone of the repository, for the scripts of tutorials and samples. Its launcher hands short commands
+/// to the test process, and the others to a <see cref="WorkerPool"/>, because starting a program costs more than most commands do.
 /// </summary>
 internal sealed class Clone : IDisposable
 {
@@ -18,11 +18,15 @@ internal sealed class Clone : IDisposable
     // All tests use one path, so that `dotnet run` compiles each sample's generator only once.
     private static readonly DirectoryInfo Folder = Directory.CreateTempSubdirectory("fedactors-test-");
 
+    private static readonly WorkerPool Workers = new();
+
     private readonly string _calls = Folder.CreateSubdirectory("calls").FullName;
+
+    static Clone() => AppDomain.CurrentDomain.ProcessExit += (_, _) => Workers.Dispose();
 
     public string Root { get; } = Folder.FullName;
 
-    /// <summary>Whether short commands also run as separate processes.</summary>
+    /// <summary>Whether every command starts a new process, as it does for a user.</summary>
     public bool StartsEveryCommand { get; set; }
 
     /// <summary>Copies files from the repository.</summary>
@@ -38,10 +42,11 @@ internal sealed class Clone : IDisposable
     /// <summary>Runs a bash script and returns its output. Fails at the first command that fails.</summary>
     public async Task<string> RunAsync(string commands)
     {
+        string branch = StartsEveryCommand ? "*)" : $"{OwnProcess}) {Workers.Assignments}";
         File.WriteAllText(Path.Combine(Root, "fedactors"), $"""
             #!/usr/bin/env bash
             case "$*" in
-              {(StartsEveryCommand ? "*" : OwnProcess)}) exec dotnet '{BuiltProgram.PathOf("FedActors.Cli")}' "$@" ;;
+              {branch} exec dotnet '{BuiltProgram.PathOf("FedActors.Cli")}' "$@" ;;
             esac
             call="$(mktemp '{_calls}/XXXXXX')"
             printf '%s\0' "$PWD" {string.Join(' ', Variables.Select(name => $"\"${name}\""))} "$@" >"$call"
@@ -52,6 +57,7 @@ internal sealed class Clone : IDisposable
             exit "$(<"$call.code")"
             """);
         var start = new ProcessStartInfo { WorkingDirectory = Root };
+        start.Environment["RunAnalyzers"] = start.Environment["NuGetAudit"] = "false";
         Task<string> script = Tutorial.RunAsync($"chmod +x fedactors\n{commands}", start);
         while (!script.IsCompleted)
         {
