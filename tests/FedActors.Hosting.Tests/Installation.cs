@@ -9,6 +9,13 @@ namespace FedActors.Hosting.Tests;
 /// <summary>The output of <c>./fedactors pack</c> and the installed tool, in a folder that knows nothing of the clone.</summary>
 public sealed class Installation : IAsyncLifetime
 {
+    // Fetching runs `dotnet restore`, which takes seconds even if the packages are in the cache.
+    private static readonly Lazy<IReadOnlyList<string>> Libtorch =
+        new(() => new LibtorchPackages(LibtorchFolders.Platform, TrainingDevice.Cpu).Fetch(_ => { }));
+
+    private readonly CompilerServer _compiler = new();
+    private readonly WorkerPool _workers = new();
+
     public static TimeSpan Patience { get; } = TimeSpan.FromMinutes(3);
 
     public static string Version { get; } = $"0.1.0-test{Environment.ProcessId}";
@@ -22,12 +29,15 @@ public sealed class Installation : IAsyncLifetime
 
     public string Tool => Path.Combine(Folder, "tool", "fedactors");
 
+    /// <summary>The folder of a launcher that runs the installed tool in reused processes.</summary>
+    private string LauncherFolder => Path.Combine(Folder, "launcher");
+
     /// <summary>The isolated commands take libtorch from the package cache.</summary>
     public static void RequireLibtorch()
     {
         try
         {
-            new LibtorchPackages(LibtorchFolders.Platform, TrainingDevice.Cpu).Fetch(_ => { });
+            _ = Libtorch.Value;
         }
         catch (LibtorchUnavailableException error)
         {
@@ -37,20 +47,26 @@ public sealed class Installation : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        string[] projects =
+        // One process packs them all, so that it loads the SDK and evaluates the projects only once.
+        string[] folders =
             ["src/FedActors.Cli", "packages/Prediction", "packages/Hosting", "packages/Torch", "packages/Templates"];
-        foreach (string project in projects)
-        {
-            await RunAsync("dotnet", "pack", "--no-build", "-c", BuiltProgram.Configuration, Path.Combine(Checkout.Root, project),
-                "-o", Packages, $"-p:PackageVersion={Version}", "-nodeReuse:false", "--nologo");
-        }
-
+        string projects = string.Join(';', folders.Select(folder => $"{Checkout.Root}/{folder}/{Path.GetFileName(folder)}.csproj"));
+        string all = Path.Combine(Directory.CreateDirectory(Path.Combine(Folder, "pack")).FullName, "All.proj");
+        File.WriteAllText(all, $"""<Project><Target Name="Pack"><MSBuild Projects="{projects}" Targets="Pack" /></Target></Project>""");
+        await RunAsync("dotnet", "pack", "--no-build", "-c", BuiltProgram.Configuration, all,
+            "-o", Packages, $"-p:PackageVersion={Version}", "-maxCpuCount:1", "--nologo");
         await RunAsync(
             "dotnet", "tool", "install", "FedActors.Tool", "--version", Version, "--tool-path", "tool", "--source", Packages);
+
+        string launcher = Path.Combine(Directory.CreateDirectory(LauncherFolder).FullName, "fedactors");
+        File.WriteAllText(launcher, $"#!/usr/bin/env bash\n{_workers.Assignments} exec '{Tool}' \"$@\"\n");
+        await RunAsync("chmod", "+x", launcher);
     }
 
     public ValueTask DisposeAsync()
     {
+        _workers.Dispose();
+        _compiler.Dispose();
         Directory.Delete(Folder, recursive: true);
         return ValueTask.CompletedTask;
     }
@@ -60,7 +76,7 @@ public sealed class Installation : IAsyncLifetime
     {
         ProcessStartInfo start = Isolated("dotnet", []);
         start.WorkingDirectory = Directory.CreateDirectory(Path.Combine(Folder, subfolder)).FullName;
-        start.Environment["PATH"] = $"{Path.GetDirectoryName(Tool)}:{start.Environment["PATH"]}";
+        start.Environment["PATH"] = $"{LauncherFolder}:{start.Environment["PATH"]}";
         start.Environment["RestoreSources"] = Packages;
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment[LibtorchFolders.Variable] = Path.Combine(Folder, "trainer");
@@ -94,6 +110,7 @@ public sealed class Installation : IAsyncLifetime
             start.Environment["NUGET_PACKAGES"] = Path.Combine(Folder, "cache");
         }
 
+        _compiler.OfferTo(start);
         return start;
     }
 }

@@ -2,7 +2,7 @@
 # with the installed tool on the PATH. The first argument is the packages' version.
 set -euo pipefail
 version="$1"
-export DOTNET_NOLOGO=1 NuGetAudit=false RunAnalyzers=false UseSharedCompilation=false
+export DOTNET_NOLOGO=1 NuGetAudit=false RunAnalyzers=false
 
 stop_all() {
   local started
@@ -46,6 +46,9 @@ table() {
       printf "%s,%.2f,%s,2025-03-%02d,%s\n", dose, value, cities[1 + int(4 * u[3])], 1 + row % 28, died
     } }' >"$1.csv"
 }
+
+# require_trainer: installs libtorch unless an earlier test has. The tests of two manual pages always run the installer.
+require_trainer() { [[ -f "$FEDACTORS_TRAINER_HOME/FedActors.Torch.dll" ]] || fedactors install-trainer >trainer.log 2>&1; }
 
 # await_sites KIT COUNT: waits until that many sites are connected.
 await_sites() {
