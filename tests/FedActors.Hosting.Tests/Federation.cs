@@ -27,6 +27,9 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
 
         """;
 
+    /// <summary>For the nodes of an endless run: ten rounds a second leave the processor idle while a test waits.</summary>
+    public const string PacedTrial = Trial + "node.emulate.overhead = 100 ms\n";
+
     private readonly TestFederation _federation = new();
     private readonly List<IHost> _hosts = [];
     private readonly int _port = FreePorts.Take();

@@ -21,7 +21,7 @@ public sealed class HostedMemberTests
     [Fact]
     public async Task A_program_finds_its_actors_and_the_aggregator_also_after_the_cluster_has_put_its_member_out()
     {
-        await using var federation = new Federation();
+        await using var federation = new Federation(nodeRun: Federation.PacedTrial);
         IHost seed = await federation.SeedAsync(member => member.AddAkka(WithPorter));
         IHost anna = await federation.NodeAsync("anna", 0, member => member.AddAkka(WithPorter));
         await federation.NodeAsync("ben", 1, member => member.AddAkka(WithPorter));

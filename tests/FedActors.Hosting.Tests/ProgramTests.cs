@@ -27,7 +27,7 @@ public sealed class ProgramTests
     [Fact]
     public async Task A_web_application_trains_by_itself_and_shows_the_page_and_its_health()
     {
-        await using var federation = new Federation();
+        await using var federation = new Federation(nodeRun: Federation.PacedTrial);
         await federation.SeedAsync(_ => { });
         await federation.NodeAsync("ben", 1, _ => { });
         var trainer = new Constant();
