@@ -123,7 +123,10 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
         FederationOptions own = node.Federation;
         CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, _failure, _messages);
-        return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules);
+        return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules)
+        {
+            Noise = site.Noise,
+        };
     }
 
     private RunJob Complete(RehearsedSite[] nodes, Cue[] cues)

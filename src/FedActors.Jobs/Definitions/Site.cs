@@ -26,6 +26,9 @@ public sealed record Site
 
     internal ImmutableList<Cue> Cues { get; private init; } = [];
 
+    /// <inheritdoc cref="RehearsedSite.Noise"/>
+    internal ISecretRandomness? Noise { get; init; }
+
     /// <summary>Creates a site whose rows are objects, as in <see cref="Rows.From{TRow}"/>.</summary>
     /// <exception cref="InvalidJobException">The type has members that cannot be columns.</exception>
     public static Site From<TRow>(string name, IEnumerable<TRow> rows) => From(name, Rows.From(rows));

@@ -35,8 +35,9 @@ internal sealed class LocalStudy
                 : options.Data.Csv.Table.Group is not null;
             Study = Study with { Privacy = Study.Privacy! with { HasGroups = hasGroups } };
             Source = new PrivateSource(run, Study with { Observe = report => Observe?.Invoke(report) });
+            ISecretRandomness FindNoise(int site) => options.Rehearsed.ElementAtOrDefault(site)?.Noise ?? SystemRandomness.Instance;
             _private = [.. people!.Select(
-                table => new PrivateAnswerer(run, Study, table, SystemRandomness.Instance, _ => AnswerBook.InMemory()))];
+                (table, site) => new PrivateAnswerer(run, Study, table, FindNoise(site), _ => AnswerBook.InMemory()))];
             return;
         }
 

@@ -2,4 +2,8 @@ namespace FedActors.Configuration.Options;
 
 /// <summary>A real site that a simulation stands in for.</summary>
 /// <param name="Own">The settings of the site's node, with the data set that the run asks for.</param>
-internal sealed record RehearsedSite(string Name, FederationOptions Own, DataSetRules Rules);
+internal sealed record RehearsedSite(string Name, FederationOptions Own, DataSetRules Rules)
+{
+    /// <summary>Replaces the system's randomness in a private study. Only tests set it, so that they can repeat a run.</summary>
+    public ISecretRandomness? Noise { get; init; }
+}
